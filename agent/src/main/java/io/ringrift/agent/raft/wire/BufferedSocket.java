@@ -81,6 +81,9 @@ final class BufferedSocket extends Socket {
     }
 
     private final class In extends InputStream {
+        /** The last read got less than it asked for: another one right away would be a system call for nothing. */
+        private boolean emptied;
+
         @Override
         public int read() throws IOException {
             byte[] one = new byte[1];
@@ -93,13 +96,17 @@ final class BufferedSocket extends Socket {
                 return 0;
             }
             long since = System.nanoTime();
-            while (true) {
-                int count = channel.read(ByteBuffer.wrap(into, from, Math.min(length, PIECE)));
+            for (long waitedMillis = 0; ; waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since)) {
+                if (emptied) {
+                    pause(waitedMillis);
+                    flush();
+                }
+                int asked = Math.min(length, PIECE);
+                int count = channel.read(ByteBuffer.wrap(into, from, asked));
+                emptied = count < asked;
                 if (count != 0) {
                     return count;
                 }
-                pause(since);
-                flush();
             }
         }
     }
@@ -117,15 +124,14 @@ final class BufferedSocket extends Socket {
     }
 
     /** Returns when there may be something to read or room to write. */
-    private void pause(long sinceNanos) throws IOException {
+    private void pause(long waitedMillis) throws IOException {
         long most = timeoutMillis;
-        long left = most - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos);
+        long left = most - waitedMillis;
         if (most > 0 && left <= 0) {
             throw new SocketTimeoutException("nothing came for " + most + " ms");
         }
         try {
-            selector.select(most > 0 ? left : 0);
-            selector.selectedKeys().clear();
+            selector.select(ready -> {}, most > 0 ? left : 0);
         } catch (ClosedSelectorException closed) {
             throw closed();
         }

@@ -1,34 +1,32 @@
 package io.ringrift.agent.raft.wire;
 
+import io.ringrift.agent.consensus.raft.PeerId;
+import io.ringrift.agent.consensus.raft.Thrift;
 import io.ringrift.agent.security.CertificateTrouble;
-import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.Comparator;
-import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
-import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.Timestamp;
 
 /**
  * Sends a leader's log to one follower: entries one message after the other, because those that come meanwhile share the next one, and heartbeats whatever becomes of
- * those, so that a follower whose disk is slow is still heard. Its thread sends, and the {@link Pulse} heartbeats to a follower at rest; answers are taken in on the
- * connection's. It wakes as seldom as it can: at rest that is most of what a leader costs.
+ * those, so that a follower whose disk is slow is still heard. A small entry is sent by the thread that appended it, heartbeats to a follower at rest by the {@link Pulse}, all else by
+ * its own thread; answers are taken in on the connection's. It wakes as seldom as it can: at rest that is most of what a leader costs.
  */
 final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
-    /** A follower hears with the next entries what is committed; where none follow, after this time. */
+    /** A follower hears this often what is committed, and applies all of it in one go. */
     private static final long NEWS_MILLIS = 10;
 
     /** So often it sees to a follower that is left to the pulse: should the pulse have stopped, the follower's own thread goes on. */
@@ -37,17 +35,34 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     /** So long a heartbeat is sent again as it is, while nothing of what counts in it changes: how far the others are stands in it too. */
     private static final long SAME_MILLIS = 1_000;
 
+    /** An entry of more bytes is left to this one's own thread: whoever appends it may be an event loop, and TLS takes its time. */
+    private static final int SMALL_BYTES = 16 << 10;
+
     private final System.Logger log = System.getLogger(LinkAppender.class.getName());
     private final AtomicLong calls = new AtomicLong();
     private final AtomicBoolean wanted = new AtomicBoolean();
     private final PeerRpc rpc;
     private final int heartbeatMillis;
+    private final SnapshotSender snapshots;
+    private final Thrift.Follower thrift;
+
+    /** Ratis' own signal is lost if nobody waits at that moment. */
+    private final Semaphore signal = new Semaphore(0);
+
+    /** Held from before entries are read until they are answered: by one thread at a time, which alone touches the two fields below. */
+    private final AtomicBoolean turn = new AtomicBoolean();
+
+    private long toldCommitted = RaftLog.INVALID_LOG_INDEX;
+    private long toldNanos = System.nanoTime();
+
+    /** Its thread looks again within {@link #NEWS_MILLIS}, without a signal. */
+    private volatile boolean looksSoon;
+
     private volatile boolean entriesUnderWay;
     private volatile boolean silent;
     private volatile boolean relieved;
     private volatile long sentNanos = System.nanoTime();
     private Heartbeat last = new Heartbeat(AppendEntriesRequestProto.getDefaultInstance(), -1, -1, 0);
-    private boolean snapshotDelayed;
 
     /** What was said last, and of what; {@code nanos} is when it was made. */
     private record Heartbeat(AppendEntriesRequestProto message, long next, long committed, long nanos) {
@@ -62,6 +77,10 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
         super(server, state, follower);
         this.rpc = rpc;
         this.heartbeatMillis = server.properties().minRpcTimeoutMs() / 2;
+        this.snapshots = new SnapshotSender(rpc, this);
+        String peer = follower.getId().toString();
+        this.thrift =
+                rpc.thrift().follower(PeerId.parse(peer).map(PeerId::nodeId).orElse(peer));
     }
 
     @Override
@@ -99,15 +118,38 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     @Override
     public void triggerHeartbeat() {
         if (wanted.compareAndSet(false, true)) {
-            notifyLogAppender();
+            signal.release();
         }
     }
 
     /** Called with every change of any index; most are of no interest here. */
     @Override
     public void notifyLogAppender() {
-        if (wanted.get() || !entriesUnderWay && hasAppendEntries()) {
-            super.notifyLogAppender();
+        if (turn.get() || !hasAppendEntries()) {
+            return;
+        }
+        boolean seenTo = thrift.delayNanos(System.nanoTime()) > 0 || sendsAtOnce();
+        if (!seenTo || !looksSoon) {
+            signal.release();
+        }
+    }
+
+    /** Sends the newest entry on the caller's thread, if that is all it lacks: the entry is in memory, and waking a thread costs more than sending it. */
+    private boolean sendsAtOnce() {
+        try {
+            long newest = getRaftLog().getNextIndex() - 1;
+            if (silent
+                    || getFollower().getMatchIndex() != newest - 1
+                    || !isRunning()
+                    || getLeaderState().isFollowerBootstrapping(getFollower())) {
+                return false;
+            }
+            LogEntryProto entry = getRaftLog().get(newest);
+            return entry != null && entry.getSerializedSize() <= SMALL_BYTES && sendEntries();
+        } catch (RaftLogIOException | RuntimeException steppedDown) {
+            // Not the caller's failure: its entry is in the log. This one's own thread tries again, or ends.
+            log.log(Level.DEBUG, "[Raft] Not sent at once: {0}", steppedDown.toString());
+            return false;
         }
     }
 
@@ -119,7 +161,7 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
         boolean givenBack = relieved && !left;
         relieved = left;
         if (givenBack) {
-            super.notifyLogAppender();
+            signal.release();
         }
         // A quarter is soon: so all are sent one after the other, and the pulse wakes once for them.
         if (left && sinceSentMillis() >= heartbeatMillis / 4) {
@@ -160,27 +202,37 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     @Override
     public void run() throws InterruptedException {
         rpc.pulse().join(this);
+        thrift.join();
         try {
             while (isRunning()) {
-                boolean whole = entriesUnderWay || !shouldSendAppendEntries() || !needsSnapshot();
-                if (getHeartbeatWaitTimeMs() <= 0 || hasNews()) {
-                    sendHeartbeat();
-                }
-                if (whole && !entriesUnderWay && hasAppendEntries()) {
-                    sendEntries();
-                }
-                getEventAwaitForSignal().await(waitMillis(), TimeUnit.MILLISECONDS);
+                looksSoon = false;
+                signal.drainPermits();
+                long wait = sendWhatIsDue();
+                looksSoon = wait <= NEWS_MILLIS;
+                signal.tryAcquire(wait, TimeUnit.MILLISECONDS);
                 getLeaderState().checkHealth(getFollower());
             }
         } finally {
+            thrift.leave();
             rpc.pulse().leave(this);
         }
     }
 
-    /** Whether it still lacks a snapshot, after an attempt to send it: what comes before its entries may be purged here. */
-    private boolean needsSnapshot() {
-        SnapshotInfo snapshot = shouldInstallSnapshot();
-        return snapshot != null && !install(snapshot);
+    /** Returns in how many milliseconds to look again. */
+    private long sendWhatIsDue() {
+        boolean whole = entriesUnderWay || !shouldSendAppendEntries() || snapshots.sendIfNeeded();
+        // First, because Ratis puts no entries into a message while a heartbeat is due.
+        if (getHeartbeatWaitTimeMs() <= 0) {
+            sendHeartbeat();
+        }
+        long delay = thrift.delayNanos(System.nanoTime());
+        if (whole && delay == 0 && hasAppendEntries()) {
+            sendEntries();
+        }
+        if (hasNews()) {
+            sendHeartbeat();
+        }
+        return delay > 0 ? Math.min(waitMillis(), Math.ceilDiv(delay, 1_000_000)) : waitMillis();
     }
 
     // ---- entries and heartbeats
@@ -209,17 +261,46 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
         return last.message;
     }
 
-    private void sendEntries() {
+    /** Whether entries went. Any thread may try. */
+    private boolean sendEntries() {
+        if (!turn.compareAndSet(false, true)) {
+            return false;
+        }
+        boolean went = false;
         try {
             AppendEntriesRequestProto request = newAppendEntriesRequest(calls.getAndIncrement(), false);
-            if (request != null) {
-                entriesUnderWay = request.getEntriesCount() > 0;
-                Timestamp sent = sending(!entriesUnderWay);
-                rpc.append(request).whenComplete((reply, failure) -> settle(request, sent, reply, failure));
+            if (request != null && request.getEntriesCount() > 0) {
+                entriesUnderWay = true;
+                Timestamp sent = sending(false);
+                thrift.sent(sentNanos);
+                rpc.append(lean(request)).whenComplete((reply, failure) -> settle(request, sent, reply, failure));
+                went = true;
             }
         } catch (RaftLogIOException purged) {
             unreadable(purged);
+        } finally {
+            if (!went) {
+                endTurn();
+            }
         }
+        return went;
+    }
+
+    private void endTurn() {
+        entriesUnderWay = false;
+        turn.set(false);
+    }
+
+    /** Without how far the other peers are, which nothing reads, and with news of what is committed only when that is due. A lower index is always true. */
+    private AppendEntriesRequestProto lean(AppendEntriesRequestProto request) {
+        if (request.getEntriesCount() > 1 || sentNanos - toldNanos >= TimeUnit.MILLISECONDS.toNanos(NEWS_MILLIS)) {
+            toldCommitted = request.getLeaderCommit();
+            toldNanos = sentNanos;
+        }
+        return request.toBuilder()
+                .clearCommitInfos()
+                .setLeaderCommit(Math.min(toldCommitted, request.getLeaderCommit()))
+                .build();
     }
 
     private Timestamp sending(boolean heartbeat) {
@@ -251,7 +332,14 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
             log.log(Level.ERROR, "[Raft] Unexpected, of an answer from " + getFollowerId(), defect);
         }
         if (request.getEntriesCount() > 0) {
-            entriesUnderWay = false;
+            if (failure == null
+                    && reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
+                    && !request.getInitializing()) {
+                thrift.stored(request.getEntriesCount(), System.nanoTime());
+            } else {
+                thrift.missed();
+            }
+            endTurn();
         }
         if (failure == null) {
             notifyLogAppender();
@@ -294,47 +382,6 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
                     "[Raft] {0} does not hear its leader: {1}",
                     getFollowerId(),
                     CertificateTrouble.ofPeer(why).orElseGet(why::getMessage));
-        }
-    }
-
-    // ---- snapshots
-
-    private boolean install(SnapshotInfo snapshot) {
-        FollowerInfo follower = getFollower();
-        try {
-            String id = UUID.randomUUID().toString();
-            for (InstallSnapshotRequestProto part : newInstallSnapshotRequests(id, snapshot)) {
-                follower.updateLastRpcSendTime(false);
-                InstallSnapshotReplyProto reply = rpc.installSnapshot(part);
-                follower.updateLastRpcResponseTime();
-                if (!reply.getServerReply().getSuccess()) {
-                    refused(reply);
-                    return false;
-                }
-            }
-            follower.setSnapshotIndex(snapshot.getTermIndex().getIndex());
-            follower.setAttemptedToInstallSnapshot();
-            snapshotDelayed = false;
-            log.log(Level.INFO, "[Raft] {0} has the snapshot of {1}", getFollowerId(), snapshot.getTermIndex());
-            return true;
-        } catch (IOException | RuntimeException failed) {
-            delayed(failed.getMessage());
-            return false;
-        }
-    }
-
-    /** It is tried again with the next heartbeat. */
-    private void delayed(String why) {
-        if (!snapshotDelayed) {
-            snapshotDelayed = true;
-            log.log(Level.INFO, "[Raft] {0} has not got the snapshot yet: {1}", getFollowerId(), why);
-        }
-    }
-
-    private void refused(InstallSnapshotReplyProto reply) {
-        delayed("it answers " + reply.getResult());
-        if (reply.getResult() == InstallSnapshotResult.NOT_LEADER) {
-            onFollowerTerm(reply.getTerm());
         }
     }
 }

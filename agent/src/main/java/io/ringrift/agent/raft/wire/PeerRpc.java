@@ -2,6 +2,7 @@ package io.ringrift.agent.raft.wire;
 
 import io.ringrift.agent.consensus.raft.Lateness;
 import io.ringrift.agent.consensus.raft.LeaderSilence;
+import io.ringrift.agent.consensus.raft.Thrift;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -47,6 +48,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions {
     private final PeerPort port;
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
     private final Pulse pulse = new Pulse();
+    private final Thrift thrift = new Thrift();
     private final LeaderSilence leader;
     private volatile Beat heard = new Beat(new byte[0], AppendEntriesRequestProto.getDefaultInstance());
     private volatile boolean closed;
@@ -123,6 +125,11 @@ final class PeerRpc implements RaftServerRpc, PeerVersions {
 
     Lateness lateness() {
         return settings.lateness();
+    }
+
+    /** Which followers get entries at once when this peer leads. */
+    Thrift thrift() {
+        return thrift;
     }
 
     /** What sends the heartbeats of this peer when it leads. */
