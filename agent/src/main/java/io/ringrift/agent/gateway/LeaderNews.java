@@ -2,15 +2,25 @@ package io.ringrift.agent.gateway;
 
 import io.ringrift.agent.consensus.Leadership;
 import io.ringrift.agent.coordinator.AgentEvent;
+import io.ringrift.agent.membership.MemberState;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Whether it is news that nobody leads, by what requests met and by what the cores say. On one event loop only, {@link #note} excepted. */
 final class LeaderNews {
+    /** An agent is ready once it has heard a peer, and gets requests. On a busy node it learns who leads only seconds later. */
+    private static final Duration ARRIVING = Duration.ofSeconds(15);
+
     private final Interruption interruption = new Interruption();
     /** The newest of what the cores said of the leader; they run on another event loop. */
     private volatile Announcement announced = new Announcement(false, Duration.ZERO);
     /** What of that is known here. */
     private Announcement noted = announced;
+
+    /** When the first peer was heard. */
+    private volatile Optional<Duration> joined = Optional.empty();
+
+    private volatile boolean knewLeader;
 
     /** @param leads whether Raft's leader is known since {@code at} */
     private record Announcement(boolean leads, Duration at) {}
@@ -36,7 +46,9 @@ final class LeaderNews {
 
     /** Whether requests are still held. */
     boolean isNews(Duration now, Duration patience) {
-        return interruption.isNews(now, patience);
+        boolean arriving = !knewLeader
+                && joined.filter(at -> now.minus(at).compareTo(ARRIVING) < 0).isPresent();
+        return arriving || interruption.isNews(now, patience);
     }
 
     /** Takes note of leaders that come and go. From any one thread. */
@@ -48,6 +60,11 @@ final class LeaderNews {
                     .isPresent();
             // Nobody leads since the first time that this was said.
             announced = leads || announced.leads ? new Announcement(leads, changed.at()) : announced;
+            knewLeader |= leads;
+        } else if (joined.isEmpty()
+                && event instanceof AgentEvent.MemberChanged member
+                && member.state() == MemberState.ALIVE) {
+            joined = Optional.of(member.at());
         }
     }
 }

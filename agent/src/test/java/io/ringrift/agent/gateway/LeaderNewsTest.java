@@ -1,0 +1,57 @@
+package io.ringrift.agent.gateway;
+
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringrift.agent.consensus.Leadership;
+import io.ringrift.agent.coordinator.AgentEvent;
+import io.ringrift.agent.membership.Member;
+import io.ringrift.agent.membership.MemberState;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class LeaderNewsTest {
+    private final LeaderNews news = new LeaderNews();
+
+    @BeforeEach
+    void start() {
+        news.missed(ofSeconds(0));
+    }
+
+    @Test
+    void anAgentThatHearsNobodyRefusesSoon() {
+        assertThat(holdsAt(2)).isTrue();
+        assertThat(holdsAt(3)).isFalse();
+    }
+
+    @Test
+    void anAgentThatStartedSlowlyHoldsRequestsFromWhenItHearsItsFirstPeer() {
+        hear("a", 20);
+        assertThat(holdsAt(21)).isTrue();
+        hear("b", 30);
+        assertThat(holdsAt(34)).isTrue();
+        assertThat(holdsAt(35)).isFalse();
+    }
+
+    @Test
+    void onceItHasKnownALeaderItIsAsPatientAsTheOthers() {
+        hear("a", 1);
+        news.note(new AgentEvent.LeaderChanged(
+                new Leadership(Optional.of("a"), 2, Optional.of(Leadership.Source.RAFT)), ofSeconds(2)));
+        news.note(new AgentEvent.LeaderChanged(Leadership.none(2), ofSeconds(4)));
+        assertThat(holdsAt(6)).isTrue();
+        assertThat(holdsAt(7)).isFalse();
+    }
+
+    private void hear(String peer, int second) {
+        news.note(new AgentEvent.MemberChanged(
+                peer, MemberState.ALIVE, Optional.empty(), 1, List.of(), Member.Source.HTTP, ofSeconds(second)));
+    }
+
+    private boolean holdsAt(int second) {
+        news.missed(ofSeconds(second));
+        return news.isNews(ofSeconds(second), ofSeconds(3));
+    }
+}
