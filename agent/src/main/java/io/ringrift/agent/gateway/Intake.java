@@ -35,6 +35,11 @@ final class Intake {
         return answer.future();
     }
 
+    /** Whether requests of this turn of the event loop are about to go into the log. */
+    boolean isCollecting() {
+        return !requests.isEmpty();
+    }
+
     static void tell(Promise<byte[]> answer, Outcome outcome) {
         switch (outcome) {
             case Outcome.Answered(var encoded) -> answer.complete(encoded);

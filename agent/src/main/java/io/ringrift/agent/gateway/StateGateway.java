@@ -22,6 +22,7 @@ import io.ringrift.agent.state.StateUse;
 import io.ringrift.agent.state.StateWaits;
 import io.ringrift.agent.state.WorkItem;
 import io.ringrift.agent.telemetry.Metrics;
+import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -183,14 +184,18 @@ public final class StateGateway implements StateApi {
     /** Under a number of its own, also where whoever waits asks again: no attempt of an earlier round, which comes late, is granted anything. */
     private Future<byte[]> round(How how, StateRequest request, Attempts numbers) {
         StateRequest numbered = withKey(request, numbers);
-        return deliver(how, numbered.encode())
-                .onSuccess(answer -> settle(numbered, numbers))
-                .onFailure(failure -> found(numbered, failure).onComplete(known -> settle(numbered, numbers)))
-                .recover(failure -> request.older()
-                        .filter(same ->
-                                failure instanceof ApiException refused && refused.code() == ErrorCode.UPGRADE_PENDING)
-                        .map(same -> round(how, same, numbers))
-                        .orElseGet(() -> Future.failedFuture(failure)));
+        return deliver(how, numbered.encode()).transform((answer, failure) -> {
+            if (failure == null) {
+                settle(numbered, numbers);
+                return Future.succeededFuture(answer);
+            }
+            found(numbered, failure).onComplete(known -> settle(numbered, numbers));
+            return request.older()
+                    .filter(same ->
+                            failure instanceof ApiException refused && refused.code() == ErrorCode.UPGRADE_PENDING)
+                    .map(same -> round(how, same, numbers))
+                    .orElseGet(() -> Future.failedFuture(failure));
+        });
     }
 
     /** Ends when nothing can come of a failed request any more that somebody would have to know of. */
@@ -216,20 +221,25 @@ public final class StateGateway implements StateApi {
     }
 
     private void attempt(Delivery delivery) {
-        switch (course()) {
+        Completable<byte[]> settled = (answer, failure) -> {
+            if (failure == null) {
+                answered(delivery, answer);
+            } else {
+                failed(delivery, failure);
+            }
+        };
+        // One look at the lease serves all that share an entry: the log itself refuses those of a former leader.
+        switch (intake.isCollecting() ? new Course.Here() : course()) {
             case Course.Here() -> {
                 counters.here.increment();
-                intake.submit(delivery.request)
-                        .onSuccess(answer -> answered(delivery, answer))
-                        .onFailure(failure -> failed(delivery, failure));
+                intake.submit(delivery.request).onComplete(settled);
             }
             case Course.There(Address to) -> {
                 counters.forwarded.increment();
                 lane(to, delivery.how)
                         .send(new Item(delivery.how, delivery.request))
                         .compose(answer -> read(delivery.request, answer))
-                        .onSuccess(answer -> answered(delivery, answer))
-                        .onFailure(failure -> failed(delivery, failure));
+                        .onComplete(settled);
             }
             case Course.Nowhere(String why) -> hold(delivery, new StateLogException(Kind.NO_QUORUM, why));
             case Course.Off(String why) ->

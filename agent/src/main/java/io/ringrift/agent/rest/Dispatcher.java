@@ -80,12 +80,14 @@ final class Dispatcher {
             responder.fail(exchange, new ApiException(ErrorCode.UNAUTHORIZED, refusal.get()));
             return;
         }
-        serve(exchange, route, context)
-                .onSuccess(reply -> responder.answer(exchange, reply))
-                .onFailure(cause -> {
-                    exchange.missed();
-                    responder.fail(exchange, sentence(cause, route));
-                });
+        serve(exchange, route, context).onComplete((reply, cause) -> {
+            if (cause == null) {
+                responder.answer(exchange, reply);
+            } else {
+                exchange.missed();
+                responder.fail(exchange, sentence(cause, route));
+            }
+        });
     }
 
     /** No route has this path. */
@@ -136,7 +138,8 @@ final class Dispatcher {
         return bodies.read(exchange.request(), route.body().maxBytes()).compose(body -> {
             guard.phase(exchange.connection(), large ? Phase.RESTORING : Phase.ANSWERING);
             return handle(exchange, context, route, body)
-                    .onComplete(done -> bodies.release(body, route.body().maxBytes()));
+                    .onComplete(
+                            (reply, cause) -> bodies.release(body, route.body().maxBytes()));
         });
     }
 
@@ -148,14 +151,14 @@ final class Dispatcher {
             TimeLimit limit = BodyReader.isLarge(route.body().maxBytes()) ? restores : handlers;
             int toParse = route.body() instanceof Body.Json ? body.length() : 0;
             return Aside.given(toParse, () -> route.body().check(request.headers(), body))
-                    .map(content -> new Request(
-                            PathTemplate.values(route.path(), request.path(), context.pathParams()),
-                            query,
-                            request.headers(),
-                            content,
-                            host(request),
-                            exchange::client))
-                    .compose(checked -> limit.of(route.handler().apply(checked)));
+                    .compose(content -> limit.of(route.handler()
+                            .apply(new Request(
+                                    PathTemplate.values(route.path(), request.path(), context.pathParams()),
+                                    query,
+                                    request.headers(),
+                                    content,
+                                    host(request),
+                                    exchange::client))));
         } catch (RuntimeException e) {
             return Future.failedFuture(e);
         }

@@ -130,7 +130,7 @@ final class StrictJson {
     /** Refuses only what surely is no JSON: curl calls it a form unless told otherwise, and some clients name no type at all. */
     static void checkContentType(MultiMap headers) {
         String type = headers.get(HttpHeaders.CONTENT_TYPE);
-        if (type == null) {
+        if (type == null || type.equals(Reply.JSON)) {
             return;
         }
         String media = type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);

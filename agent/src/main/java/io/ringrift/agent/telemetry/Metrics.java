@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -34,6 +36,8 @@ public final class Metrics {
     private final AtomicReference<Instant> certificateNotAfter = new AtomicReference<>();
     // Micrometer's function counters hold what they read only weakly.
     private final List<Supplier<Number>> observed = new CopyOnWriteArrayList<>();
+    // Finding a timer in the registry takes several times as long as recording with it.
+    private final Map<List<Object>, Timer> requests = new ConcurrentHashMap<>();
 
     /**
      * @param view read at every scrape
@@ -86,11 +90,16 @@ public final class Metrics {
 
     /** A request was answered. @param route the template, never the path as it was asked for */
     public void requestServed(String route, String method, int status, Duration took) {
-        Timer.builder("ringrift_http_request_duration")
-                .description("Time to answer requests, by route.")
-                .tags("route", route, "method", method, "status", Integer.toString(status))
-                .register(registry)
-                .record(took);
+        List<Object> labels = List.of(route, method, status);
+        Timer timer = requests.get(labels);
+        if (timer == null) {
+            timer = Timer.builder("ringrift_http_request_duration")
+                    .description("Time to answer requests, by route.")
+                    .tags("route", route, "method", method, "status", Integer.toString(status))
+                    .register(registry);
+            requests.put(labels, timer);
+        }
+        timer.record(took);
     }
 
     /** A figure that another part of the agent keeps, and that may fall too. */
