@@ -129,6 +129,10 @@ final class Reconciliation {
 
     /** The leader's Service follows the leader whatever else fails. */
     void followLeader() {
+        // An operator that has just started knows of no leader, which is no reason to take the label away.
+        if (replies.isEmpty()) {
+            return;
+        }
         PodPatch.labels(observed(), leaderless())
                 .forEach(patch -> tools.podPatcher().patch(model.namespace(), patch));
     }
@@ -189,13 +193,7 @@ final class Reconciliation {
     private Acted act(Plan plan) {
         tools.agents().underWay(id, plan.decision().phase().isJudged());
         Map<String, Secret> stored = reading.get();
-        ClusterSecrets secrets = ClusterSecrets.decide(
-                model,
-                stored,
-                GossipAnnotation.occasion(cluster, model, seen),
-                tools.knownCertificates(),
-                now,
-                tools.random());
+        ClusterSecrets secrets = tools.secrets(cluster, model, stored, seen, now);
         // Agents hear of it as soon as it is recorded: whoever takes over from here writes the same into the ConfigMap.
         // Only a credential that agents do not have yet has to be where they find it first.
         boolean known = secrets.changes().isEmpty();
@@ -212,7 +210,7 @@ final class Reconciliation {
         tools.injector()
                 .reconcile(model, cluster, workload)
                 .ifPresent(words -> obstacles.add(new Obstacle("StatefulSet", cluster.workloadName(), false, words)));
-        secrets.changes().forEach(change -> publish(plan, new Transition(false, "SecretChanged", change)));
+        tools.announce(plan.recorded(), secrets);
         if (!known) {
             tell(plan.documents(), secrets);
         }

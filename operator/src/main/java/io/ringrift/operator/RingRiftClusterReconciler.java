@@ -79,20 +79,17 @@ final class RingRiftClusterReconciler implements Reconciler<RingRiftCluster>, Co
             Optional<StatefulSet> foreign = tools.injector().workload(stored);
             RingRiftCluster cluster = ForeignWorkload.sized(stored, foreign);
             List<String> problems = problems(cluster);
-            if (!problems.isEmpty()) {
-                tools.statuses()
-                        .write(
-                                cluster,
-                                StatusReport.refused(
-                                        cluster, problems, tools.clock().instant()),
-                                context);
-                return UpdateControl.noUpdate();
+            Optional<Duration> next;
+            if (problems.isEmpty()) {
+                look = Optional.of(new Reconciliation(tools, inherited(cluster, context), foreign, context));
+                next = look.get().run();
+            } else {
+                next = new Upkeep(tools, cluster, context).run(problems, foreign);
             }
-            look = Optional.of(new Reconciliation(tools, inherited(cluster, context), foreign, context));
-            Duration next = look.get().run().orElse(tools.agents().rest());
             troubles.over(stored);
             tools.metrics().failing(ResourceID.fromResource(stored), false);
-            return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(next);
+            return UpdateControl.<RingRiftCluster>noUpdate()
+                    .rescheduleAfter(next.orElse(tools.agents().rest()));
         } catch (StaleException e) {
             return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(Reconciliation.LOOK_AGAIN);
         } catch (KubernetesClientException e) {

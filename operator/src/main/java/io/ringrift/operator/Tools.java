@@ -1,6 +1,8 @@
 package io.ringrift.operator;
 
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.apply.ClusterObjects;
 import io.ringrift.operator.apply.LeaderDrainer;
 import io.ringrift.operator.apply.ObjectApplier;
@@ -10,15 +12,21 @@ import io.ringrift.operator.apply.PodRoller;
 import io.ringrift.operator.apply.SidecarInjector;
 import io.ringrift.operator.apply.StatusWriter;
 import io.ringrift.operator.apply.VoterMoves;
+import io.ringrift.operator.desired.ClusterModel;
+import io.ringrift.operator.desired.ClusterSecrets;
 import io.ringrift.operator.desired.KnownCertificates;
 import io.ringrift.operator.desired.Platform;
 import io.ringrift.operator.events.EventRecorder;
 import io.ringrift.operator.events.PodFailures;
 import io.ringrift.operator.hooks.Hooks;
 import io.ringrift.operator.observe.AgentSync;
+import io.ringrift.operator.observe.ClusterObservation;
+import io.ringrift.operator.status.Transition;
 import io.ringrift.operator.telemetry.ClusterMetrics;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** What every {@link Reconciliation} works with; made once. All of it may be used from any thread. */
@@ -73,5 +81,21 @@ record Tools(
                 new KnownCertificates(),
                 parts.formerClusters(),
                 new SecureRandom());
+    }
+
+    /** What a cluster's Secrets are to hold now. */
+    ClusterSecrets secrets(
+            RingRiftCluster cluster,
+            ClusterModel model,
+            Map<String, Secret> stored,
+            ClusterObservation seen,
+            Instant now) {
+        return ClusterSecrets.decide(
+                model, stored, GossipAnnotation.occasion(cluster, model, seen), knownCertificates, now, random);
+    }
+
+    /** Tells of what was made or replaced in them. */
+    void announce(RingRiftCluster cluster, ClusterSecrets secrets) {
+        secrets.changes().forEach(change -> events().publish(cluster, new Transition(false, "SecretChanged", change)));
     }
 }

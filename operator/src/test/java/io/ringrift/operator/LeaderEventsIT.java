@@ -92,6 +92,57 @@ class LeaderEventsIT {
         }
     }
 
+    /** Also by an operator that has never seen the spec from before the mistake. */
+    @Test
+    void theLeaderIsFollowedWhileTheSpecIsRefused(KubeApi api) {
+        String namespace = api.newNamespace();
+        try (var cluster = new TestCluster(api.client(), namespace, "typo")) {
+            try (var _ = RunningOperator.thatRarelyLooks(api, namespace)) {
+                cluster.create("{stage: 0, replicas: 3}").run(3).awaitCondition("Ready", "True");
+                cluster.edit("{replicas: 1, agent: {resources: {limits: {memory: 256m}}}}");
+                cluster.awaitCondition("SpecAccepted", "False");
+            }
+            var workload = cluster.workload().get().getSpec();
+            var rollout = cluster.status().rollout();
+            var budget = cluster.client
+                    .policy()
+                    .v1()
+                    .podDisruptionBudget()
+                    .inNamespace(namespace)
+                    .withName("typo");
+            budget.delete();
+
+            try (var _ = RunningOperator.thatRarelyLooks(api, namespace)) {
+                await("the budget").atMost(PATIENCE).until(() -> budget.get() != null);
+                assertThat(budget.get().getSpec().getMinAvailable().getIntVal()).isEqualTo(2);
+                cluster.client
+                        .pods()
+                        .inNamespace(namespace)
+                        .withName("typo-0")
+                        .withGracePeriod(3_600)
+                        .delete();
+                await("to be asked to hand over")
+                        .atMost(PATIENCE)
+                        .until(() -> cluster.nodes.agent(0).drains() == 1);
+                await("the others' events")
+                        .atMost(PATIENCE)
+                        .until(() -> cluster.nodes.agent(2).followers() > 0);
+                cluster.nodes.elect(2, 2);
+
+                await("the new leader's label")
+                        .atMost(PATIENCE)
+                        .until(() -> labelled(cluster).equals(List.of("typo-2")));
+                cluster.awaitStatus(
+                        "the new leader",
+                        status -> "typo-2".equals(status.consensus().leader()));
+            }
+            assertThat(cluster.condition("LeaderElected").getMessage()).startsWith("typo-2 leads");
+            assertThat(cluster.condition("Degraded").getMessage()).contains("limits.memory is 256m");
+            assertThat(cluster.workload().get().getSpec()).isEqualTo(workload);
+            assertThat(cluster.status().rollout()).isEqualTo(rollout);
+        }
+    }
+
     private static List<String> labelled(TestCluster cluster) {
         return cluster
                 .client

@@ -12,6 +12,9 @@ final class AgentMemory {
     /** An agent takes 60 at rest. In MiB, as all here. */
     static final long LEAST = 64;
 
+    /** With less the kernel ends a voter, however small the state is. */
+    static final long LEAST_WITH_RAFT = 80;
+
     /** The limit for which the image sets its heap. */
     private static final long USUAL = 256;
 

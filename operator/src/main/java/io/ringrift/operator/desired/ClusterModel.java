@@ -99,6 +99,12 @@ public record ClusterModel(
                 namespace, name, uid, apiVersion, spec, members, voters, agentImage, platform, workload, state);
     }
 
+    /** The same with these voters. */
+    public ClusterModel withVoters(List<String> others) {
+        return new ClusterModel(
+                namespace, name, uid, apiVersion, spec, members, others, agentImage, platform, existing, state);
+    }
+
     /** The same with this to be remembered of the replicated state. */
     public ClusterModel remembering(ReplicatedStateStatus other) {
         return new ClusterModel(

@@ -57,7 +57,27 @@ public record DesiredObjects(
                     .endMetadata()
                     .build());
         }
-        boolean budget = ours && model.spec().disruptionBudget();
+        budget(model, electorate, wanted, unwanted);
+        if (ours) {
+            wanted.add(DesiredStatefulSet.of(model));
+        }
+        if (podMonitors) {
+            wanted.add(DesiredPodMonitor.of(model));
+        }
+        return new DesiredObjects(wanted, unwanted, secrets.corrections(), secrets.obstacles());
+    }
+
+    /** What has to stay current while the spec is refused: nothing of it changes a pod or its configuration. */
+    public static DesiredObjects upkeep(ClusterModel model, Optional<Electorate> electorate, ClusterSecrets secrets) {
+        var wanted = new ArrayList<HasMetadata>(secrets.secrets(model));
+        var unwanted = new ArrayList<HasMetadata>();
+        budget(model, electorate, wanted, unwanted);
+        return new DesiredObjects(wanted, unwanted, secrets.corrections(), secrets.obstacles());
+    }
+
+    private static void budget(
+            ClusterModel model, Optional<Electorate> electorate, List<HasMetadata> wanted, List<HasMetadata> unwanted) {
+        boolean budget = model.spec().workloadRef() == null && model.spec().disruptionBudget();
         if (!budget || electorate.isPresent()) {
             electorate
                     .filter(known -> budget)
@@ -71,12 +91,5 @@ public record DesiredObjects(
                                     .endMetadata()
                                     .build()));
         }
-        if (ours) {
-            wanted.add(DesiredStatefulSet.of(model));
-        }
-        if (podMonitors) {
-            wanted.add(DesiredPodMonitor.of(model));
-        }
-        return new DesiredObjects(wanted, unwanted, secrets.corrections(), secrets.obstacles());
     }
 }

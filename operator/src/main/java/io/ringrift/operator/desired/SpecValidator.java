@@ -1,7 +1,6 @@
 package io.ringrift.operator.desired;
 
 import io.fabric8.kubernetes.api.model.Quantity;
-import io.ringrift.operator.api.AgentSpec;
 import io.ringrift.operator.api.ConsensusSpec;
 import io.ringrift.operator.api.Durations;
 import io.ringrift.operator.api.HooksSpec;
@@ -68,17 +67,21 @@ public final class SpecValidator {
         storage(spec);
         rollout(spec.rollout());
         ports(spec.ports());
-        agent(spec.agent());
+        memory(spec);
         problems.addAll(TemplateValidator.problems(spec.template()));
     }
 
-    private void agent(AgentSpec spec) {
-        AgentMemory.limit(spec)
+    private void memory(RingRiftClusterSpec spec) {
+        boolean raft = spec.stage() != null
+                && spec.modesAt(Math.clamp(spec.stage(), 0, Modes.LAST_STAGE)).raftEnabled();
+        long least = raft ? AgentMemory.LEAST_WITH_RAFT : AgentMemory.LEAST;
+        AgentMemory.limit(spec.agent())
                 .ifPresent(limit -> require(
-                        limit >= AgentMemory.LEAST,
+                        limit >= least,
                         "spec.agent.resources.limits.memory is "
-                                + spec.resources().getLimits().get("memory") + ": an agent needs at least "
-                                + AgentMemory.LEAST + "Mi, and a voter in Raft 128Mi"));
+                                + spec.agent().resources().getLimits().get("memory")
+                                + (raft ? ": with Raft an agent" : ": an agent") + " needs at least " + least
+                                + "Mi; give voters 128Mi or more"));
     }
 
     private void workloadRef(WorkloadRef reference) {

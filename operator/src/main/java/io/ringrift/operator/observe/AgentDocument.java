@@ -13,6 +13,15 @@ public record AgentDocument(String token, long generation, Map<String, String> k
         keys = Map.copyOf(keys);
     }
 
+    /** For an agent that keeps what it runs, but may be asked to hand over. It is never pushed. */
+    public static AgentDocument credentialOnly(String token) {
+        return new AgentDocument(token, 0, Map.of());
+    }
+
+    boolean isPushed() {
+        return generation > 0;
+    }
+
     /** Leaves the credential out. */
     @Override
     public String toString() {

@@ -115,6 +115,13 @@ public record ClusterObservation(
         return troubles;
     }
 
+    /** What pods that are not ready wait for, by member, as a clause. Every start passes through such words, so they are no trouble. */
+    public Map<String, String> unready() {
+        Map<String, String> unready = new TreeMap<>();
+        pods.forEach((member, pod) -> pod.waitsFor().ifPresent(words -> unready.put(member, words)));
+        return unready;
+    }
+
     /** The highest configuration generation that any agent knows of; 0: none. */
     public long highestGeneration() {
         return reports().stream()

@@ -449,7 +449,8 @@ final class ClusterSync {
      * refused too, and its refusal taken for trouble by the operator that works after this one.
      */
     private static boolean needs(AgentReply reply, AgentDocument document) {
-        return reply instanceof Reported reported
+        return document.isPushed()
+                && reply instanceof Reported reported
                 && reported.report().isBehind(document.generation())
                 && reported.report()
                         .refused()

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * @param agentRan its agent has run, so that there may be something on its disk
  * @param everReady it is ready, or was
  * @param trouble why it does not start, as a clause behind its name; empty where nothing is known to be wrong
+ * @param waitsFor what is missing for it to be ready, likewise, whether or not that is a trouble
  */
 @RecordBuilder
 public record PodObservation(
@@ -45,7 +46,8 @@ public record PodObservation(
         OptionalLong touched,
         boolean agentRan,
         boolean everReady,
-        Optional<String> trouble)
+        Optional<String> trouble,
+        Optional<String> waitsFor)
         implements PodObservationBuilder.With {
     /**
      * The annotation that is changed on a pod so that its kubelet looks at the pod's volumes at once, not within a minute
@@ -81,7 +83,17 @@ public record PodObservation(
                 generation(annotations.get(TOUCH_ANNOTATION)),
                 agentRan(pod),
                 wasReady(pod),
-                leaving || isReady(pod) ? Optional.empty() : PodTrouble.of(pod));
+                leaving || isReady(pod) ? Optional.empty() : PodTrouble.of(pod),
+                leaving || isReady(pod) ? Optional.empty() : waitsFor(pod));
+    }
+
+    /** The kubelet names the containers and readiness gates that it waits for. A node that is dead, or mistyped in nodeName, says nothing. */
+    private static Optional<String> waitsFor(Pod pod) {
+        return readiness(pod).isPresent()
+                ? readiness(pod).map(PodCondition::getMessage)
+                : Optional.ofNullable(pod.getSpec())
+                        .map(PodSpec::getNodeName)
+                        .map(node -> "node " + node + " has not started it");
     }
 
     /** A pod of which the kubelet has told nothing yet has run nothing. */

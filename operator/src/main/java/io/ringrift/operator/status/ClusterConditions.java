@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Condition;
 import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.api.Phase;
+import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.desired.ForeignWorkload;
 import io.ringrift.operator.desired.Obstacle;
 import io.ringrift.operator.observe.AgentReport;
@@ -89,6 +90,17 @@ final class ClusterConditions {
         return conditions.list();
     }
 
+    /** The stored ones, with those anew that follow from the agents' word alone. */
+    static List<Condition> observed(RingRiftCluster cluster, ClusterObservation seen, Instant now) {
+        List<Condition> previous = cluster.knownStatus().conditions();
+        var conditions = new Conditions(previous, cluster.getMetadata().getGeneration(), now);
+        previous.forEach(condition -> conditions.keep(condition.getType()));
+        leaderElected(conditions, seen);
+        DataLossCondition.put(conditions, cluster, seen);
+        DisksCondition.put(conditions, seen);
+        return conditions.list();
+    }
+
     /** Where the operator could not do its work; it tries again. */
     static List<Condition> failed(List<Condition> previous, long generation, String words, Instant now) {
         var conditions = new Conditions(previous, generation, now);
@@ -144,6 +156,7 @@ final class ClusterConditions {
                     "PodsNotReady",
                     ready + " of " + facts.replicas() + " pods are ready."
                             + why.or(this::startTroubles)
+                                    .or(() -> described(seen.unready()))
                                     .map(words -> " " + words)
                                     .orElse("")));
         }
@@ -169,7 +182,7 @@ final class ClusterConditions {
                     true,
                     "AllMembersReady",
                     "All " + facts.replicas() + " members are ready in stage " + facts.stage() + "; "
-                            + leadershipSentence());
+                            + leadershipSentence(seen));
         } else {
             conditions.put(READY, false, pending.getFirst().word(), all(pending));
         }
@@ -200,12 +213,7 @@ final class ClusterConditions {
                 converged,
                 converged ? "AllAgentsAgree" : reached ? "ViewsDiffer" : "ConfigurationSpreading",
                 convergenceSentence() + views);
-        boolean leads = facts.leader().isPresent();
-        conditions.put(
-                LEADER_ELECTED,
-                leads,
-                leads ? "Elected" : "NoLeader",
-                leads ? sentence(leadershipSentence()) : "No leader is elected.");
+        leaderElected(conditions, seen);
         conditions.put(SPEC_ACCEPTED, true, "Valid", "The resource is valid.");
         templateRefusal()
                 .ifPresentOrElse(
@@ -254,6 +262,17 @@ final class ClusterConditions {
         }
     }
 
+    private static void leaderElected(Conditions conditions, ClusterObservation seen) {
+        boolean leads = seen.leadership()
+                .flatMap(ClusterObservation.ObservedLeadership::leader)
+                .isPresent();
+        conditions.put(
+                LEADER_ELECTED,
+                leads,
+                leads ? "Elected" : "NoLeader",
+                leads ? sentence(leadershipSentence(seen)) : "No leader is elected.");
+    }
+
     private boolean raftDecides() {
         int stage = facts.decision().assignment().decidingStage();
         return facts.cluster().getSpec().modesAt(stage).consensus() != ConsensusMode.BULLY;
@@ -291,7 +310,10 @@ final class ClusterConditions {
 
     /** Which pods do not come or do not start, and why, those with the same reason together. */
     private Optional<String> startTroubles() {
-        Map<String, String> reasons = seen.troubles();
+        return described(seen.troubles());
+    }
+
+    private Optional<String> described(Map<String, String> reasons) {
         List<String> affected =
                 seen.members().stream().filter(reasons::containsKey).toList();
         return affected.isEmpty() ? Optional.empty() : Optional.of(sentence(Absences.describe(affected, reasons)));
@@ -345,7 +367,7 @@ final class ClusterConditions {
                 + "; waiting for " + Absences.names(waiting) + ".";
     }
 
-    private String leadershipSentence() {
+    private static String leadershipSentence(ClusterObservation seen) {
         return seen.leadership()
                 .filter(leadership -> leadership.leader().isPresent())
                 .map(leadership -> leadership.leader().get() + " leads under epoch " + leadership.epoch()

@@ -38,10 +38,13 @@ public final class StatusReport {
                 facts.resourceGeneration(),
                 facts.stage(),
                 phase,
-                summary(facts),
+                summary(facts.stage(), facts.cluster(), facts.observation()),
                 facts.rollout(),
                 membership(facts.observation()),
-                consensus(facts, previous.consensus()),
+                consensus(
+                        facts.observation(),
+                        facts.decision().assignment().base().voters(),
+                        previous.consensus()),
                 previous.replicatedState(),
                 facts.observation().podCount(),
                 facts.observation().readyPods(),
@@ -61,6 +64,30 @@ public final class StatusReport {
                 .phase(Phase.DEGRADED)
                 .selector(selector(cluster))
                 .conditions(ClusterConditions.refused(previous.conditions(), generation, problems, now))
+                .build();
+    }
+
+    /** The status of a refused resource that has run before, with what its pods and agents show now. */
+    public static RingRiftClusterStatus observed(RingRiftCluster cluster, ClusterObservation seen, Instant now) {
+        RingRiftClusterStatus previous = cluster.knownStatus();
+        // One that the refused spec raises has reached no agent.
+        int recoveryGeneration = Optional.ofNullable(previous.replicatedState())
+                .map(ReplicatedStateStatus::recoveryGeneration)
+                .orElse(cluster.getSpec().consensus().recoveryGeneration());
+        ReplicatedStateStatus state =
+                StateMemory.next(previous.replicatedState(), recoveryGeneration, cluster.acknowledgedLoss(), seen, now);
+        var remembering = new RingRiftCluster();
+        remembering.setMetadata(cluster.getMetadata());
+        remembering.setSpec(cluster.getSpec());
+        remembering.setStatus(previous.withReplicatedState(state));
+        return previous.with()
+                .summary(summary(previous.stage(), cluster, seen))
+                .membership(membership(seen))
+                .consensus(consensus(seen, previous.rollout().voters(), previous.consensus()))
+                .replicatedState(state)
+                .replicas(seen.podCount())
+                .readyReplicas(seen.readyPods())
+                .conditions(ClusterConditions.observed(remembering, seen, now))
                 .build();
     }
 
@@ -157,11 +184,10 @@ public final class StatusReport {
         return RingRiftCluster.GROUP + "/cluster=" + cluster.getMetadata().getName();
     }
 
-    private static Summary summary(Facts facts) {
+    private static Summary summary(Integer stage, RingRiftCluster cluster, ClusterObservation seen) {
+        String ofAll = "/" + seen.members().size();
         return new Summary(
-                stage(facts.stage(), facts.cluster().getSpec().stage()),
-                facts.observation().readyPods() + "/" + facts.replicas(),
-                membersAlive(facts.observation()) + "/" + facts.replicas());
+                stage(stage, cluster.getSpec().stage()), seen.readyPods() + ofAll, membersAlive(seen) + ofAll);
     }
 
     /** A new stage and its short text are never seen apart. */
@@ -211,24 +237,23 @@ public final class StatusReport {
     }
 
     /** The epoch is the fencing token: an agent that has lost its memory must not make it go back. */
-    private static ConsensusStatus consensus(Facts facts, ConsensusStatus previous) {
+    private static ConsensusStatus consensus(
+            ClusterObservation observation, List<String> assigned, ConsensusStatus previous) {
         Long highest = previous == null ? null : previous.epoch();
-        Optional<ObservedLeadership> leadership = facts.observation().leadership();
+        Optional<ObservedLeadership> leadership = observation.leadership();
         long seen = leadership.map(ObservedLeadership::epoch).orElse(0L);
         if (highest == null && leadership.isEmpty()) {
             return null;
         }
         Optional<ObservedLeadership> holding = leadership.filter(ignored -> highest == null || seen >= highest);
         return new ConsensusStatus(
-                facts.observation()
-                        .majority(report -> report.modes().consensus())
-                        .orElse(null),
+                observation.majority(report -> report.modes().consensus()).orElse(null),
                 holding.flatMap(ObservedLeadership::leader).orElse(null),
                 highest == null ? seen : Math.max(highest, seen),
                 holding.flatMap(ObservedLeadership::source).orElse(null),
-                facts.observation().term(),
-                voters(facts),
-                facts.observation().reports().stream().anyMatch(AgentReport::raftFallbackActive));
+                observation.term(),
+                voters(observation, assigned),
+                observation.reports().stream().anyMatch(AgentReport::raftFallbackActive));
     }
 
     /** What was recorded, unless somebody leads under a higher epoch, or under that one and nobody did. */
@@ -252,9 +277,9 @@ public final class StatusReport {
     }
 
     /** Raft's own word where it runs, else who would vote. */
-    private static List<String> voters(Facts facts) {
-        List<String> voting = facts.observation().voters();
-        return voting.isEmpty() ? facts.decision().assignment().base().voters() : voting;
+    private static List<String> voters(ClusterObservation observation, List<String> assigned) {
+        List<String> voting = observation.voters();
+        return voting.isEmpty() ? assigned : voting;
     }
 
     /** A walk is recorded with its decision; that the cluster came to be is seen when every agent has acknowledged. */

@@ -69,6 +69,8 @@ class SpecValidatorTest {
                 "{stage: 0, rollout: {steps: ['101%']}} | spec.rollout.steps contains 101%",
                 "{stage: 0, ports: {http: 7947}} | spec.ports has http 7947, swim 7947 and raft 4321: they must differ",
                 "{stage: 0, agent: {resources: {limits: {memory: 32Mi}}}} | limits.memory is 32Mi: an agent needs at least 64Mi",
+                "{stage: 3, agent: {resources: {limits: {memory: 64Mi}}}} | with Raft an agent needs at least 80Mi",
+                "{stage: 0, consensus: {mode: raft}, agent: {resources: {limits: {memory: 64Mi}}}} | limits.memory is 64Mi",
                 "{stage: 0, ports: {raft: 65536}} | spec.ports.raft is 65536",
                 "{stage: 0, template: {spec: {containers: [{name: ringrift-agent}]}}} | a container ringrift-agent",
                 "{stage: 0, template: {spec: {initContainers: [{name: ringrift-agent}]}}} | a container ringrift-agent",

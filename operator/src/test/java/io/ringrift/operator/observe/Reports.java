@@ -96,6 +96,7 @@ public final class Reports {
                 touched,
                 true,
                 true,
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -10,6 +10,7 @@ import static io.ringrift.operator.observe.Reports.withRaft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.ReplicatedStateStatus;
@@ -20,6 +21,7 @@ import io.ringrift.operator.api.RolloutStatus;
 import io.ringrift.operator.desired.Obstacle;
 import io.ringrift.operator.observe.AgentReport;
 import io.ringrift.operator.observe.ClusterObservation;
+import io.ringrift.operator.observe.PodObservation;
 import io.ringrift.operator.roll.RollProgress;
 import io.ringrift.operator.rollout.Assignment;
 import io.ringrift.operator.rollout.Decision;
@@ -472,6 +474,46 @@ class StatusReportTest {
         assertThat(condition(status, "SpecAccepted").getMessage())
                 .isEqualTo("spec.stage is 7; and more. What runs stays as it is.");
         assertThat(condition(status, "Ready").getStatus()).isEqualTo("False");
+    }
+
+    @Test
+    void aRefusedSpecShowsWhatBecomesOfItsPodsAndThenRests() {
+        List<String> problems = List.of("spec.stage is 7");
+        RingRiftClusterStatus before = report(cluster("{stage: 0}", null), allHealthy(), NOW);
+        RingRiftClusterStatus refused = StatusReport.refused(cluster("{stage: 0}", before), problems, NOW);
+
+        RingRiftClusterStatus status = StatusReport.observed(cluster("{stage: 0}", refused), NONE, NOW);
+
+        assertThat(status.consensus().leader()).isNull();
+        assertThat(status.summary().alive()).isEqualTo("0/3");
+        assertThat(condition(status, "LeaderElected").getStatus()).isEqualTo("False");
+        assertThat(condition(status, "Degraded").getReason()).isEqualTo("SpecRefused");
+        assertThat(StatusReport.refused(cluster("{stage: 0}", status), problems, LATER))
+                .isEqualTo(status);
+        assertThat(StatusReport.observed(cluster("{stage: 0}", status), NONE, LATER))
+                .isEqualTo(status);
+    }
+
+    @Test
+    void podsThatAreNotReadySayWhatTheyWaitFor() {
+        var pods = Map.of(
+                "demo-0",
+                        waiting(
+                                "status: {conditions: [{type: Ready, status: 'False', message: 'containers with unready status: [w]'}]}"),
+                "demo-1", waiting("spec: {nodeName: gpu-7}"));
+
+        RingRiftClusterStatus status =
+                report(cluster("{stage: 0}", null), new ClusterObservation(VOTERS, pods, Map.of()), NOW);
+
+        assertThat(condition(status, "Ready").getMessage())
+                .startsWith(
+                        "0 of 3 pods are ready. demo-0: containers with unready status: [w]; demo-1: node gpu-7 has not started it.");
+        assertThat(condition(status, "Degraded").getStatus()).isEqualTo("False");
+    }
+
+    private static PodObservation waiting(String yaml) {
+        return PodObservation.of(
+                Serialization.unmarshal("metadata: {name: p, creationTimestamp: '" + NOW + "'}\n" + yaml, Pod.class));
     }
 
     @Test
