@@ -24,6 +24,12 @@ final class Responder {
 
     private static final Set<String> COUNTED_METHODS = Set.of("GET", "HEAD", "POST", "PUT", "DELETE");
 
+    // As bytes: a String is checked and encoded anew for every answer.
+    private static final CharSequence JSON = HttpHeaders.createOptimized(Reply.JSON);
+    private static final CharSequence NO_STORE = HttpHeaders.createOptimized("no-store");
+    private static final CharSequence TYPE_OPTIONS = HttpHeaders.createOptimized("X-Content-Type-Options");
+    private static final CharSequence NO_SNIFF = HttpHeaders.createOptimized("nosniff");
+
     private final Metrics metrics;
     private final ConnectionGuard guard;
     private final Supplier<Duration> clock;
@@ -82,10 +88,12 @@ final class Responder {
         }
         Buffer content = document.content();
         response.setStatusCode(document.status())
-                .putHeader(HttpHeaders.CONTENT_TYPE, document.contentType())
+                .putHeader(
+                        HttpHeaders.CONTENT_TYPE,
+                        document.contentType().equals(Reply.JSON) ? JSON : document.contentType())
                 .putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(content.length()))
-                .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
-                .putHeader("X-Content-Type-Options", "nosniff");
+                .putHeader(HttpHeaders.CACHE_CONTROL, NO_STORE)
+                .putHeader(TYPE_OPTIONS, NO_SNIFF);
         guard.phase(exchange.connection(), Phase.SENDING);
         // What comes next may be the body or another request; nobody can tell, so the connection ends.
         boolean bodyMayNeverCome = !request.isEnded() && request.headers().contains(HttpHeaders.EXPECT);
@@ -93,26 +101,39 @@ final class Responder {
         if (last) {
             response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         }
-        // An answered request whose body still arrives stays in the phase SENDING: it may take a few seconds more, not
-        // for ever.
+        if (last || request.headers().contains(HttpHeaders.CONNECTION, HttpHeaders.CLOSE, true)) {
+            LingeringClose.of(exchange.connection());
+        }
         (request.method().equals(HttpMethod.HEAD) ? response.end() : send(response, content))
-                .onFailure(broken -> exchange.missed())
-                .compose(sent -> {
-                    if (exchange.matters()) {
-                        guard.answered(exchange.connection(), exchange::missed);
-                    }
-                    if (last) {
-                        return exchange.connection().close();
-                    }
-                    return request.isEnded() ? Future.succeededFuture() : request.end();
-                })
-                .onSuccess(over -> {
-                    if (guard.phase(exchange.connection())
-                            .filter(Phase.SENDING::equals)
-                            .isPresent()) {
-                        guard.phase(exchange.connection(), Phase.IDLE);
+                .onComplete((nothing, broken) -> {
+                    if (broken == null) {
+                        sent(exchange, last);
+                    } else {
+                        exchange.missed();
                     }
                 });
+    }
+
+    /** @param last the connection ends with this answer */
+    private void sent(Exchange exchange, boolean last) {
+        if (exchange.matters()) {
+            guard.answered(exchange.connection(), exchange::missed);
+        }
+        if (last) {
+            exchange.connection().close();
+        } else if (exchange.request().isEnded()) {
+            idle(exchange);
+        } else {
+            // Its body still arrives. In the phase SENDING that may take a few seconds more, not for ever.
+            exchange.request().end().onSuccess(over -> idle(exchange));
+        }
+    }
+
+    /** Unless the next request has begun. */
+    private void idle(Exchange exchange) {
+        if (guard.phase(exchange.connection()).orElse(null) == Phase.SENDING) {
+            guard.phase(exchange.connection(), Phase.IDLE);
+        }
     }
 
     /**
@@ -126,16 +147,16 @@ final class Responder {
         }
         boolean fits = content.length() <= SMALL_BYTES && !response.writeQueueFull();
         Future<Void> taken = fits ? response.end(content) : response.write(content);
-        return taken.onComplete(over -> unsentBytes -= content.length())
-                .compose(over -> fits ? Future.succeededFuture() : response.end());
+        taken.onComplete((nothing, broken) -> unsentBytes -= content.length());
+        return fits ? taken : taken.compose(over -> response.end());
     }
 
     private void growing(Exchange exchange, Reply.Growing growing) {
         HttpServerResponse response = exchange.request().response();
         count(exchange, 200);
         response.putHeader(HttpHeaders.CONTENT_TYPE, growing.contentType())
-                .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
-                .putHeader("X-Content-Type-Options", "nosniff")
+                .putHeader(HttpHeaders.CACHE_CONTROL, NO_STORE)
+                .putHeader(TYPE_OPTIONS, NO_SNIFF)
                 .setChunked(true);
         if (exchange.request().method().equals(HttpMethod.HEAD)) {
             guard.phase(exchange.connection(), Phase.IDLE);
@@ -171,7 +192,7 @@ final class Responder {
         HttpServerResponse response = exchange.request().response();
         count(exchange, 200);
         response.putHeader(HttpHeaders.CONTENT_TYPE, stream.contentType())
-                .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
+                .putHeader(HttpHeaders.CACHE_CONTROL, NO_STORE)
                 .putHeader("X-Accel-Buffering", "no");
         if (exchange.request().method().equals(HttpMethod.HEAD)) {
             guard.phase(exchange.connection(), Phase.IDLE);

@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpRequest;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -119,6 +121,33 @@ class TlsServerTest {
                     .isGreaterThan(Instant.now().getEpochSecond());
             assertThat(TestAgent.json(agent.get("/status")).getInstant("certificate_not_after"))
                     .isEqualTo(shown(agent, "first.d"));
+        }
+    }
+
+    @Test
+    void aClientThatWantsOneAnswerGetsTheTimeToCloseFirst() throws Exception {
+        try (TestAgent agent = start()) {
+            var trust = TlsMaterial.check(agent.vertx, TestAgent.await(TlsFiles.read(agent.vertx, dir)))
+                    .client()
+                    .getTrustOptions();
+            SSLContext tls = SSLContext.getInstance("TLS");
+            tls.init(null, trust.getTrustManagerFactory(agent.vertx).getTrustManagers(), null);
+            String request = "GET /health/live HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
+            // Several, because the first ones are slow in any case.
+            for (int i = 0; i < 10; i++) {
+                try (var socket = tls.getSocketFactory().createSocket("127.0.0.2", agent.port())) {
+                    socket.setSoTimeout(20_000);
+                    socket.getOutputStream().write(request.charAt(0));
+                    long asked = System.nanoTime();
+                    socket.getOutputStream().write(request.substring(1).getBytes(StandardCharsets.US_ASCII));
+
+                    assertThat(socket.getInputStream().readAllBytes())
+                            .asString(StandardCharsets.UTF_8)
+                            .startsWith("HTTP/1.1 200");
+                    assertThat(Duration.ofNanos(System.nanoTime() - asked))
+                            .isGreaterThanOrEqualTo(Duration.ofMillis(LingeringClose.MILLIS));
+                }
+            }
         }
     }
 
