@@ -53,6 +53,9 @@ final class Reconciliation {
     /** The watch brings the newer version within a moment. */
     static final Duration LOOK_AGAIN = Duration.ofMillis(25);
 
+    /** Nothing tells when the API server has answered a slow request. */
+    private static final Duration LOOK_FOR_ANSWERS = Duration.ofSeconds(1);
+
     /** What others have to make room for, or to allow, is not watched. */
     private static final Duration LOOK_FOR_OBSTACLES = Duration.ofSeconds(10);
 
@@ -121,6 +124,11 @@ final class Reconciliation {
         Plan plan = record(decide());
         announce(plan, drained);
         Acted acted = act(plan);
+        if (acted.obstacles().stream().anyMatch(Obstacle::isUnanswered)) {
+            // A report would claim that the objects are as they should be, or that they are refused.
+            followLeader();
+            return Optional.of(LOOK_FOR_ANSWERS);
+        }
         // Before every agent was asked once nobody can say how the cluster is; what was recorded stands until then.
         return replies.isPresent()
                 ? report(plan, acted)
@@ -133,8 +141,7 @@ final class Reconciliation {
         if (replies.isEmpty()) {
             return;
         }
-        PodPatch.labels(observed(), leaderless())
-                .forEach(patch -> tools.podPatcher().patch(model.namespace(), patch));
+        tools.podPatcher().patch(model.namespace(), PodPatch.labels(observed(), leaderless()));
     }
 
     private Duration leaderless() {
@@ -207,9 +214,7 @@ final class Reconciliation {
                 secrets,
                 tools.podMonitors().supported(model.namespace()));
         List<Obstacle> obstacles = new ArrayList<>(tools.objects().apply(model, desired, stored, context));
-        tools.injector()
-                .reconcile(model, cluster, workload)
-                .ifPresent(words -> obstacles.add(new Obstacle("StatefulSet", cluster.workloadName(), false, words)));
+        tools.injector().reconcile(model, cluster, workload).ifPresent(obstacles::add);
         tools.announce(plan.recorded(), secrets);
         if (!known) {
             tell(plan.documents(), secrets);
@@ -237,10 +242,14 @@ final class Reconciliation {
                 plan.assignment(),
                 handedOut,
                 tools.clock().instant());
-        Stream.concat(
-                        patches.now().stream(),
-                        PodPatch.votes(model, context.getSecondaryResourcesAsStream(Pod.class)).stream())
-                .forEach(patch -> tools.podPatcher().patch(model.namespace(), patch));
+        boolean patched = tools.podPatcher()
+                .patch(
+                        model.namespace(),
+                        Stream.concat(
+                                        patches.now().stream(),
+                                        PodPatch.votes(model, context.getSecondaryResourcesAsStream(Pod.class))
+                                                .stream())
+                                .toList());
         Optional<Placement> placement = plan.electorate()
                 .filter(electorate -> !electorate.everybody())
                 .map(electorate -> Placement.of(electorate.electors(), seen));
@@ -277,6 +286,7 @@ final class Reconciliation {
                 StatusReport.recheck(report),
                 Optional.of(LOOK_FOR_OBSTACLES).filter(any -> !acted.obstacles().isEmpty()),
                 patches.recheck(),
+                Optional.of(LOOK_FOR_ANSWERS).filter(any -> !patched),
                 rolled.recheck(),
                 SidecarInjector.recheck(workload));
     }

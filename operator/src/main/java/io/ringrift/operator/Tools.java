@@ -65,11 +65,11 @@ record Tools(
                 objects,
                 new ClusterObserver(objects, parts.agentImage()),
                 new PodMonitors(parts.client(), parts.clock()),
-                new PodPatcher(parts.client()),
+                new PodPatcher(parts.client(), parts.clock()),
                 new PodRoller(parts.client(), parts.agents(), parts.clock()),
                 new VoterMoves(parts.client(), parts.clock()),
                 new LeaderDrainer(parts.agents(), parts.clock()),
-                new SidecarInjector(parts.client()),
+                new SidecarInjector(parts.client(), parts.clock()),
                 new Statuses(
                         new StatusWriter(parts.client(), ObjectApplier.FIELD_MANAGER),
                         events,

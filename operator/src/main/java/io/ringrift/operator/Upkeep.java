@@ -78,27 +78,29 @@ final class Upkeep {
         tools.drainer()
                 .drain(id, seen, model.spec().ports().http())
                 .ifPresent(news -> tools.events().publish(refused, news));
-        keepObjects(
+        boolean kept = keepObjects(
                 model,
                 seen,
                 replies.map(asked -> Electorates.of(model, refused.getStatus().stage(), seen)));
         if (replies.isEmpty()) {
             return Optional.empty();
         }
-        PodPatch.labels(seen, StatusReport.leaderless(refused.getStatus(), now))
-                .forEach(patch -> tools.podPatcher().patch(model.namespace(), patch));
+        boolean patched = tools.podPatcher()
+                .patch(model.namespace(), PodPatch.labels(seen, StatusReport.leaderless(refused.getStatus(), now)));
         tools.statuses().write(refused, StatusReport.observed(refused, seen, now), context);
-        return seen.leadership()
-                        .flatMap(ClusterObservation.ObservedLeadership::leader)
-                        .isPresent()
-                ? Optional.empty()
-                : Optional.of(PodPatch.BETWEEN_LEADERS);
+        boolean leads = seen.leadership()
+                .flatMap(ClusterObservation.ObservedLeadership::leader)
+                .isPresent();
+        return leads && patched && kept ? Optional.empty() : Optional.of(PodPatch.BETWEEN_LEADERS);
     }
 
-    private void keepObjects(ClusterModel model, ClusterObservation seen, Optional<Electorate> electorate) {
+    /** Whether all are as they should be. */
+    private boolean keepObjects(ClusterModel model, ClusterObservation seen, Optional<Electorate> electorate) {
         Map<String, Secret> stored = tools.objects().secrets(model).get();
         ClusterSecrets secrets = tools.secrets(cluster, model, stored, seen, now);
-        tools.objects().apply(model, DesiredObjects.upkeep(model, electorate, secrets), stored, context);
+        boolean kept = tools.objects()
+                .apply(model, DesiredObjects.upkeep(model, electorate, secrets), stored, context)
+                .isEmpty();
         tools.announce(cluster, secrets);
         Map<String, AgentDocument> nothingNew = model.members().stream()
                 .collect(Collectors.toMap(member -> member, member -> AgentDocument.credentialOnly(secrets.token())));
@@ -109,5 +111,6 @@ final class Upkeep {
                         ClusterObserver.endpoints(model, seen, secrets),
                         secrets.authorityCertificate(),
                         nothingNew);
+        return kept;
     }
 }

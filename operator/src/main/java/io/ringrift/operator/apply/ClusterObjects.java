@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,8 +38,7 @@ public final class ClusterObjects {
 
     private final KubernetesClient client;
     private final ObjectApplier applier;
-    private final InstantSource clock;
-    private final Refusals refusals = new Refusals();
+    private final ObjectWrites writes;
     private final Claims claims;
 
     /** @param client with the rights to get, create and patch all that a cluster consists of */
@@ -48,7 +46,7 @@ public final class ClusterObjects {
         this.client = client;
         this.applier = new ObjectApplier(client);
         this.claims = new Claims(client);
-        this.clock = clock;
+        this.writes = new ObjectWrites(clock);
     }
 
     /**
@@ -62,21 +60,13 @@ public final class ClusterObjects {
                 .map(name -> CompletableFuture.supplyAsync(() -> secret(model, name), Thread::startVirtualThread))
                 .toList();
         return () -> reading.stream()
-                .flatMap(secret -> read(secret).stream())
+                .flatMap(secret -> SlowRequests.result(secret).stream())
                 .collect(Collectors.toMap(secret -> secret.getMetadata().getName(), secret -> secret));
     }
 
     private Optional<Secret> secret(ClusterModel model, String name) {
         return Optional.ofNullable(
                 client.secrets().inNamespace(model.namespace()).withName(name).get());
-    }
-
-    private static Optional<Secret> read(CompletableFuture<Optional<Secret>> reading) {
-        try {
-            return reading.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof KubernetesClientException refused ? refused : e;
-        }
     }
 
     /** One of the cluster's watched objects as it was seen last. */
@@ -122,26 +112,15 @@ public final class ClusterObjects {
 
     private <T extends HasMetadata> Optional<Obstacle> apply(
             ClusterModel model, T wanted, Map<String, Secret> secrets, Context<RingRiftCluster> context) {
-        Optional<String> known = refusals.known(wanted, clock.instant());
-        if (known.isPresent()) {
-            return Optional.of(Obstacle.refused(wanted, known.get()));
-        }
-        try {
+        return writes.attempt(wanted, () -> {
             Optional<T> live = find(wanted, secrets, context);
             Optional<String> stranger = live.flatMap(object -> Ownership.stranger(model, object));
             if (stranger.isPresent()) {
                 return Optional.of(Obstacle.taken(wanted, stranger.get()));
             }
-            applier.apply(wanted, live).ifPresent(now -> remember(now, live, context));
-            refusals.forget(wanted);
-            return Optional.empty();
-        } catch (KubernetesClientException e) {
-            if (!Refusals.isRefusal(e)) {
-                throw e;
-            }
-            refusals.remember(wanted, Refusals.words(e), clock.instant());
-            return Optional.of(Obstacle.refused(wanted, Refusals.words(e)));
-        }
+            return applier.request(wanted, live)
+                    .flatMap(request -> writes.write(wanted, request, now -> remember(now, live, context)));
+        });
     }
 
     /** Changes the named keys of a user's Secret and nothing else of it. Where it has changed meanwhile the next look decides anew. */

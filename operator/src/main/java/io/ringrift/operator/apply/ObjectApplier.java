@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * Applies what is wanted where it is not so already, as the field manager {@value #FIELD_MANAGER}. A request is made only if
@@ -35,18 +36,17 @@ public final class ObjectApplier {
 
     /** @param client with the rights to get and patch what will be applied */
     public ObjectApplier(KubernetesClient client) {
-        this.client = new OneTry(client);
+        this.client = new OneTry(client, ObjectWrites.TIMEOUT);
         this.json = client.getKubernetesSerialization();
     }
 
     /**
-     * Makes {@code live} what is wanted.
+     * The request that makes {@code live} what is wanted.
      *
      * @param live as it was read last; empty: it does not exist
-     * @return the object as it is now if a request was made; empty: everything was as wanted
-     * @throws io.fabric8.kubernetes.client.KubernetesClientException if the API server refused it
+     * @return empty: everything is as wanted. The request returns the object as it is then, and throws what the API server refuses it with
      */
-    public <T extends HasMetadata> Optional<T> apply(T wanted, Optional<T> live) {
+    public <T extends HasMetadata> Optional<Supplier<T>> request(T wanted, Optional<T> live) {
         ObjectNode tree = json.convertValue(wanted, ObjectNode.class);
         tree.remove("status");
         String digest = Digest.of(tree.toString());
@@ -57,11 +57,15 @@ public final class ObjectApplier {
             return Optional.empty();
         }
         T request = json.convertValue(tree, type(wanted));
+        return Optional.of(() -> apply(request, tree, digest, live.isPresent()));
+    }
+
+    private <T extends HasMetadata> T apply(T request, ObjectNode tree, String digest, boolean exists) {
         T applied = client.call(oneTry -> {
             var applying = oneTry.resource(request).fieldManager(FIELD_MANAGER);
             // Whoever makes an object of that name in this very moment keeps it: only what is known to be ours is
             // forced.
-            return (live.isPresent() ? applying.forceConflicts() : applying).serverSideApply();
+            return (exists ? applying.forceConflicts() : applying).serverSideApply();
         });
         Set<String> remaining = Drift.paths(tree, json.convertValue(applied, JsonNode.class));
         if (remaining.isEmpty()) {
@@ -73,7 +77,7 @@ public final class ObjectApplier {
             }
             rewritten.put(applied.getMetadata().getUid(), new Rewritten(digest, remaining));
         }
-        return Optional.of(applied);
+        return applied;
     }
 
     private boolean isAsWanted(ObjectNode wanted, String digest, HasMetadata live) {

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.NamespacedKubernetesClient;
 import io.fabric8.kubernetes.client.RequestConfig;
 import io.fabric8.kubernetes.client.RequestConfigBuilder;
+import java.time.Duration;
 import java.util.function.Function;
 
 /**
@@ -15,9 +16,14 @@ final class OneTry {
     private final RequestConfig once;
 
     OneTry(KubernetesClient client) {
+        this(client, Duration.ofMillis(client.getConfiguration().getRequestTimeout()));
+    }
+
+    OneTry(KubernetesClient client, Duration timeout) {
         this.client = client;
         this.once = new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
                 .withRequestRetryBackoffLimit(0)
+                .withRequestTimeout(Math.toIntExact(timeout.toMillis()))
                 .build();
     }
 

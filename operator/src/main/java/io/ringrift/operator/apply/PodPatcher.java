@@ -9,6 +9,8 @@ import io.ringrift.operator.desired.Labels;
 import io.ringrift.operator.observe.PodObservation;
 import io.vertx.core.json.JsonObject;
 import java.net.HttpURLConnection;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.Set;
 
 /** Does what {@link PodPatch} says. */
@@ -19,15 +21,28 @@ public final class PodPatcher {
     private static final Set<Integer> GONE =
             Set.of(HttpURLConnection.HTTP_NOT_FOUND, HttpURLConnection.HTTP_CONFLICT, OTHER_POD);
 
-    private final KubernetesClient client;
+    private final OneTry client;
+    private final SlowRequests requests;
 
     /** @param client with the right to patch pods */
-    public PodPatcher(KubernetesClient client) {
-        this.client = client;
+    public PodPatcher(KubernetesClient client, InstantSource clock) {
+        this.client = new OneTry(client);
+        this.requests = new SlowRequests(clock);
+    }
+
+    /** Patches in this order. False: the API server is slow with one, and the rest is left to the next look. */
+    public boolean patch(String namespace, List<PodPatch> patches) {
+        return patches.stream()
+                .allMatch(patch -> requests.call(
+                                new ObjectKey(namespace, "Pod", patch.pod().name()), () -> {
+                                    send(namespace, patch);
+                                    return patch;
+                                })
+                        .isPresent());
     }
 
     /** A pod that is gone, or another by now, is left alone. */
-    public void patch(String namespace, PodPatch patch) {
+    private void send(String namespace, PodPatch patch) {
         JsonObject metadata = new JsonObject().put("uid", patch.pod().uid());
         switch (patch) {
             case PodPatch.TakeLeaderLabel take -> metadata.put("labels", new JsonObject().putNull(Labels.ROLE));
@@ -41,12 +56,12 @@ public final class PodPatcher {
                         new JsonObject().put(PodObservation.TOUCH_ANNOTATION, Long.toString(touch.generation())));
         }
         try {
-            client.resources(Pod.class)
+            client.call(once -> once.resources(Pod.class)
                     .inNamespace(namespace)
                     .withName(patch.pod().name())
                     .patch(
                             PatchContext.of(PatchType.JSON_MERGE),
-                            new JsonObject().put("metadata", metadata).encode());
+                            new JsonObject().put("metadata", metadata).encode()));
         } catch (KubernetesClientException e) {
             if (!GONE.contains(e.getCode())) {
                 throw e;

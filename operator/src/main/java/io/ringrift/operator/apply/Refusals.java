@@ -25,23 +25,14 @@ public final class Refusals {
      */
     private static final Set<Integer> TROUBLE_OF_THE_SERVERS = Set.of(0, 401, 429, 502, 503, 504);
 
-    private final Map<Key, Refused> refused = new LinkedHashMap<>() {
+    private final Map<ObjectKey, Refused> refused = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Key, Refused> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<ObjectKey, Refused> eldest) {
             return size() > MOST_REMEMBERED;
         }
     };
-
-    private record Key(String namespace, String kind, String name) {
-        static Key of(HasMetadata object) {
-            return new Key(
-                    object.getMetadata().getNamespace(),
-                    object.getKind(),
-                    object.getMetadata().getName());
-        }
-    }
 
     private record Refused(HasMetadata wanted, String words, Instant until) {}
 
@@ -66,16 +57,21 @@ public final class Refusals {
 
     /** The words with which exactly this was refused a moment ago. */
     synchronized Optional<String> known(HasMetadata wanted, Instant now) {
-        return Optional.ofNullable(refused.get(Key.of(wanted)))
+        return Optional.ofNullable(refused.get(ObjectKey.of(wanted)))
                 .filter(before -> before.wanted().equals(wanted) && now.isBefore(before.until()))
                 .map(Refused::words);
     }
 
+    /** The words with which anything of this name was refused last, however long ago. */
+    synchronized Optional<String> last(ObjectKey object) {
+        return Optional.ofNullable(refused.get(object)).map(Refused::words);
+    }
+
     synchronized void remember(HasMetadata wanted, String words, Instant now) {
-        refused.put(Key.of(wanted), new Refused(wanted, words, now.plus(TRY_AGAIN)));
+        refused.put(ObjectKey.of(wanted), new Refused(wanted, words, now.plus(TRY_AGAIN)));
     }
 
     synchronized void forget(HasMetadata wanted) {
-        refused.remove(Key.of(wanted));
+        refused.remove(ObjectKey.of(wanted));
     }
 }

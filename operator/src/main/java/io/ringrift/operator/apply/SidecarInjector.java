@@ -9,10 +9,12 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.desired.ClusterModel;
 import io.ringrift.operator.desired.ForeignWorkload;
 import io.ringrift.operator.desired.ForeignWorkload.State;
+import io.ringrift.operator.desired.Obstacle;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,11 +33,15 @@ public final class SidecarInjector {
     private static final Duration LOOK_AGAIN = Duration.ofSeconds(10);
 
     private final KubernetesClient client;
+    private final OneTry patches;
+    private final ObjectWrites writes;
     private final PatchContext apply;
 
     /** @param client with the rights to get and patch StatefulSets and to patch RingRiftClusters */
-    public SidecarInjector(KubernetesClient client) {
+    public SidecarInjector(KubernetesClient client, InstantSource clock) {
         this.client = client;
+        this.patches = new OneTry(client, ObjectWrites.TIMEOUT);
+        this.writes = new ObjectWrites(clock);
         this.apply = new PatchContext.Builder()
                 .withPatchType(PatchType.SERVER_SIDE_APPLY)
                 .withFieldManager(FIELD_MANAGER)
@@ -102,20 +108,29 @@ public final class SidecarInjector {
     /**
      * Puts the agent in where the owner has agreed, and takes it out where that no longer holds.
      *
-     * @return the API server's words if it refused
+     * @return why that is not done
      */
-    public Optional<String> reconcile(ClusterModel model, RingRiftCluster cluster, Optional<State> state) {
+    public Optional<Obstacle> reconcile(ClusterModel model, RingRiftCluster cluster, Optional<State> state) {
         return state.flatMap(known -> reconcile(model, cluster, known));
     }
 
-    private Optional<String> reconcile(ClusterModel model, RingRiftCluster cluster, State state) {
+    private Optional<Obstacle> reconcile(ClusterModel model, RingRiftCluster cluster, State state) {
         return switch (state) {
-            case State.NotPossible notPossible -> workload(cluster).flatMap(found -> takeOut(cluster, found));
+            case State.NotPossible notPossible ->
+                workload(cluster)
+                        .flatMap(found -> takeOut(cluster, found).map(words -> Obstacle.refused(found, words)));
             case State.Invited(StatefulSet workload) ->
                 ForeignWorkload.isApplied(model, workload)
                         ? Optional.empty()
-                        : patch(ForeignWorkload.withAgent(model, workload));
+                        : putIn(ForeignWorkload.withAgent(model, workload));
         };
+    }
+
+    private Optional<Obstacle> putIn(StatefulSet wanted) {
+        return writes.attempt(
+                wanted,
+                () -> writes.write(
+                        wanted, () -> patches.call(once -> once.resource(wanted).patch(apply, wanted)), written -> {}));
     }
 
     /** The API server refuses it where the owner's containers use what came with the agent, such as its volumes. */

@@ -21,6 +21,16 @@ public record Obstacle(String kind, String name, boolean taken, String words) {
         return new Obstacle(object.getKind(), object.getMetadata().getName(), false, words);
     }
 
+    /** The API server has not answered yet, which is nothing to tell of so far. */
+    public static Obstacle unanswered(HasMetadata object) {
+        return refused(object, "");
+    }
+
+    /** Whether it is {@link #unanswered}. */
+    public boolean isUnanswered() {
+        return words.isEmpty();
+    }
+
     /** Whether it is the workload itself: what is said of it is about the user's template. */
     public boolean isWorkload() {
         return kind.equals("StatefulSet");
