@@ -20,7 +20,9 @@ import java.util.concurrent.TimeUnit;
  * Used while the image is built, with neither network nor tools beyond the JDK.
  */
 record Training(Path home, String name, Map<String, String> environment) {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    /** Beside the tests an image is built at the lowest priority, and may get next to no processor for minutes. */
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+
     private static final Set<Integer> GIVEN = new HashSet<>();
 
     /** What is asked of the running program, so that the classes it needs are recorded. */
@@ -106,7 +108,7 @@ record Training(Path home, String name, Map<String, String> environment) {
     static int send(String method, URI uri, String body, String... headers) throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(uri)
                 .version(HttpClient.Version.HTTP_1_1)
-                .timeout(Duration.ofSeconds(30))
+                .timeout(PATIENCE)
                 .method(method, body.isEmpty() ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofString(body));
         if (headers.length > 0) {
             request.headers(headers);
