@@ -35,7 +35,10 @@ final class LingeringClose extends ChannelDuplexHandler {
     public void close(ChannelHandlerContext context, ChannelPromise closed) {
         closing = true;
         context.flush();
-        var _ = context.executor().schedule(() -> context.close(closed), MILLIS, TimeUnit.MILLISECONDS);
+        Runnable close = () -> {
+            var _ = context.close(closed);
+        };
+        var _ = context.executor().schedule(close, MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override
