@@ -46,9 +46,13 @@ final class LeaderNews {
 
     /** Whether requests are still held. */
     boolean isNews(Duration now, Duration patience) {
-        boolean arriving = !knewLeader
+        return interruption.isNews(now, patience);
+    }
+
+    /** Whether this agent is so new to its cluster that somebody may lead without its knowing. */
+    boolean isArriving(Duration now) {
+        return !knewLeader
                 && joined.filter(at -> now.minus(at).compareTo(ARRIVING) < 0).isPresent();
-        return arriving || interruption.isNews(now, patience);
     }
 
     /** Takes note of leaders that come and go. From any one thread. */

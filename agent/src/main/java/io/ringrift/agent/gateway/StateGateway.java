@@ -302,7 +302,7 @@ public final class StateGateway implements StateApi {
         Duration now = clock.get();
         news.missed(now);
         // Whoever would have to be told that nobody knows is held for longer: the next leader does know.
-        boolean hopeless = !delivery.uncertain && !news.isNews(now, patience.now());
+        boolean hopeless = !delivery.uncertain && !news.isNews(now, patience.now()) && !mayFindLeader(now);
         if (hopeless || now.compareTo(delivery.latest) >= 0) {
             (delivery.uncertain ? counters.unknown : counters.unavailable).increment();
             delivery.answer.fail(exception(why, delivery.uncertain));
@@ -314,6 +314,14 @@ public final class StateGateway implements StateApi {
             scheduled = true;
             vertx.setTimer(TRY_AGAIN_MILLIS, fired -> tryAgain());
         }
+    }
+
+    /** Not where disks are known to be lost: the client is to hear of that, and not to have its write end up in a new state. */
+    private boolean mayFindLeader(Duration now) {
+        AgentView.RaftView raft = view.get().raft();
+        boolean lossIsNew =
+                raft.lostState().filter(lost -> lost.since().isEmpty()).isPresent();
+        return news.isArriving(now) && !raft.dataLost() && !lossIsNew;
     }
 
     private void tryAgain() {

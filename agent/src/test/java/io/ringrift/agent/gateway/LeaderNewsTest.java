@@ -52,6 +52,6 @@ class LeaderNewsTest {
 
     private boolean holdsAt(int second) {
         news.missed(ofSeconds(second));
-        return news.isNews(ofSeconds(second), ofSeconds(3));
+        return news.isNews(ofSeconds(second), ofSeconds(3)) || news.isArriving(ofSeconds(second));
     }
 }
