@@ -100,7 +100,7 @@ class Agent:
 class Cluster:
     """Agents at stage 4, each a voter."""
 
-    def __init__(self, directory: Path, size: int, other_jars: Sequence[Path] = ()) -> None:
+    def __init__(self, directory: Path, size: int, other_jars: Sequence[Path] = (), profile: str = "steady") -> None:
         """:param other_jars: what the last of them run instead"""
         jars = [JAR] * (size - len(other_jars)) + list(other_jars)
         nodes = [f"n-{i}" for i in range(size)]
@@ -109,7 +109,7 @@ class Cluster:
             "RINGRIFT_PEERS": ",".join(f"{node}=127.0.0.1:{own[0]}" for node, own in zip(nodes, ports, strict=True)),
             "RINGRIFT_MEMBERSHIP_MODE": "swim",
             "RINGRIFT_CONSENSUS_MODE": "raft",
-            "RINGRIFT_RAFT_PROFILE": "steady",
+            "RINGRIFT_RAFT_PROFILE": profile,
             "RAFT_VOTERS": ",".join(nodes),
             "RINGRIFT_CLUSTER_AUTH_TOKEN": TOKEN,
         }

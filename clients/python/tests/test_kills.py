@@ -112,7 +112,9 @@ def test_each_piece_is_completed_once_whoever_dies(tmp_path: Path, request: pyte
     accepted, locks, leading = tmp_path / "accepted", tmp_path / "locks", tmp_path / "leading"
     accepted.touch()
 
-    with Cluster(tmp_path, 3).running() as cluster, ringrift.Client(cluster.urls, token=TOKEN) as client:
+    # Agents start again and again beside a dozen other processes: with short fixed times no leader would last.
+    agents = Cluster(tmp_path, 3, profile="throttled")
+    with agents.running() as cluster, ringrift.Client(cluster.urls, token=TOKEN) as client:
         crews = [
             Crew(cluster, workers, [sys.executable, "-c", WORKER, str(accepted), "1"]),
             Crew(cluster, 3, [sys.executable, "-c", LOCKER, str(locks)]),
