@@ -3,11 +3,9 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"flag"
 	"fmt"
-	"io"
 	"log"
 	"net/http"
 	"os"
@@ -18,6 +16,8 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"ringrift.io/bench/peers/kv"
 )
 
 // keys that each worker writes in turn: with 128 of them still half of what an agent's state may hold.
@@ -61,22 +61,7 @@ func agent(endpoint, token, value string, outstanding int) put {
 	client := &http.Client{Transport: transport}
 	body := []byte(`{"value": "` + value + `"}`)
 	return func(ctx context.Context, key string) error {
-		request, err := http.NewRequestWithContext(ctx, http.MethodPut, "http://"+endpoint+"/kv/"+key, bytes.NewReader(body))
-		if err != nil {
-			return err
-		}
-		request.Header.Set("Content-Type", "application/json")
-		request.Header.Set("Authorization", "Bearer "+token)
-		response, err := client.Do(request)
-		if err != nil {
-			return err
-		}
-		defer response.Body.Close()
-		answer, err := io.ReadAll(response.Body)
-		if err == nil && response.StatusCode != http.StatusOK {
-			err = fmt.Errorf("%d %s", response.StatusCode, answer)
-		}
-		return err
+		return kv.Put(ctx, client, "http://"+endpoint+"/kv/"+key, token, body)
 	}
 }
 

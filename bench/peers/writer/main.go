@@ -16,6 +16,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"ringrift.io/bench/peers/kv"
 )
 
 // patience is longer than an agent holds a request while nobody leads.
@@ -86,21 +88,7 @@ func (w *writer) run(running context.Context, every time.Duration) {
 }
 
 func (w *writer) put() error {
-	request, err := http.NewRequest(http.MethodPut, "https://"+w.host+"/kv/drain", strings.NewReader(`{"value": 1}`))
-	if err != nil {
-		return err
-	}
-	request.Header.Set("Authorization", "Bearer "+w.token)
-	response, err := w.client.Do(request)
-	if err != nil {
-		return err
-	}
-	defer response.Body.Close()
-	answer, err := io.ReadAll(response.Body)
-	if err == nil && response.StatusCode != http.StatusOK {
-		err = fmt.Errorf("%d %s", response.StatusCode, answer)
-	}
-	return err
+	return kv.Put(context.Background(), w.client, "https://"+w.host+"/kv/drain", w.token, []byte(`{"value": 1}`))
 }
 
 // report returns the exit status.
