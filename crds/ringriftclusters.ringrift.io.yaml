@@ -20,31 +20,24 @@ spec:
   - additionalPrinterColumns:
     - jsonPath: ".status.summary.stage"
       name: "Stage"
-      priority: 0
       type: "string"
     - jsonPath: ".status.membership.mode"
       name: "Membership"
-      priority: 0
       type: "string"
     - jsonPath: ".status.consensus.mode"
       name: "Consensus"
-      priority: 0
       type: "string"
     - jsonPath: ".status.summary.ready"
       name: "Ready"
-      priority: 0
       type: "string"
     - jsonPath: ".status.summary.alive"
       name: "Alive"
-      priority: 0
       type: "string"
     - jsonPath: ".status.consensus.leader"
       name: "Leader"
-      priority: 0
       type: "string"
     - jsonPath: ".metadata.creationTimestamp"
       name: "Age"
-      priority: 0
       type: "date"
     - jsonPath: ".status.consensus.epoch"
       name: "Epoch"

@@ -3,7 +3,8 @@
 upgrades what lies in crds/; kept because deleting a type deletes every object of it. */ -}}
 {{- $crd := .Files.Get "files/crd.yaml" | fromYaml -}}
 {{- $labels := merge (include "ringrift.labels" . | fromYaml) (default (dict) $crd.metadata.labels) -}}
-{{- $annotations := merge (dict "helm.sh/resource-policy" "keep") (default (dict) .Values.annotations) (default (dict) $crd.metadata.annotations) -}}
+{{- $gitOps := dict "argocd.argoproj.io/sync-options" "Prune=false,Delete=false" "kustomize.toolkit.fluxcd.io/prune" "disabled" -}}
+{{- $annotations := merge (dict "helm.sh/resource-policy" "keep") (default (dict) .Values.annotations) $gitOps (default (dict) $crd.metadata.annotations) -}}
 {{- $metadata := merge (dict "labels" $labels "annotations" $annotations) $crd.metadata -}}
 {{ toYaml (merge (dict "metadata" $metadata) $crd) }}
 {{- end }}

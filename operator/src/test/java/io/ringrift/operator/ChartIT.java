@@ -2,10 +2,15 @@ package io.ringrift.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringrift.operator.kube.KubeApi;
 import io.ringrift.operator.kube.KubeApi.Said;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -47,6 +52,16 @@ class ChartIT {
         String printed = helm("template", namespace, values + "}");
         Path objects = Files.writeString(directory.resolve("objects.yaml"), printed);
         assertThat(api.run("kubectl", "diff", "-f", objects.toString())).isEqualTo(new Said(0, ""));
+        JsonNode stored = new ObjectMapper()
+                .readTree(api.run("kubectl", "get", "-o=json", "-f", objects.toString())
+                        .output())
+                .get("items");
+        String[] documents = printed.substring("---\n".length()).split("\n---\n", -1);
+        assertThat(stored).hasSameSizeAs(documents);
+        for (int i = 0; i < documents.length; i++) {
+            assertThat(dropped("", Serialization.unmarshal(documents[i], JsonNode.class), stored.get(i)))
+                    .isEmpty();
+        }
 
         api.awaitServed();
         assertThat(api.run("kubectl", "apply", "-n", team, "-f", SAMPLES).status())
@@ -57,6 +72,21 @@ class ChartIT {
                         .lines())
                 .isNotEmpty()
                 .allMatch(line -> line.endsWith(" unchanged"));
+    }
+
+    /** Unlike kubectl, Argo CD compares without asking the API server: a 0 or a false that is not stored is a difference for ever. */
+    private static Stream<String> dropped(String path, JsonNode wanted, JsonNode stored) {
+        if (wanted.isObject()) {
+            return wanted.properties().stream()
+                    .flatMap(field ->
+                            dropped(path + "/" + field.getKey(), field.getValue(), stored.path(field.getKey())));
+        }
+        if (wanted.isArray()) {
+            return IntStream.range(0, wanted.size())
+                    .boxed()
+                    .flatMap(i -> dropped(path + "/" + i, wanted.get(i), stored.path(i)));
+        }
+        return stored.isMissingNode() ? Stream.of(path + ": " + wanted) : Stream.empty();
     }
 
     private static String helm(String verb, String... options) {

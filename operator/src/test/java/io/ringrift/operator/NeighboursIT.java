@@ -152,6 +152,21 @@ class NeighboursIT {
         }
     }
 
+    @Test
+    void aCredentialThatIsKeptInGitIsNotFoughtOver() {
+        Secret kept = client.resource(secret("flux-credential", Map.of("token", "MDEyMzQ1Njc4OWFiY2RlZgo=")))
+                .fieldManager("kustomize-controller")
+                .serverSideApply();
+        try (var cluster = new TestCluster(client, namespace, "flux")
+                .create("{stage: 0, replicas: 1}")
+                .run(1)) {
+            cluster.awaitCondition("Ready", "True");
+            assertThat(cluster.condition("Degraded").getMessage())
+                    .contains("Secret flux-credential, key token: has white space");
+            assertUnchanged(kept);
+        }
+    }
+
     /** A directive that stands in a manifest acts once and stays; one that was typed is removed. */
     @Test
     void aDirectiveThatIsKeptInGitActsOnce() {

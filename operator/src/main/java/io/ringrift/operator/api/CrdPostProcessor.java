@@ -188,7 +188,8 @@ public final class CrdPostProcessor implements CRDPostProcessor {
                 .withName(name)
                 .withType(type)
                 .withJsonPath(path)
-                .withPriority(priority)
+                // The API server does not store a 0, and Argo CD would show that as a difference for ever.
+                .withPriority(priority == 0 ? null : priority)
                 .build();
     }
 }

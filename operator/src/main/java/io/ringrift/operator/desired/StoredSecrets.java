@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -14,6 +15,9 @@ import java.util.TreeMap;
  * @param byName those that exist
  */
 record StoredSecrets(ClusterModel model, Map<String, Secret> byName) {
+    /** The field managers of Argo CD and Flux, which put back what is in Git. */
+    private static final Set<String> GITOPS = Set.of("argocd-controller", "kustomize-controller", "helm-controller");
+
     StoredSecrets {
         byName = Map.copyOf(byName);
     }
@@ -42,6 +46,8 @@ record StoredSecrets(ClusterModel model, Map<String, Secret> byName) {
         return get(name)
                 .filter(secret -> secret.getMetadata().getOwnerReferences().isEmpty())
                 .filter(secret -> !Boolean.TRUE.equals(secret.getImmutable()))
+                .filter(secret -> secret.getMetadata().getManagedFields().stream()
+                        .noneMatch(entry -> GITOPS.contains(String.valueOf(entry.getManager()))))
                 .isPresent();
     }
 
