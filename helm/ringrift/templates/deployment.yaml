@@ -21,7 +21,9 @@ spec:
       labels:
         {{- include "ringrift.joined" (list (include "ringrift.labels" . | fromYaml) .Values.podLabels (include "ringrift.selectorLabels" . | fromYaml)) | nindent 8 }}
       annotations:
-        {{- include "ringrift.joined" (list (dict "kubectl.kubernetes.io/default-container" "operator" "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes" "tmp") .Values.annotations .Values.podAnnotations) | nindent 8 }}
+        {{- /* A mesh's proxy would speak its own TLS to the agents' port, where no proxy answers. */}}
+        {{- $mesh := dict "traffic.sidecar.istio.io/excludeOutboundPorts" "8770" "config.linkerd.io/skip-outbound-ports" "8770" }}
+        {{- include "ringrift.joined" (list (dict "kubectl.kubernetes.io/default-container" "operator" "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes" "tmp") $mesh .Values.annotations .Values.podAnnotations) | nindent 8 }}
     spec:
       serviceAccountName: {{ include "ringrift.serviceAccountName" . }}
       automountServiceAccountToken: true

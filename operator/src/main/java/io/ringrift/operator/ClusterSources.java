@@ -1,11 +1,14 @@
 package io.ringrift.operator;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.config.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
 import io.javaoperatorsdk.operator.api.config.informer.InformerEventSourceConfiguration;
@@ -28,7 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * What wakes the reconciler beside the resource itself: objects that carry a cluster's label, and disruption budgets of anybody, because two
@@ -69,14 +71,22 @@ final class ClusterSources {
     }
 
     /**
-     * Kinds of which not even the first list has come from that namespace: what is there cannot be told from what is missing. Of late when the operator
-     * started while the API server was slow, and where it lacks a right.
+     * Whether the first list has come from that namespace for each kind that decisions rest on: until then, what is there cannot be told from what is
+     * missing. Objects of the other kinds are asked for one by one while their caches are empty.
+     *
+     * @throws KubernetesClientException if a list does not come because a right is missing, which an informer keeps to itself
      */
-    static List<String> unseen(String namespace, Context<RingRiftCluster> context) {
-        return Stream.concat(ClusterObjects.WATCHED.stream(), Stream.of(Pod.class))
-                .filter(kind -> !isSeen(kind, namespace, context))
-                .map(Class::getSimpleName)
-                .toList();
+    static boolean areFilled(String namespace, Context<RingRiftCluster> context) {
+        for (Class<? extends HasMetadata> kind : List.of(Pod.class, StatefulSet.class, ConfigMap.class)) {
+            if (!isSeen(kind, namespace, context)) {
+                context.getClient()
+                        .resources(kind)
+                        .inNamespace(namespace)
+                        .list(new ListOptionsBuilder().withLimit(1L).build());
+                return false;
+            }
+        }
+        return true;
     }
 
     private static boolean isSeen(

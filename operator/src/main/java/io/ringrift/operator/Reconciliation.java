@@ -3,6 +3,7 @@ package io.ringrift.operator;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.api.HooksSpec;
@@ -20,6 +21,7 @@ import io.ringrift.operator.desired.DesiredObjects;
 import io.ringrift.operator.desired.Electorate;
 import io.ringrift.operator.desired.ForeignWorkload;
 import io.ringrift.operator.desired.Obstacle;
+import io.ringrift.operator.desired.PlatformProblems;
 import io.ringrift.operator.desired.RuntimeConfig;
 import io.ringrift.operator.desired.RuntimeDocuments;
 import io.ringrift.operator.observe.AgentDocument;
@@ -36,7 +38,6 @@ import io.ringrift.operator.rollout.RolloutRecord;
 import io.ringrift.operator.status.Facts;
 import io.ringrift.operator.status.StateMemory;
 import io.ringrift.operator.status.StatusReport;
-import io.ringrift.operator.status.Transition;
 import io.ringrift.operator.status.Transitions;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,7 +55,7 @@ final class Reconciliation {
     static final Duration LOOK_AGAIN = Duration.ofMillis(25);
 
     /** Nothing tells when the API server has answered a slow request. */
-    private static final Duration LOOK_FOR_ANSWERS = Duration.ofSeconds(1);
+    static final Duration LOOK_FOR_ANSWERS = Duration.ofSeconds(1);
 
     /** What others have to make room for, or to allow, is not watched. */
     private static final Duration LOOK_FOR_OBSTACLES = Duration.ofSeconds(10);
@@ -119,10 +120,10 @@ final class Reconciliation {
         if (tools.injector().keep(cluster, workload)) {
             return Optional.of(LOOK_AGAIN);
         }
-        Optional<Transition> drained =
-                tools.drainer().drain(id, seen, model.spec().ports().http());
+        tools.drainer()
+                .drain(id, seen, model.spec().ports().http())
+                .ifPresent(news -> tools.events().publish(cluster, news));
         Plan plan = record(decide());
-        announce(plan, drained);
         Acted acted = act(plan);
         if (acted.obstacles().stream().anyMatch(Obstacle::isUnanswered)) {
             // A report would claim that the objects are as they should be, or that they are refused.
@@ -141,7 +142,11 @@ final class Reconciliation {
         if (replies.isEmpty()) {
             return;
         }
-        tools.podPatcher().patch(model.namespace(), PodPatch.labels(observed(), leaderless()));
+        try {
+            tools.podPatcher().patch(model.namespace(), PodPatch.labels(observed(), leaderless()));
+        } catch (KubernetesClientException unwell) {
+            // The caller has a failure of its own to tell, and looks again soon.
+        }
     }
 
     private Duration leaderless() {
@@ -175,9 +180,13 @@ final class Reconciliation {
                 decision,
                 RolloutRecord.write(decision, cluster.knownStatus().rollout(), now));
         RingRiftClusterStatus decided = StatusReport.decided(cluster, decision, rollout, state, seen, image, now);
-        RingRiftCluster recorded = StatusReport.tellsOnly(decided, cluster.getStatus())
-                ? cluster
-                : ForeignWorkload.sized(tools.statuses().store(cluster, decided, context), foreign);
+        RingRiftCluster recorded = cluster;
+        if (StatusReport.tellsOnly(decided, cluster.getStatus())) {
+            Transitions.of(decision).forEach(news -> tools.events().publish(cluster, news));
+        } else {
+            recorded = ForeignWorkload.sized(
+                    tools.statuses().write(cluster, decided, Transitions.of(decision), context), foreign);
+        }
         int stage = decision.assignment().decidingStage();
         return new Plan(
                 decision,
@@ -185,16 +194,6 @@ final class Reconciliation {
                 recorded,
                 RolloutPlanner.documents(model.remembering(state), decision.assignment()),
                 replies.map(asked -> Electorates.of(model, stage, seen)));
-    }
-
-    private void announce(Plan plan, Optional<Transition> drained) {
-        tools.statuses().announce(cluster, plan.recorded());
-        Stream.concat(drained.stream(), Transitions.of(plan.decision()).stream())
-                .forEach(news -> publish(plan, news));
-    }
-
-    private void publish(Plan plan, Transition transition) {
-        tools.events().publish(plan.recorded(), transition);
     }
 
     private Acted act(Plan plan) {
@@ -242,7 +241,7 @@ final class Reconciliation {
                 plan.assignment(),
                 handedOut,
                 tools.clock().instant());
-        boolean patched = tools.podPatcher()
+        Optional<Obstacle> unpatched = tools.podPatcher()
                 .patch(
                         model.namespace(),
                         Stream.concat(
@@ -260,7 +259,8 @@ final class Reconciliation {
                 plan.decision(),
                 plan.rollout(),
                 image,
-                acted.obstacles(),
+                Stream.concat(acted.obstacles().stream(), unpatched.filter(pod -> !pod.isUnanswered()).stream())
+                        .toList(),
                 warnings(acted.secrets()),
                 rolled.progress(),
                 workload,
@@ -270,7 +270,7 @@ final class Reconciliation {
         RingRiftCluster reported = tools.statuses().write(plan.recorded(), report, context);
         tools.metrics().silent(id, seen.silent().size());
         if (plan.decision().directiveDone()) {
-            RolloutAnnotation.remove(tools.client(), reported);
+            RolloutAnnotation.remove(tools.client(), tools.annotationWrites(), reported);
         }
         // Whoever has stopped voting may go now.
         boolean smaller = !plan.recorded().memberNames().equals(model.members());
@@ -286,7 +286,7 @@ final class Reconciliation {
                 StatusReport.recheck(report),
                 Optional.of(LOOK_FOR_OBSTACLES).filter(any -> !acted.obstacles().isEmpty()),
                 patches.recheck(),
-                Optional.of(LOOK_FOR_ANSWERS).filter(any -> !patched),
+                unpatched.map(pod -> pod.isUnanswered() ? LOOK_FOR_ANSWERS : LOOK_FOR_PODS),
                 rolled.recheck(),
                 SidecarInjector.recheck(workload));
     }
@@ -294,6 +294,7 @@ final class Reconciliation {
     private List<String> warnings(ClusterSecrets secrets) {
         return Stream.of(
                         secrets.problems().stream(),
+                        PlatformProblems.of(model, workload).stream(),
                         RolloutAnnotation.problem(cluster).stream(),
                         tools.hooks().trouble(id, model.spec().rollout().knownHooks()).stream(),
                         tools.observer().otherBudgets(model, context).stream())
@@ -304,11 +305,7 @@ final class Reconciliation {
     private PodRoller.Outcome roll(Plan plan, Optional<Placement> placement) {
         Optional<Misplaced> misplaced = placement
                 .filter(any -> model.spec().workloadRef() == null)
-                .flatMap(crowded -> tools.voterMoves()
-                        .find(
-                                model,
-                                crowded,
-                                seen.leadership().flatMap(ClusterObservation.ObservedLeadership::leader)));
+                .flatMap(crowded -> tools.voterMoves().find(model, crowded, seen.leader()));
         return tools.podRoller()
                 .roll(
                         id,
@@ -316,7 +313,7 @@ final class Reconciliation {
                                 .roll(model, seen, plan.decision(), context)
                                 .withMisplaced(misplaced),
                         news -> {
-                            publish(plan, news);
+                            tools.events().publish(plan.recorded(), news);
                             if (misplaced.isPresent() && news.reason().equals(PodRoller.EVICTED)) {
                                 tools.voterMoves().moved(model, placement.orElseThrow());
                             }

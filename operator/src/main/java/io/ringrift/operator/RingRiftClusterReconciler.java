@@ -20,6 +20,7 @@ import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.apply.ObjectApplier;
 import io.ringrift.operator.apply.Refusals;
 import io.ringrift.operator.apply.StatusWriter.StaleException;
+import io.ringrift.operator.apply.UnansweredException;
 import io.ringrift.operator.desired.ForeignWorkload;
 import io.ringrift.operator.desired.SpecValidator;
 import io.ringrift.operator.status.FormerCluster;
@@ -43,7 +44,7 @@ import java.util.stream.Collectors;
 // An API server that comes back is used within seconds: somebody may be waiting for a way back to stage 0.
 @GradualRetry(maxAttempts = -1, initialInterval = 1_000, intervalMultiplier = 2, maxInterval = 4_000)
 final class RingRiftClusterReconciler implements Reconciler<RingRiftCluster>, ConfigurableReconciler<RingRiftCluster> {
-    /** A cache that has nothing of a namespace yet fills in a moment, or when a right is given. */
+    /** A cache that has nothing of a namespace yet fills in a moment. */
     private static final Duration SEE_AGAIN = Duration.ofSeconds(2);
 
     private final Tools tools;
@@ -71,11 +72,11 @@ final class RingRiftClusterReconciler implements Reconciler<RingRiftCluster>, Co
 
     @Override
     public UpdateControl<RingRiftCluster> reconcile(RingRiftCluster stored, Context<RingRiftCluster> context) {
-        if (!ClusterSources.unseen(stored.getMetadata().getNamespace(), context).isEmpty()) {
-            return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(SEE_AGAIN);
-        }
         Optional<Reconciliation> look = Optional.empty();
         try {
+            if (!ClusterSources.areFilled(stored.getMetadata().getNamespace(), context)) {
+                return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(SEE_AGAIN);
+            }
             Optional<StatefulSet> foreign = tools.injector().workload(stored);
             RingRiftCluster cluster = ForeignWorkload.sized(stored, foreign);
             List<String> problems = problems(cluster);
@@ -92,8 +93,15 @@ final class RingRiftClusterReconciler implements Reconciler<RingRiftCluster>, Co
                     .rescheduleAfter(next.orElse(tools.agents().rest()));
         } catch (StaleException e) {
             return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(Reconciliation.LOOK_AGAIN);
+        } catch (UnansweredException e) {
+            look.ifPresent(Reconciliation::followLeader);
+            return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(Reconciliation.LOOK_FOR_ANSWERS);
         } catch (KubernetesClientException e) {
-            return later(stored, look, Refusals.words(e), context);
+            look.ifPresent(Reconciliation::followLeader);
+            return later(stored, Refusals.words(e), context);
+        } catch (RuntimeException defect) {
+            look.ifPresent(Reconciliation::followLeader);
+            throw defect;
         }
     }
 
@@ -111,11 +119,10 @@ final class RingRiftClusterReconciler implements Reconciler<RingRiftCluster>, Co
 
     /** The API server is away, or does not let the operator do something: no defect, so it takes a line in the log and no more. */
     private UpdateControl<RingRiftCluster> later(
-            RingRiftCluster cluster, Optional<Reconciliation> look, String words, Context<RingRiftCluster> context) {
+            RingRiftCluster cluster, String words, Context<RingRiftCluster> context) {
         Duration wait = troubles.met(cluster, words);
         tools.metrics().failing(ResourceID.fromResource(cluster), true);
         try {
-            look.ifPresent(Reconciliation::followLeader);
             report(cluster, words, context);
         } catch (KubernetesClientException | StaleException e) {
             // The next look tells it, or finds that it is over.

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RolloutStatus;
+import io.ringrift.operator.apply.ResourceWrites;
 import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.rollout.RolloutRequest.Directive;
 import io.vertx.core.json.JsonArray;
@@ -61,7 +62,7 @@ final class RolloutAnnotation {
     }
 
     /** Removes it once it was acted on, unless it is kept elsewhere, or the user has written another one meanwhile. */
-    static void remove(KubernetesClient client, RingRiftCluster cluster) {
+    static void remove(KubernetesClient client, ResourceWrites writes, RingRiftCluster cluster) {
         Optional<String> text = word(cluster);
         RingRiftCluster stored = client.resource(cluster).get();
         if (text.isEmpty() || stored == null || isKeptElsewhere(stored.getMetadata())) {
@@ -72,7 +73,8 @@ final class RolloutAnnotation {
                 .add(new JsonObject().put("op", "test").put("path", path).put("value", text.get()))
                 .add(new JsonObject().put("op", "remove").put("path", path));
         try {
-            client.resource(cluster).patch(PatchContext.of(PatchType.JSON), patch.encode());
+            writes.write(
+                    cluster, once -> once.resource(cluster).patch(PatchContext.of(PatchType.JSON), patch.encode()));
         } catch (KubernetesClientException e) {
             if (!OVERTAKEN.contains(e.getCode())) {
                 throw e;

@@ -12,6 +12,8 @@ import io.ringrift.operator.status.Transition;
 import io.ringrift.operator.status.Transitions;
 import io.ringrift.operator.telemetry.ClusterMetrics;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** Stores statuses where they have changed, and tells of what has changed in them: by Events and by metrics. May be called from any thread. */
 record Statuses(
@@ -24,37 +26,55 @@ record Statuses(
     /** Stores the status and tells of what has changed. */
     RingRiftCluster write(RingRiftCluster cluster, RingRiftClusterStatus status, Context<RingRiftCluster> context)
             throws StaleException {
-        RingRiftCluster written = store(cluster, status, context);
-        announce(cluster, written);
-        return written;
+        return write(cluster, status, List.of(), context);
+    }
+
+    /** The same, with news that are true once the status is stored. */
+    RingRiftCluster write(
+            RingRiftCluster cluster,
+            RingRiftClusterStatus status,
+            List<Transition> news,
+            Context<RingRiftCluster> context)
+            throws StaleException {
+        return store(cluster, status, context, written -> {
+            Transitions.between(cluster.knownStatus(), written.knownStatus())
+                    .forEach(transition -> events.publish(written, transition));
+            news.forEach(transition -> events.publish(written, transition));
+        });
+    }
+
+    /** Stores the status without an Event. */
+    RingRiftCluster store(RingRiftCluster cluster, RingRiftClusterStatus status, Context<RingRiftCluster> context)
+            throws StaleException {
+        return store(cluster, status, context, written -> {});
     }
 
     /** Writes nothing where nothing has changed. */
-    RingRiftCluster store(RingRiftCluster cluster, RingRiftClusterStatus status, Context<RingRiftCluster> context)
+    private RingRiftCluster store(
+            RingRiftCluster cluster,
+            RingRiftClusterStatus status,
+            Context<RingRiftCluster> context,
+            Consumer<RingRiftCluster> announce)
             throws StaleException {
         if (status.equals(cluster.getStatus())) {
             metrics.recorded(cluster, status, clock.instant());
+            announce.accept(cluster);
             return cluster;
         }
-        RingRiftCluster written = writer.write(cluster, status);
-        metrics.recorded(cluster, status, clock.instant());
-        formerClusters.note(written);
-        RecentChange.tell(context.eventSourceRetriever().getControllerEventSource(), written, cluster);
-        return written;
+        RingRiftCluster stored = writer.write(cluster, status, written -> {
+            metrics.recorded(cluster, status, clock.instant());
+            formerClusters.note(written);
+            announce.accept(written);
+        });
+        RecentChange.tell(context.eventSourceRetriever().getControllerEventSource(), stored, cluster);
+        return stored;
     }
 
     /** That the operator could not do its work, in the resource and as an Event; nothing where it says so already. */
     void failed(RingRiftCluster cluster, Transition transition) throws StaleException {
         RingRiftClusterStatus status = StatusReport.failed(cluster, transition.message(), clock.instant());
         if (!status.equals(cluster.getStatus())) {
-            writer.write(cluster, status);
-            events.publish(cluster, transition);
+            writer.write(cluster, status, written -> events.publish(written, transition));
         }
-    }
-
-    /** Tells of what differs between two stored versions. */
-    void announce(RingRiftCluster before, RingRiftCluster written) {
-        Transitions.between(before.knownStatus(), written.knownStatus())
-                .forEach(transition -> events.publish(written, transition));
     }
 }

@@ -9,6 +9,7 @@ import io.ringrift.operator.apply.ObjectApplier;
 import io.ringrift.operator.apply.PodMonitors;
 import io.ringrift.operator.apply.PodPatcher;
 import io.ringrift.operator.apply.PodRoller;
+import io.ringrift.operator.apply.ResourceWrites;
 import io.ringrift.operator.apply.SidecarInjector;
 import io.ringrift.operator.apply.StatusWriter;
 import io.ringrift.operator.apply.VoterMoves;
@@ -45,6 +46,7 @@ record Tools(
         VoterMoves voterMoves,
         LeaderDrainer drainer,
         SidecarInjector injector,
+        ResourceWrites annotationWrites,
         Statuses statuses,
         EventRecorder events,
         PodFailures failures,
@@ -70,8 +72,9 @@ record Tools(
                 new VoterMoves(parts.client(), parts.clock()),
                 new LeaderDrainer(parts.agents(), parts.clock()),
                 new SidecarInjector(parts.client(), parts.clock()),
+                new ResourceWrites(parts.client(), parts.clock()),
                 new Statuses(
-                        new StatusWriter(parts.client(), ObjectApplier.FIELD_MANAGER),
+                        new StatusWriter(parts.client(), ObjectApplier.FIELD_MANAGER, parts.clock()),
                         events,
                         parts.metrics(),
                         parts.formerClusters(),

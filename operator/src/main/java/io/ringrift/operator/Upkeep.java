@@ -86,12 +86,10 @@ final class Upkeep {
             return Optional.empty();
         }
         boolean patched = tools.podPatcher()
-                .patch(model.namespace(), PodPatch.labels(seen, StatusReport.leaderless(refused.getStatus(), now)));
+                .patch(model.namespace(), PodPatch.labels(seen, StatusReport.leaderless(refused.getStatus(), now)))
+                .isEmpty();
         tools.statuses().write(refused, StatusReport.observed(refused, seen, now), context);
-        boolean leads = seen.leadership()
-                .flatMap(ClusterObservation.ObservedLeadership::leader)
-                .isPresent();
-        return leads && patched && kept ? Optional.empty() : Optional.of(PodPatch.BETWEEN_LEADERS);
+        return seen.leader().isPresent() && patched && kept ? Optional.empty() : Optional.of(PodPatch.BETWEEN_LEADERS);
     }
 
     /** Whether all are as they should be. */

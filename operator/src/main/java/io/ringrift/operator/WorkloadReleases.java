@@ -6,6 +6,7 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.apply.Refusals;
 import io.ringrift.operator.apply.SidecarInjector;
 import io.ringrift.operator.apply.StatusWriter.StaleException;
+import io.ringrift.operator.apply.UnansweredException;
 import io.ringrift.operator.status.Transition;
 import java.lang.System.Logger.Level;
 import java.util.Map;
@@ -69,6 +70,9 @@ final class WorkloadReleases extends LifecycleSource {
         Optional<String> failure;
         try {
             failure = injector.release(resource);
+        } catch (UnansweredException slow) {
+            later(() -> release(id, waited), 1);
+            return;
         } catch (KubernetesClientException unwell) {
             failure = Optional.of(Refusals.words(unwell));
         } catch (RuntimeException defect) {
@@ -86,7 +90,7 @@ final class WorkloadReleases extends LifecycleSource {
     private void tell(RingRiftCluster resource, String words) {
         try {
             statuses.failed(resource, new Transition(true, "WorkloadKeepsAgent", words));
-        } catch (StaleException changed) {
+        } catch (StaleException | UnansweredException changed) {
             log.log(Level.DEBUG, "The next attempt tells it of the resource as it is by then");
         } catch (KubernetesClientException unwell) {
             log.log(

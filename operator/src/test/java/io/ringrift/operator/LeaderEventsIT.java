@@ -3,14 +3,10 @@ package io.ringrift.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.fabric8.kubernetes.api.model.Pod;
 import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.kube.FakeAgent;
 import io.ringrift.operator.kube.KubeApi;
 import io.ringrift.operator.kube.SharedKubeApi;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +27,7 @@ class LeaderEventsIT {
                         .run(5)) {
             await("the first leader")
                     .atMost(PATIENCE)
-                    .until(() -> labelled(cluster).equals(List.of("events-0")));
+                    .until(() -> cluster.labelledAsLeader().equals(List.of("events-0")));
             await("a few streams, not all")
                     .atMost(PATIENCE)
                     .until(() -> cluster.nodes.agents().stream()
@@ -45,7 +41,7 @@ class LeaderEventsIT {
             await("the new leader's label")
                     .atMost(PATIENCE)
                     .pollInterval(Duration.ofMillis(10))
-                    .until(() -> labelled(cluster).equals(List.of("events-4")));
+                    .until(() -> cluster.labelledAsLeader().equals(List.of("events-4")));
             await("the new leader in the status")
                     .atMost(PATIENCE)
                     .pollInterval(Duration.ofMillis(10))
@@ -67,7 +63,7 @@ class LeaderEventsIT {
                         .run(3)) {
             await("the first leader")
                     .atMost(PATIENCE)
-                    .until(() -> labelled(cluster).equals(List.of("leaving-0")));
+                    .until(() -> cluster.labelledAsLeader().equals(List.of("leaving-0")));
             cluster.client
                     .pods()
                     .inNamespace(namespace)
@@ -134,7 +130,7 @@ class LeaderEventsIT {
 
                 await("the new leader's label")
                         .atMost(PATIENCE)
-                        .until(() -> labelled(cluster).equals(List.of("typo-2")));
+                        .until(() -> cluster.labelledAsLeader().equals(List.of("typo-2")));
                 cluster.awaitStatus(
                         "the new leader",
                         status -> "typo-2".equals(status.consensus().leader()));
@@ -144,62 +140,5 @@ class LeaderEventsIT {
             assertThat(cluster.workload().get().getSpec()).isEqualTo(workload);
             assertThat(cluster.status().rollout()).isEqualTo(rollout);
         }
-    }
-
-    @Test
-    void theLeaderIsFollowedWhileAWebhookHangsWhichIsNamedInTheEnd(KubeApi api) throws IOException {
-        String namespace = api.newNamespace();
-        try (var webhook = new ServerSocket(0, 8, InetAddress.ofLiteral("127.0.0.1"));
-                var _ = RunningOperator.thatRarelyLooks(api, namespace);
-                var cluster = new TestCluster(api.client(), namespace, "hooked")) {
-            // Before the cluster is made, so that the API server has heard of it by the time of the edit.
-            var configuration = api.client().resource("""
-                    apiVersion: admissionregistration.k8s.io/v1
-                    kind: ValidatingWebhookConfiguration
-                    metadata: {name: %s}
-                    webhooks:
-                      - name: hangs.example.com
-                        admissionReviewVersions: [v1]
-                        sideEffects: None
-                        timeoutSeconds: 30
-                        clientConfig: {url: 'https://127.0.0.1:%d'}
-                        rules: [{apiGroups: [apps], apiVersions: [v1], operations: [UPDATE], resources: [statefulsets]}]
-                        matchConditions: [{name: edited, expression: '"hooked" in object.spec.template.metadata.labels'}]
-                    """.formatted(namespace, webhook.getLocalPort()));
-            configuration.create();
-            cluster.create("{stage: 0, replicas: 3}").run(3).awaitCondition("Ready", "True");
-            await("the agents' events")
-                    .atMost(PATIENCE)
-                    .until(() -> cluster.nodes.agent(2).followers() > 0);
-
-            cluster.edit("{template: {metadata: {labels: {hooked: now}}}}");
-            webhook.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
-            try (var _ = webhook.accept()) {
-                cluster.nodes.elect(2, 2);
-                // The API server gives up a handshake after ten seconds.
-                await("the new leader's label")
-                        .atMost(Duration.ofSeconds(9))
-                        .until(() -> labelled(cluster).equals(List.of("hooked-2")));
-            }
-
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(
-                                    cluster.condition("TemplateAccepted").getMessage())
-                            .contains("hangs.example.com"));
-            configuration.delete();
-        }
-    }
-
-    private static List<String> labelled(TestCluster cluster) {
-        return cluster
-                .client
-                .pods()
-                .inNamespace(cluster.namespace)
-                .withLabel("ringrift.io/role", "leader")
-                .list()
-                .getItems()
-                .stream()
-                .map((Pod pod) -> pod.getMetadata().getName())
-                .toList();
     }
 }

@@ -230,6 +230,41 @@ class PackagedOperatorIT {
         }
     }
 
+    @Test
+    void aMissingRightIsNamedAndHoldsUpOnlyWhatNeedsIt() {
+        String home = api.newNamespace();
+        String withoutPods = api.newNamespace();
+        String withoutPolicies = api.newNamespace();
+        api.grantChartRights(home, List.of(withoutPods, withoutPolicies));
+        revoke(withoutPods, "pods");
+        revoke(withoutPolicies, "networkpolicies");
+        Map<String, String> environment = environment(home);
+        environment.put(
+                "QUARKUS_OPERATOR_SDK_CONTROLLERS_RINGRIFTCLUSTER_NAMESPACES", withoutPods + "," + withoutPolicies);
+        try (var operator = new PackagedOperator("limited", FreePorts.take(), environment);
+                var blind = new TestCluster(client, withoutPods, "blind").create("{stage: 0, replicas: 1}");
+                var open = new TestCluster(client, withoutPolicies, "open").create("{stage: 0, replicas: 1}")) {
+            awaitReady(operator);
+            blind.awaitCondition("Degraded", "True");
+            assertThat(blind.condition("Degraded").getMessage()).contains("cannot list resource \"pods\"");
+            open.run(1).awaitCondition("Ready", "True");
+            assertThat(open.condition("ObjectsApplied").getMessage()).contains("resource \"networkpolicies\"");
+            open.edit("{security: {networkPolicy: false}}");
+            open.awaitCondition("ObjectsApplied", "True");
+        }
+    }
+
+    private static void revoke(String namespace, String resource) {
+        client.rbac()
+                .roles()
+                .inNamespace(namespace)
+                .resources()
+                .forEach(stored -> stored.edit(role -> {
+                    role.getRules().removeIf(rule -> rule.getResources().contains(resource));
+                    return role;
+                }));
+    }
+
     /** To a client a namespace that is gone and one where a right is missing look the same: it is forbidden there. */
     @Tag("long")
     @Test

@@ -106,6 +106,12 @@ final class TestCluster implements AutoCloseable {
                 .orElseThrow(() -> new AssertionError("no condition " + type + " in " + status().conditions()));
     }
 
+    List<String> labelledAsLeader() {
+        return client.pods().inNamespace(namespace).withLabel("ringrift.io/role", "leader").list().getItems().stream()
+                .map(pod -> pod.getMetadata().getName())
+                .toList();
+    }
+
     List<Event> events(String reason) {
         return client.v1().events().inNamespace(namespace).list().getItems().stream()
                 .filter(event -> event.getInvolvedObject().getName().equals(name)

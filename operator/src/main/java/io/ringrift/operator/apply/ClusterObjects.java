@@ -37,6 +37,7 @@ public final class ClusterObjects {
             List.of(StatefulSet.class, Service.class, ConfigMap.class, PodDisruptionBudget.class, NetworkPolicy.class);
 
     private final KubernetesClient client;
+    private final OneTry oneTry;
     private final ObjectApplier applier;
     private final ObjectWrites writes;
     private final Claims claims;
@@ -44,6 +45,7 @@ public final class ClusterObjects {
     /** @param client with the rights to get, create and patch all that a cluster consists of */
     public ClusterObjects(KubernetesClient client, InstantSource clock) {
         this.client = client;
+        this.oneTry = new OneTry(client, ObjectWrites.TIMEOUT);
         this.applier = new ObjectApplier(client);
         this.claims = new Claims(client);
         this.writes = new ObjectWrites(clock);
@@ -85,13 +87,16 @@ public final class ClusterObjects {
     public List<Obstacle> apply(
             ClusterModel model, DesiredObjects desired, Map<String, Secret> secrets, Context<RingRiftCluster> context) {
         List<Obstacle> obstacles = new ArrayList<>(desired.obstacles());
-        desired.corrections().forEach(this::correct);
+        for (Secret correction : desired.corrections()) {
+            writes.send(correction, () -> correct(correction)).ifPresent(obstacles::add);
+        }
         for (HasMetadata wanted : desired.wanted()) {
             if (!(wanted instanceof StatefulSet workload) || mayRun(model, workload, obstacles, context)) {
                 apply(model, wanted, secrets, context).ifPresent(obstacles::add);
             }
         }
-        desired.unwanted().forEach(unwanted -> deleteOurs(unwanted, model, context));
+        desired.unwanted()
+                .forEach(unwanted -> deleteOurs(unwanted, model, context).ifPresent(obstacles::add));
         return obstacles;
     }
 
@@ -126,10 +131,10 @@ public final class ClusterObjects {
     /** Changes the named keys of a user's Secret and nothing else of it. Where it has changed meanwhile the next look decides anew. */
     private void correct(Secret correction) {
         try {
-            client.secrets()
+            oneTry.call(once -> once.secrets()
                     .inNamespace(correction.getMetadata().getNamespace())
                     .withName(correction.getMetadata().getName())
-                    .patch(PatchContext.of(PatchType.JSON_MERGE), Serialization.asJson(correction));
+                    .patch(PatchContext.of(PatchType.JSON_MERGE), Serialization.asJson(correction)));
         } catch (KubernetesClientException e) {
             if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
                 throw e;
@@ -165,9 +170,11 @@ public final class ClusterObjects {
     }
 
     /** What others have made under that name stays. */
-    private void deleteOurs(HasMetadata unwanted, ClusterModel model, Context<RingRiftCluster> context) {
-        live(context, unwanted.getClass(), unwanted.getMetadata().getName())
+    private Optional<Obstacle> deleteOurs(HasMetadata unwanted, ClusterModel model, Context<RingRiftCluster> context) {
+        return live(context, unwanted.getClass(), unwanted.getMetadata().getName())
                 .filter(object -> Ownership.isOurs(model, object))
-                .ifPresent(object -> client.resource(object).delete());
+                .flatMap(object -> writes.send(
+                        unwanted,
+                        () -> oneTry.call(once -> once.resource(object).delete())));
     }
 }

@@ -14,14 +14,20 @@ final class ObjectWrites {
     /** A webhook may take 30 s, and only then does the API server name it. */
     static final Duration TIMEOUT = Duration.ofSeconds(35);
 
-    /** A busy API server has answered by then. */
-    private static final Duration WORTH_TELLING = Duration.ofSeconds(10);
+    private static final Duration TRY_AGAIN = Duration.ofSeconds(30);
 
+    private final Duration tryAgain;
     private final InstantSource clock;
     private final Refusals refusals = new Refusals();
     private final SlowRequests requests;
 
     ObjectWrites(InstantSource clock) {
+        this(clock, TRY_AGAIN);
+    }
+
+    /** @param tryAgain how long a refusal counts */
+    ObjectWrites(InstantSource clock, Duration tryAgain) {
+        this.tryAgain = tryAgain;
         this.clock = clock;
         this.requests = new SlowRequests(clock);
     }
@@ -46,7 +52,7 @@ final class ObjectWrites {
             if (!Refusals.isRefusal(e)) {
                 throw e;
             }
-            refusals.remember(wanted, Refusals.words(e), clock.instant());
+            refusals.remember(wanted, Refusals.words(e), clock.instant().plus(tryAgain));
             return Optional.of(Obstacle.refused(wanted, Refusals.words(e)));
         }
     }
@@ -58,16 +64,60 @@ final class ObjectWrites {
      */
     <T extends HasMetadata> Optional<Obstacle> write(T wanted, Supplier<T> request, Consumer<T> written) {
         ObjectKey object = ObjectKey.of(wanted);
-        Optional<T> answer = requests.call(object, request);
+        Optional<T> answer = call(wanted, request);
         if (answer.isPresent()) {
             written.accept(answer.get());
             return Optional.empty();
         }
-        String silence =
-                "the API server leaves the request unanswered; an admission webhook may hang: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations";
         return Optional.of(refusals.last(object)
-                .or(() -> Optional.of(silence).filter(words -> requests.hasWaited(object, WORTH_TELLING)))
+                .or(() -> Optional.of(SlowRequests.SILENCE)
+                        .filter(words -> requests.hasWaited(object, SlowRequests.WORTH_TELLING)))
                 .map(words -> Obstacle.refused(wanted, words))
                 .orElseGet(() -> Obstacle.unanswered(wanted)));
+    }
+
+    /** An {@link #attempt} that is nothing but a request. */
+    Optional<Obstacle> send(HasMetadata wanted, Runnable request) {
+        Supplier<HasMetadata> sent = () -> {
+            request.run();
+            return wanted;
+        };
+        return attempt(wanted, () -> write(wanted, sent, written -> {}));
+    }
+
+    /** A slow request's failure says nothing about a correction that was made meanwhile. */
+    private <T extends HasMetadata> Optional<T> call(T wanted, Supplier<T> request) {
+        try {
+            return requests.call(ObjectKey.of(wanted), () -> {
+                try {
+                    return request.get();
+                } catch (KubernetesClientException e) {
+                    throw new Failed(wanted, e);
+                }
+            });
+        } catch (Failed failed) {
+            if (failed.wanted.equals(wanted)) {
+                throw failed.answer;
+            }
+            if (Refusals.isRefusal(failed.answer)) {
+                // Its words stand until the next request has an answer: a Secret that is yet to be made is never the
+                // same twice.
+                refusals.remember(failed.wanted, Refusals.words(failed.answer), clock.instant());
+            }
+            return call(wanted, request);
+        }
+    }
+
+    private static final class Failed extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        final HasMetadata wanted;
+        final KubernetesClientException answer;
+
+        Failed(HasMetadata wanted, KubernetesClientException answer) {
+            super(answer);
+            this.wanted = wanted;
+            this.answer = answer;
+        }
     }
 }

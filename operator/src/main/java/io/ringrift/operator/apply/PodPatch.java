@@ -87,9 +87,7 @@ public sealed interface PodPatch {
      * more, which is what it finds anyhow until the operator hears of a new leader; between two requests with none it would refuse connections.
      */
     static List<PodPatch> labels(ClusterObservation seen, Duration leaderless) {
-        Optional<String> leader = seen.leadership()
-                .flatMap(ClusterObservation.ObservedLeadership::leader)
-                .filter(name -> isThere(name, seen));
+        Optional<String> leader = seen.leader().filter(name -> isThere(name, seen));
         Stream<PodPatch> taken = members(seen)
                 .filter(pod -> pod.leads()
                         && !leader.equals(Optional.of(pod.name()))
@@ -103,9 +101,7 @@ public sealed interface PodPatch {
 
     /** A pod that is leaving is no longer asked, and its agent answers until the pod ends. */
     private static boolean isBetweenLeaders(PodObservation pod, ClusterObservation seen, Duration leaderless) {
-        return seen.leadership()
-                        .flatMap(ClusterObservation.ObservedLeadership::leader)
-                        .isEmpty()
+        return seen.leader().isEmpty()
                 && (pod.leaving() || seen.report(pod.name()).isPresent())
                 && leaderless.compareTo(BETWEEN_LEADERS) < 0;
     }

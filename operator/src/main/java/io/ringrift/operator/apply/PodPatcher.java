@@ -1,44 +1,52 @@
 package io.ringrift.operator.apply;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.ringrift.operator.desired.Labels;
+import io.ringrift.operator.desired.Obstacle;
 import io.ringrift.operator.observe.PodObservation;
 import io.vertx.core.json.JsonObject;
 import java.net.HttpURLConnection;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Does what {@link PodPatch} says. */
 public final class PodPatcher {
-    /** How the API server answers where the pod of that name has another uid. */
-    private static final int OTHER_POD = 422;
-
-    private static final Set<Integer> GONE =
-            Set.of(HttpURLConnection.HTTP_NOT_FOUND, HttpURLConnection.HTTP_CONFLICT, OTHER_POD);
+    private static final Set<Integer> GONE = Set.of(HttpURLConnection.HTTP_NOT_FOUND, HttpURLConnection.HTTP_CONFLICT);
 
     private final OneTry client;
-    private final SlowRequests requests;
+    private final ObjectWrites writes;
 
     /** @param client with the right to patch pods */
     public PodPatcher(KubernetesClient client, InstantSource clock) {
-        this.client = new OneTry(client);
-        this.requests = new SlowRequests(clock);
+        this.client = new OneTry(client, ObjectWrites.TIMEOUT);
+        // The leader's Service waits for these, so a refusal keeps nothing from being tried again.
+        this.writes = new ObjectWrites(clock, Duration.ZERO);
     }
 
-    /** Patches in this order. False: the API server is slow with one, and the rest is left to the next look. */
-    public boolean patch(String namespace, List<PodPatch> patches) {
-        return patches.stream()
-                .allMatch(patch -> requests.call(
-                                new ObjectKey(namespace, "Pod", patch.pod().name()), () -> {
-                                    send(namespace, patch);
-                                    return patch;
-                                })
-                        .isPresent());
+    /** Patches in this order, up to the first that the API server refuses or is slow with. Returns that; the rest is left to the next look. */
+    public Optional<Obstacle> patch(String namespace, List<PodPatch> patches) {
+        for (PodPatch patch : patches) {
+            Pod pod = new PodBuilder()
+                    .withNewMetadata()
+                    .withNamespace(namespace)
+                    .withName(patch.pod().name())
+                    .withUid(patch.pod().uid())
+                    .endMetadata()
+                    .build();
+            Optional<Obstacle> obstacle = writes.send(pod, () -> send(namespace, patch));
+            if (obstacle.isPresent()) {
+                return obstacle.map(found -> found.prefaced("its labels and annotations cannot be changed"));
+            }
+        }
+        return Optional.empty();
     }
 
     /** A pod that is gone, or another by now, is left alone. */
@@ -63,7 +71,9 @@ public final class PodPatcher {
                             PatchContext.of(PatchType.JSON_MERGE),
                             new JsonObject().put("metadata", metadata).encode()));
         } catch (KubernetesClientException e) {
-            if (!GONE.contains(e.getCode())) {
+            // Another uid is answered with the same code as an admission policy's refusal.
+            boolean another = Refusals.words(e).contains("metadata.uid");
+            if (!another && !GONE.contains(e.getCode())) {
                 throw e;
             }
         }

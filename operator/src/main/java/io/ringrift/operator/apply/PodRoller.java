@@ -1,9 +1,6 @@
 package io.ringrift.operator.apply;
 
-import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
-import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.observe.AgentSync;
 import io.ringrift.operator.observe.RaftStanding;
@@ -14,7 +11,6 @@ import io.ringrift.operator.roll.RollStep;
 import io.ringrift.operator.roll.RollView;
 import io.ringrift.operator.roll.Standings;
 import io.ringrift.operator.status.Transition;
-import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -30,14 +26,12 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Does what {@link RollPlanner} decides: evicts by the Eviction API, which keeps disruption budgets, and has leaders hand over. May
+ * Does what {@link RollPlanner} decides: evicts pods, and has leaders hand over. May
  * be called from any thread, for one cluster by one at a time.
  */
 public final class PodRoller {
     /** The reason of the Event that tells of an eviction. */
     public static final String EVICTED = "PodEvicted";
-
-    private static final int TOO_MANY_REQUESTS = 429;
 
     /** Each is a request of some milliseconds; whoever is left is found by the next look. */
     private static final int MOST_AT_ONCE = 50;
@@ -45,7 +39,7 @@ public final class PodRoller {
     private static final Duration TRY_AGAIN = Duration.ofSeconds(5);
     private static final Duration LONGEST_ANSWER = Duration.ofSeconds(5);
 
-    private final OneTry client;
+    private final Evictions evictions;
     private final AgentSync agents;
     private final InstantSource clock;
 
@@ -57,7 +51,7 @@ public final class PodRoller {
 
     /** @param client with the right to create evictions of pods */
     public PodRoller(KubernetesClient client, AgentSync agents, InstantSource clock) {
-        this.client = new OneTry(client);
+        this.evictions = new Evictions(client, clock);
         this.agents = agents;
         this.clock = clock;
     }
@@ -72,7 +66,7 @@ public final class PodRoller {
     /**
      * Takes one step where one is due.
      *
-     * @param news is told what was done
+     * @param news is told what was done, on any thread and maybe after this has returned
      */
     public Outcome roll(ResourceID cluster, RollView view, Consumer<Transition> news) {
         String namespace = cluster.getNamespace().orElseThrow();
@@ -105,29 +99,17 @@ public final class PodRoller {
             case RollStep.Evict evict ->
                 evict.pods().stream()
                         .limit(MOST_AT_ONCE)
-                        .map(pod -> evict(cluster.getNamespace().orElseThrow(), pod, evict.why(), progress, news))
+                        .map(pod -> evict(cluster, pod, evict.why(), progress, news))
                         .toList()
                         .getLast();
         };
     }
 
-    private Outcome evict(String namespace, RollPod pod, String why, RollProgress progress, Consumer<Transition> news) {
-        var eviction = new EvictionBuilder()
-                .withNewMetadata()
-                .withNamespace(namespace)
-                .withName(pod.name())
-                .endMetadata()
-                .withDeleteOptions(new DeleteOptionsBuilder()
-                        .withNewPreconditions()
-                        .withUid(pod.uid())
-                        .endPreconditions()
-                        .build())
-                .build();
-        String path = "/api/v1/namespaces/" + namespace + "/pods/" + pod.name() + "/eviction";
-        try {
-            client.call(oneTry -> oneTry.raw(path, "POST", eviction));
+    private Outcome evict(
+            ResourceID cluster, RollPod pod, String why, RollProgress progress, Consumer<Transition> news) {
+        Runnable evicted = () -> {
             if (pod.readySince().isPresent()) {
-                taken.remember(namespace + "/" + pod.name(), clock.instant());
+                taken.remember(cluster.getNamespace().orElseThrow() + "/" + pod.name(), clock.instant());
             }
             news.accept(new Transition(
                     false,
@@ -136,25 +118,11 @@ public final class PodRoller {
                             + (progress.underWay()
                                     ? " (" + progress.updated() + " of " + progress.total() + " pods run the new one)."
                                     : ".")));
-            return new Outcome(progress.doing(pod.name() + " was evicted"), Optional.empty());
-        } catch (KubernetesClientException e) {
-            String words = Refusals.words(e);
-            return switch (e.getCode()) {
-                // Gone, or another pod by now.
-                case HttpURLConnection.HTTP_NOT_FOUND, HttpURLConnection.HTTP_CONFLICT ->
-                    new Outcome(progress, Optional.of(TRY_AGAIN));
-                case TOO_MANY_REQUESTS ->
-                    new Outcome(
-                            progress.doing("the disruption budget keeps " + pod.name() + ": " + words),
-                            Optional.of(TRY_AGAIN));
-                // We may not, or two budgets select the pod.
-                case HttpURLConnection.HTTP_FORBIDDEN, HttpURLConnection.HTTP_INTERNAL_ERROR ->
-                    new Outcome(
-                            progress.doing("the API server does not evict " + pod.name() + ": " + words),
-                            Optional.of(TRY_AGAIN));
-                default -> throw e;
-            };
-        }
+        };
+        return evictions
+                .evict(cluster, pod, evicted)
+                .map(whyNot -> new Outcome(progress.doing(whyNot), Optional.of(TRY_AGAIN)))
+                .orElseGet(() -> new Outcome(progress.doing(pod.name() + " was evicted"), Optional.empty()));
     }
 
     private Transition handOver(ResourceID cluster, RollStep.HandOver step) {

@@ -2,7 +2,6 @@ package io.ringrift.operator.apply;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,16 +13,13 @@ import java.util.Set;
  * policy or a right has changed. Bounded: what is forgotten is asked once more. Thread-safe.
  */
 public final class Refusals {
-    /** How long a refusal counts. */
-    static final Duration TRY_AGAIN = Duration.ofSeconds(30);
-
     private static final int MOST_REMEMBERED = 2_000;
 
     /**
      * The answers that say nothing about the object: who asks is not known, too much is asked, or the server is not well. All others are about the
      * object, whatever their number: a server-side apply with a key that stands twice, for instance, is answered with 500.
      */
-    private static final Set<Integer> TROUBLE_OF_THE_SERVERS = Set.of(0, 401, 429, 502, 503, 504);
+    private static final Set<Integer> TROUBLE_OF_THE_SERVERS = Set.of(401, 429, 502, 503, 504);
 
     private final Map<ObjectKey, Refused> refused = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
@@ -38,7 +34,7 @@ public final class Refusals {
 
     /** Whether the API server has judged what it was sent; else it is asked again soon, for this object and all others. */
     static boolean isRefusal(KubernetesClientException answer) {
-        return !TROUBLE_OF_THE_SERVERS.contains(answer.getCode());
+        return answer.getCode() > 0 && !TROUBLE_OF_THE_SERVERS.contains(answer.getCode());
     }
 
     /** What a person needs of the answer: the API server's own words, without the request's address. */
@@ -67,8 +63,8 @@ public final class Refusals {
         return Optional.ofNullable(refused.get(object)).map(Refused::words);
     }
 
-    synchronized void remember(HasMetadata wanted, String words, Instant now) {
-        refused.put(ObjectKey.of(wanted), new Refused(wanted, words, now.plus(TRY_AGAIN)));
+    synchronized void remember(HasMetadata wanted, String words, Instant until) {
+        refused.put(ObjectKey.of(wanted), new Refused(wanted, words, until));
     }
 
     synchronized void forget(HasMetadata wanted) {

@@ -35,13 +35,15 @@ public final class SidecarInjector {
     private final KubernetesClient client;
     private final OneTry patches;
     private final ObjectWrites writes;
+    private final ResourceWrites finalizerWrites;
     private final PatchContext apply;
 
     /** @param client with the rights to get and patch StatefulSets and to patch RingRiftClusters */
     public SidecarInjector(KubernetesClient client, InstantSource clock) {
         this.client = client;
         this.patches = new OneTry(client, ObjectWrites.TIMEOUT);
-        this.writes = new ObjectWrites(clock);
+        this.writes = new ObjectWrites(clock, LOOK_AGAIN);
+        this.finalizerWrites = new ResourceWrites(client, clock);
         this.apply = new PatchContext.Builder()
                 .withPatchType(PatchType.SERVER_SIDE_APPLY)
                 .withFieldManager(FIELD_MANAGER)
@@ -81,10 +83,16 @@ public final class SidecarInjector {
         return needed;
     }
 
-    /** Takes the agent out of the workload and lets the resource go. Returns why it could not be taken out; empty: the resource may go. */
+    /**
+     * Takes the agent out of the workload and lets the resource go. Returns why it could not be taken out; empty: the resource may go.
+     *
+     * @throws UnansweredException if that is not known yet
+     */
     public Optional<String> release(RingRiftCluster cluster) {
-        Optional<String> refused =
-                isKept(cluster) ? workload(cluster).flatMap(found -> takeOut(cluster, found)) : Optional.empty();
+        Optional<Obstacle> refused = isKept(cluster) ? takeOut(cluster) : Optional.empty();
+        if (refused.filter(Obstacle::isUnanswered).isPresent()) {
+            throw new UnansweredException();
+        }
         if (isKept(cluster) && refused.isEmpty()) {
             finalizers(
                     cluster,
@@ -92,7 +100,7 @@ public final class SidecarInjector {
                             .filter(finalizer -> !finalizer.equals(FINALIZER))
                             .toList());
         }
-        return refused;
+        return refused.map(Obstacle::words);
     }
 
     /** When to look at a workload again that is not watched because it has no agent yet. */
@@ -116,42 +124,26 @@ public final class SidecarInjector {
 
     private Optional<Obstacle> reconcile(ClusterModel model, RingRiftCluster cluster, State state) {
         return switch (state) {
-            case State.NotPossible notPossible ->
-                workload(cluster)
-                        .flatMap(found -> takeOut(cluster, found).map(words -> Obstacle.refused(found, words)));
+            case State.NotPossible notPossible -> takeOut(cluster);
             case State.Invited(StatefulSet workload) ->
                 ForeignWorkload.isApplied(model, workload)
                         ? Optional.empty()
-                        : putIn(ForeignWorkload.withAgent(model, workload));
+                        : patch(ForeignWorkload.withAgent(model, workload));
         };
     }
 
-    private Optional<Obstacle> putIn(StatefulSet wanted) {
-        return writes.attempt(
-                wanted,
-                () -> writes.write(
-                        wanted, () -> patches.call(once -> once.resource(wanted).patch(apply, wanted)), written -> {}));
+    private Optional<Obstacle> patch(StatefulSet wanted) {
+        return writes.send(
+                wanted, () -> patches.call(once -> once.resource(wanted).patch(apply, wanted)));
     }
 
     /** The API server refuses it where the owner's containers use what came with the agent, such as its volumes. */
-    private Optional<String> takeOut(RingRiftCluster cluster, StatefulSet workload) {
-        return ForeignWorkload.hasAgentOf(cluster.getMetadata().getName(), workload)
-                ? patch(ForeignWorkload.without(workload))
-                        .map(words -> "The agent cannot be taken out of StatefulSet "
-                                + workload.getMetadata().getName() + ": " + words)
-                : Optional.empty();
-    }
-
-    private Optional<String> patch(StatefulSet wanted) {
-        try {
-            client.resource(wanted).patch(apply, wanted);
-            return Optional.empty();
-        } catch (KubernetesClientException e) {
-            if (!Refusals.isRefusal(e)) {
-                throw e;
-            }
-            return Optional.of(Refusals.words(e));
-        }
+    private Optional<Obstacle> takeOut(RingRiftCluster cluster) {
+        return workload(cluster)
+                .filter(found ->
+                        ForeignWorkload.hasAgentOf(cluster.getMetadata().getName(), found))
+                .flatMap(found -> patch(ForeignWorkload.without(found)))
+                .map(obstacle -> obstacle.prefaced("The agent cannot be taken out of StatefulSet " + obstacle.name()));
     }
 
     /**
@@ -163,10 +155,12 @@ public final class SidecarInjector {
                 .put("resourceVersion", cluster.getMetadata().getResourceVersion())
                 .put("finalizers", new JsonArray(finalizers));
         try {
-            client.resource(cluster)
-                    .patch(
-                            PatchContext.of(PatchType.JSON_MERGE),
-                            new JsonObject().put("metadata", metadata).encode());
+            finalizerWrites.write(
+                    cluster,
+                    once -> once.resource(cluster)
+                            .patch(
+                                    PatchContext.of(PatchType.JSON_MERGE),
+                                    new JsonObject().put("metadata", metadata).encode()));
         } catch (KubernetesClientException e) {
             if (e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
                 throw e;

@@ -20,7 +20,15 @@ import java.util.function.Supplier;
 final class SlowRequests {
     static final int MOST_IN_A_NAMESPACE = 32;
 
+    /** A busy API server has answered by then. */
+    static final Duration WORTH_TELLING = Duration.ofSeconds(10);
+
+    static final String SILENCE =
+            "the API server leaves the request unanswered; an admission webhook may hang: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations";
+
+    /** Beyond this, only a namespace in which none hangs may make a request. */
     private static final int MOST = 512;
+
     private static final Duration WAIT = Duration.ofSeconds(2);
 
     /** While another request of the namespace hangs, this one probably will. */
@@ -48,17 +56,12 @@ final class SlowRequests {
         Instant now = clock.instant();
         slow.values()
                 .removeIf(old -> old.answer.isDone() && old.since.plus(KEPT).isBefore(now));
-        Slow earlier = slow.get(object);
-        if (earlier != null) {
-            if (earlier.answer.isDone()) {
-                slow.remove(object);
-                result(earlier.answer);
-            }
+        if (slow.containsKey(object)) {
+            settle(object);
             return Optional.empty();
         }
         List<Slow> hanging = hanging(object.namespace());
-        if (hanging.size() >= MOST_IN_A_NAMESPACE
-                || slow.values().stream().filter(each -> !each.answer.isDone()).count() >= MOST) {
+        if (isFull(hanging)) {
             return Optional.empty();
         }
         CompletableFuture<T> answer = CompletableFuture.supplyAsync(request, Thread::startVirtualThread);
@@ -71,12 +74,26 @@ final class SlowRequests {
         return soon;
     }
 
+    /** Forgets an object's slow request if it has ended, and throws what it failed with. */
+    void settle(ObjectKey object) {
+        Slow earlier = slow.get(object);
+        if (earlier != null && earlier.answer.isDone()) {
+            slow.remove(object);
+            result(earlier.answer);
+        }
+    }
+
     /** Whether an object's request has had no answer for so long; for one that had to stay back, whether any of its namespace has. */
     boolean hasWaited(ObjectKey object, Duration time) {
         Slow own = slow.get(object);
         List<Slow> ahead = own == null ? hanging(object.namespace()) : List.of(own);
-        return (own != null || ahead.size() >= MOST_IN_A_NAMESPACE)
+        return (own != null || isFull(ahead))
                 && ahead.stream().anyMatch(each -> !each.since.plus(time).isAfter(clock.instant()));
+    }
+
+    private boolean isFull(List<Slow> ofANamespace) {
+        long all = slow.values().stream().filter(each -> !each.answer.isDone()).count();
+        return ofANamespace.size() >= (all < MOST ? MOST_IN_A_NAMESPACE : 1);
     }
 
     private List<Slow> hanging(String namespace) {

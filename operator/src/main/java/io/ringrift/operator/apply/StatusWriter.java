@@ -8,18 +8,20 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import java.net.HttpURLConnection;
+import java.time.InstantSource;
+import java.util.function.Consumer;
 
 /**
  * Records statuses, each only over the very resource that it was made from: of two operators, or of an operator and a user's
  * edit that it has not seen, the second is turned away.
  */
 public final class StatusWriter {
-    private final KubernetesClient client;
+    private final ResourceWrites writes;
     private final PatchContext apply;
 
     /** @param fieldManager owns the status */
-    public StatusWriter(KubernetesClient client, String fieldManager) {
-        this.client = client;
+    public StatusWriter(KubernetesClient client, String fieldManager, InstantSource clock) {
+        this.writes = new ResourceWrites(client, clock);
         this.apply = new PatchContext.Builder()
                 .withPatchType(PatchType.SERVER_SIDE_APPLY)
                 .withFieldManager(fieldManager)
@@ -30,10 +32,14 @@ public final class StatusWriter {
     /**
      * Records the status.
      *
+     * @param recorded gets the stored resource on another thread, however late the API server answers
      * @return the resource as it is stored now
      * @throws StaleException if the resource has changed since it was read
+     * @throws UnansweredException if there is no answer yet
      */
-    public RingRiftCluster write(RingRiftCluster cluster, RingRiftClusterStatus status) throws StaleException {
+    public RingRiftCluster write(
+            RingRiftCluster cluster, RingRiftClusterStatus status, Consumer<RingRiftCluster> recorded)
+            throws StaleException {
         var request = new RingRiftCluster();
         request.setMetadata(new ObjectMetaBuilder()
                 .withNamespace(cluster.getMetadata().getNamespace())
@@ -43,7 +49,12 @@ public final class StatusWriter {
                 .build());
         request.setStatus(status);
         try {
-            return client.resource(request).subresource("status").patch(apply, request);
+            return writes.write(cluster, once -> {
+                RingRiftCluster written =
+                        once.resource(request).subresource("status").patch(apply, request);
+                recorded.accept(written);
+                return written;
+            });
         } catch (KubernetesClientException e) {
             if (e.getCode() == HttpURLConnection.HTTP_CONFLICT || e.getCode() == HttpURLConnection.HTTP_NOT_FOUND) {
                 throw new StaleException(e);

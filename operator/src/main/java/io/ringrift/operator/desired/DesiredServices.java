@@ -20,7 +20,8 @@ final class DesiredServices {
     private DesiredServices() {}
 
     static List<Service> of(ClusterModel model) {
-        return List.of(any(model), peers(model), leader(model));
+        // The one that pods need comes first, in case a quota allows fewer than three.
+        return List.of(peers(model), any(model), leader(model));
     }
 
     private static Service any(ClusterModel model) {

@@ -31,6 +31,11 @@ public record Obstacle(String kind, String name, boolean taken, String words) {
         return words.isEmpty();
     }
 
+    /** The same with a clause before its words, if it has any. */
+    public Obstacle prefaced(String clause) {
+        return isUnanswered() ? this : new Obstacle(kind, name, taken, clause + ": " + words);
+    }
+
     /** Whether it is the workload itself: what is said of it is about the user's template. */
     public boolean isWorkload() {
         return kind.equals("StatefulSet");

@@ -3,24 +3,39 @@ package io.ringrift.operator.desired;
 import io.ringrift.operator.api.PortsSpec;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** What pods with an agent tell other controllers, none of which has to be there. */
 final class PodAnnotations {
     /** Names of local volumes, with commas between: a pod that has others as well is not moved when its node is given up. */
     static final String EVICTABLE_VOLUMES = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
 
+    /**
+     * Agents have TLS and addresses of their own, and measure how fast others answer: a proxy between them can only get in the way. Meshes look at TCP
+     * alone.
+     */
+    private static final List<String> BYPASSED_PORTS = List.of(
+            "traffic.sidecar.istio.io/excludeInboundPorts",
+            "traffic.sidecar.istio.io/excludeOutboundPorts",
+            "config.linkerd.io/skip-inbound-ports",
+            "config.linkerd.io/skip-outbound-ports");
+
     private PodAnnotations() {}
 
-    /** The user's annotations with ours. What the user has said to a service mesh holds; to the user's local volumes ours are added. */
+    /** The user's annotations, with the agents' ports and volumes added to their lists. A list of ports that the user has emptied stays empty. */
     static Map<String, String> with(ClusterModel model, Map<String, String> users) {
-        var annotations = new TreeMap<>(meshes(model));
-        annotations.putAll(users);
-        annotations.put(EVICTABLE_VOLUMES, evictable(model, users.getOrDefault(EVICTABLE_VOLUMES, "")));
+        var annotations = new TreeMap<>(users);
+        for (String annotation : BYPASSED_PORTS) {
+            if (!"".equals(users.get(annotation))) {
+                annotations.put(annotation, joined(users.getOrDefault(annotation, ""), ports(model)));
+            }
+        }
+        annotations.put(
+                EVICTABLE_VOLUMES, joined(users.getOrDefault(EVICTABLE_VOLUMES, ""), AgentVolumes.local(model)));
         return annotations;
     }
 
@@ -33,27 +48,30 @@ final class PodAnnotations {
         return ours;
     }
 
-    /**
-     * Agents have TLS and addresses of their own, and measure how fast others answer: a proxy between them can only get in the way. Meshes look at TCP
-     * alone.
-     */
-    private static Map<String, String> meshes(ClusterModel model) {
-        PortsSpec ports = model.spec().ports();
-        String agents = ports.http() + "," + ports.raft();
-        return Stream.of(
-                        "traffic.sidecar.istio.io/excludeInboundPorts",
-                        "traffic.sidecar.istio.io/excludeOutboundPorts",
-                        "config.linkerd.io/skip-inbound-ports",
-                        "config.linkerd.io/skip-outbound-ports")
-                .collect(Collectors.toMap(annotation -> annotation, annotation -> agents));
+    /** The owner's lists that lack some of the agents' ports or volumes, as they should be. */
+    static Map<String, String> incomplete(ClusterModel model, Map<String, String> owners) {
+        Map<String, String> wanted = with(model, owners);
+        wanted.entrySet()
+                .removeIf(entry -> items(owners.getOrDefault(entry.getKey(), entry.getValue()))
+                        .equals(items(entry.getValue())));
+        return wanted;
     }
 
-    private static String evictable(ClusterModel model, String users) {
-        Set<String> volumes = Arrays.stream(users.split(","))
+    private static List<String> ports(ClusterModel model) {
+        PortsSpec ports = model.spec().ports();
+        return List.of(String.valueOf(ports.http()), String.valueOf(ports.raft()));
+    }
+
+    private static String joined(String users, List<String> ours) {
+        Set<String> all = items(users);
+        all.addAll(ours);
+        return String.join(",", all);
+    }
+
+    private static Set<String> items(String list) {
+        return Arrays.stream(list.split(","))
                 .map(String::strip)
-                .filter(name -> !name.isEmpty())
+                .filter(item -> !item.isEmpty())
                 .collect(Collectors.toCollection(LinkedHashSet::new));
-        volumes.addAll(AgentVolumes.local(model));
-        return String.join(",", volumes);
     }
 }

@@ -28,6 +28,7 @@ public final class EventRecorder {
     private static final int MOST_REMEMBERED = 2_000;
 
     private final KubernetesClient client;
+    private final EventQueue queue = new EventQueue();
     private final InstantSource clock;
     private final BiConsumer<RingRiftCluster, Transition> listener;
     private final Map<Key, Published> published = new LinkedHashMap<>(16, 0.75f, true) {
@@ -50,7 +51,7 @@ public final class EventRecorder {
         this.listener = listener;
     }
 
-    /** Publishes one transition of that resource, and logs it. */
+    /** Logs one transition of that resource and has it published, without waiting for that. */
     public void publish(RingRiftCluster cluster, Transition transition) {
         LOG.log(
                 transition.warning() ? System.Logger.Level.WARNING : System.Logger.Level.INFO,
@@ -60,28 +61,40 @@ public final class EventRecorder {
                 transition.reason(),
                 transition.message());
         listener.accept(cluster, transition);
+        var key = new Key(cluster.getMetadata().getUid(), transition);
+        Event event = event(cluster, transition);
+        if (!queue.offer(cluster.getMetadata().getNamespace(), () -> send(key, event))) {
+            dropped(event, "too many wait for the API server");
+        }
+    }
+
+    private void send(Key key, Event event) {
         try {
-            if (!countUp(cluster, transition)) {
-                create(cluster, transition);
+            if (!countUp(key, event)) {
+                client.resource(event).create();
+                remember(key, new Published(event.getMetadata().getName(), 1));
             }
         } catch (KubernetesClientException e) {
             // In a namespace that is going nobody can publish anything.
             boolean going = e.getCode() == HttpURLConnection.HTTP_NOT_FOUND
                     || Refusals.words(e).contains("is being terminated");
             if (!going) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "{0}/{1} {2}: the Event could not be published: {3}",
-                        cluster.getMetadata().getNamespace(),
-                        cluster.getMetadata().getName(),
-                        transition.reason(),
-                        Refusals.words(e));
+                dropped(event, Refusals.words(e));
             }
         }
     }
 
-    private boolean countUp(RingRiftCluster cluster, Transition transition) {
-        Key key = new Key(cluster.getMetadata().getUid(), transition);
+    private static void dropped(Event event, String why) {
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "{0}/{1} {2}: the Event could not be published: {3}",
+                event.getInvolvedObject().getNamespace(),
+                event.getInvolvedObject().getName(),
+                event.getReason(),
+                why);
+    }
+
+    private boolean countUp(Key key, Event event) {
         Published before;
         synchronized (published) {
             before = published.get(key);
@@ -89,10 +102,11 @@ public final class EventRecorder {
         if (before == null) {
             return false;
         }
-        String patch = "{\"count\":" + (before.count() + 1) + ",\"lastTimestamp\":\"" + now() + "\"}";
+        String patch =
+                "{\"count\":" + (before.count() + 1) + ",\"lastTimestamp\":\"" + event.getLastTimestamp() + "\"}";
         try {
             client.resources(Event.class)
-                    .inNamespace(cluster.getMetadata().getNamespace())
+                    .inNamespace(event.getMetadata().getNamespace())
                     .withName(before.name())
                     .patch(PatchContext.of(PatchType.JSON_MERGE), patch);
         } catch (KubernetesClientException e) {
@@ -101,19 +115,23 @@ public final class EventRecorder {
             }
             throw e;
         }
-        synchronized (published) {
-            published.put(key, new Published(before.name(), before.count() + 1));
-        }
+        remember(key, new Published(before.name(), before.count() + 1));
         return true;
     }
 
-    private void create(RingRiftCluster cluster, Transition transition) {
+    private void remember(Key key, Published event) {
+        synchronized (published) {
+            published.put(key, event);
+        }
+    }
+
+    private Event event(RingRiftCluster cluster, Transition transition) {
         Instant now = clock.instant();
         String message = transition.message();
         String name = cluster.getMetadata().getName() + "."
                 + Long.toHexString(now.getEpochSecond() * 1_000_000_000L + now.getNano())
                 + Integer.toHexString(transition.hashCode() & 0xfff);
-        Event event = new EventBuilder()
+        return new EventBuilder()
                 .withNewMetadata()
                 .withNamespace(cluster.getMetadata().getNamespace())
                 .withName(name)
@@ -134,10 +152,6 @@ public final class EventRecorder {
                 .withLastTimestamp(now())
                 .withCount(1)
                 .build();
-        client.resource(event).create();
-        synchronized (published) {
-            published.put(new Key(cluster.getMetadata().getUid(), transition), new Published(name, 1));
-        }
     }
 
     private String now() {

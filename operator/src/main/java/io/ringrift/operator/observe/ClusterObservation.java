@@ -146,6 +146,11 @@ public record ClusterObservation(
         return some.isEmpty() ? Optional.empty() : Optional.of(some);
     }
 
+    /** The member that has the {@link #leadership}; empty: nobody leads, or nobody reports. */
+    public Optional<String> leader() {
+        return leadership().flatMap(ObservedLeadership::leader);
+    }
+
     /** The leadership that holds: of those that agents report the one with the highest epoch. Empty: nobody reports. */
     public Optional<ObservedLeadership> leadership() {
         Optional<AgentReport> highest = reports().stream()

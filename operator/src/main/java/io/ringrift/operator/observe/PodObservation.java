@@ -89,11 +89,12 @@ public record PodObservation(
 
     /** The kubelet names the containers and readiness gates that it waits for. A node that is dead, or mistyped in nodeName, says nothing. */
     private static Optional<String> waitsFor(Pod pod) {
-        return readiness(pod).isPresent()
-                ? readiness(pod).map(PodCondition::getMessage)
-                : Optional.ofNullable(pod.getSpec())
+        String silence = readiness(pod).isPresent() ? " does not report it as ready" : " has not started it";
+        return readiness(pod)
+                .map(PodCondition::getMessage)
+                .or(() -> Optional.ofNullable(pod.getSpec())
                         .map(PodSpec::getNodeName)
-                        .map(node -> "node " + node + " has not started it");
+                        .map(node -> "node " + node + silence));
     }
 
     /** A pod of which the kubelet has told nothing yet has run nothing. */

@@ -87,7 +87,7 @@ public record RollView(
                 model.spec().modesAt(stage).consensus() != ConsensusMode.BULLY,
                 model.spec().storage() != null,
                 seen.leadership().filter(leadership -> leadership.epoch() > 0).isPresent(),
-                seen.leadership().flatMap(ClusterObservation.ObservedLeadership::leader),
+                seen.leader(),
                 Optional.empty(),
                 Optional.empty(),
                 held,

@@ -263,9 +263,7 @@ final class ClusterConditions {
     }
 
     private static void leaderElected(Conditions conditions, ClusterObservation seen) {
-        boolean leads = seen.leadership()
-                .flatMap(ClusterObservation.ObservedLeadership::leader)
-                .isPresent();
+        boolean leads = seen.leader().isPresent();
         conditions.put(
                 LEADER_ELECTED,
                 leads,

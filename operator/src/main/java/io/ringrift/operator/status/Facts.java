@@ -72,6 +72,6 @@ public record Facts(
     }
 
     Optional<String> leader() {
-        return observation.leadership().flatMap(ClusterObservation.ObservedLeadership::leader);
+        return observation.leader();
     }
 }

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringrift.operator.api.ImagePullPolicy;
 import java.util.List;
 import java.util.Map;
@@ -126,7 +127,7 @@ class PlatformTest {
     }
 
     @Test
-    void meshesLeaveTheAgentsPortsAloneUnlessTheUserHasSaidWhatTheyDo() {
+    void meshesLeaveTheAgentsPortsAloneBesideThoseOfTheUser() {
         String ours = "traffic.sidecar.istio.io/excludeInboundPorts";
         String annotated = "{stage: 0, template: {metadata: {annotations: {" + ours + ": '9000'}}}}";
 
@@ -134,8 +135,38 @@ class PlatformTest {
                 .containsEntry(ours, "8770,4321")
                 .containsEntry("config.linkerd.io/skip-outbound-ports", "8770,4321");
         assertThat(annotations(model(annotated)))
-                .containsEntry(ours, "9000")
+                .containsEntry(ours, "9000,8770,4321")
                 .containsEntry("config.linkerd.io/skip-inbound-ports", "8770,4321");
+        assertThat(annotations(model(annotated.replace("9000", "")))).containsEntry(ours, "");
+    }
+
+    @Test
+    void theOwnerOfAWorkloadIsToldWhatToSet() {
+        StatefulSet theirs = Serialization.unmarshal("""
+                metadata: {name: trainer}
+                spec:
+                  template:
+                    metadata:
+                      annotations: {config.linkerd.io/skip-inbound-ports: '25', config.linkerd.io/skip-outbound-ports: '4321, 25, 8770'}
+                    spec: {hostNetwork: true, dnsPolicy: ClusterFirst}
+                """, StatefulSet.class);
+
+        assertThat(PlatformProblems.of(model(""), Optional.of(new ForeignWorkload.State.Invited(theirs))))
+                .satisfiesExactly(
+                        words -> assertThat(words)
+                                .startsWith("StatefulSet trainer")
+                                .endsWith("set dnsPolicy to ClusterFirstWithHostNet"),
+                        words -> assertThat(words).endsWith("skip-inbound-ports: set it to \"25,8770,4321\""));
+    }
+
+    @Test
+    void aResolverThatKnowsNoMemberIsNamed() {
+        assertThat(PlatformProblems.of(model("{stage: 0, template: {spec: {dnsPolicy: Default}}}"), Optional.empty()))
+                .singleElement()
+                .asString()
+                .endsWith("set dnsPolicy to ClusterFirst");
+        assertThat(PlatformProblems.of(model("{stage: 0, template: {spec: {hostNetwork: true}}}"), Optional.empty()))
+                .isEmpty();
     }
 
     @Test

@@ -498,16 +498,19 @@ class StatusReportTest {
     void podsThatAreNotReadySayWhatTheyWaitFor() {
         var pods = Map.of(
                 "demo-0",
-                        waiting(
-                                "status: {conditions: [{type: Ready, status: 'False', message: 'containers with unready status: [w]'}]}"),
-                "demo-1", waiting("spec: {nodeName: gpu-7}"));
+                waiting(
+                        "status: {conditions: [{type: Ready, status: 'False', message: 'containers with unready status: [w]'}]}"),
+                "demo-1",
+                waiting("spec: {nodeName: gpu-7}"),
+                "demo-2",
+                waiting("spec: {nodeName: dead}\nstatus: {conditions: [{type: Ready, status: 'False'}]}"));
 
         RingRiftClusterStatus status =
                 report(cluster("{stage: 0}", null), new ClusterObservation(VOTERS, pods, Map.of()), NOW);
 
         assertThat(condition(status, "Ready").getMessage())
                 .startsWith(
-                        "0 of 3 pods are ready. demo-0: containers with unready status: [w]; demo-1: node gpu-7 has not started it.");
+                        "0 of 3 pods are ready. demo-0: containers with unready status: [w]; demo-1: node gpu-7 has not started it; demo-2: node dead does not report it as ready.");
         assertThat(condition(status, "Degraded").getStatus()).isEqualTo("False");
     }
 
