@@ -38,6 +38,7 @@ import io.ringrift.operator.rollout.RolloutRecord;
 import io.ringrift.operator.status.Facts;
 import io.ringrift.operator.status.StateMemory;
 import io.ringrift.operator.status.StatusReport;
+import io.ringrift.operator.status.Transition;
 import io.ringrift.operator.status.Transitions;
 import java.time.Duration;
 import java.time.Instant;
@@ -120,9 +121,7 @@ final class Reconciliation {
         if (tools.injector().keep(cluster, workload)) {
             return Optional.of(LOOK_AGAIN);
         }
-        tools.drainer()
-                .drain(id, seen, model.spec().ports().http())
-                .ifPresent(news -> tools.events().publish(cluster, news));
+        tools.drainer().drain(id, seen, model.spec().ports().http()).ifPresent(this::publish);
         Plan plan = record(decide());
         Acted acted = act(plan);
         if (acted.obstacles().stream().anyMatch(Obstacle::isUnanswered)) {
@@ -182,7 +181,7 @@ final class Reconciliation {
         RingRiftClusterStatus decided = StatusReport.decided(cluster, decision, rollout, state, seen, image, now);
         RingRiftCluster recorded = cluster;
         if (StatusReport.tellsOnly(decided, cluster.getStatus())) {
-            Transitions.of(decision).forEach(news -> tools.events().publish(cluster, news));
+            Transitions.of(decision).forEach(this::publish);
         } else {
             recorded = ForeignWorkload.sized(
                     tools.statuses().write(cluster, decided, Transitions.of(decision), context), foreign);
@@ -194,6 +193,10 @@ final class Reconciliation {
                 recorded,
                 RolloutPlanner.documents(model.remembering(state), decision.assignment()),
                 replies.map(asked -> Electorates.of(model, stage, seen)));
+    }
+
+    private void publish(Transition news) {
+        tools.events().publish(cluster, news);
     }
 
     private Acted act(Plan plan) {
@@ -253,6 +256,8 @@ final class Reconciliation {
                 .filter(electorate -> !electorate.everybody())
                 .map(electorate -> Placement.of(electorate.electors(), seen));
         PodRoller.Outcome rolled = roll(plan, placement);
+        Optional<String> stuck = foreign.flatMap(found -> tools.injector()
+                .evictStuck(cluster, found, context.getSecondaryResourcesAsStream(Pod.class), this::publish));
         Facts facts = new Facts(
                 plan.recorded(),
                 seen,
@@ -261,7 +266,7 @@ final class Reconciliation {
                 image,
                 Stream.concat(acted.obstacles().stream(), unpatched.filter(pod -> !pod.isUnanswered()).stream())
                         .toList(),
-                warnings(acted.secrets()),
+                warnings(acted.secrets(), stuck),
                 rolled.progress(),
                 workload,
                 placement,
@@ -288,12 +293,14 @@ final class Reconciliation {
                 patches.recheck(),
                 unpatched.map(pod -> pod.isUnanswered() ? LOOK_FOR_ANSWERS : LOOK_FOR_PODS),
                 rolled.recheck(),
+                stuck.map(any -> LOOK_FOR_OBSTACLES),
                 SidecarInjector.recheck(workload));
     }
 
-    private List<String> warnings(ClusterSecrets secrets) {
+    private List<String> warnings(ClusterSecrets secrets, Optional<String> stuck) {
         return Stream.of(
                         secrets.problems().stream(),
+                        stuck.stream(),
                         PlatformProblems.of(model, workload).stream(),
                         RolloutAnnotation.problem(cluster).stream(),
                         tools.hooks().trouble(id, model.spec().rollout().knownHooks()).stream(),
@@ -313,7 +320,7 @@ final class Reconciliation {
                                 .roll(model, seen, plan.decision(), context)
                                 .withMisplaced(misplaced),
                         news -> {
-                            tools.events().publish(plan.recorded(), news);
+                            publish(news);
                             if (misplaced.isPresent() && news.reason().equals(PodRoller.EVICTED)) {
                                 tools.voterMoves().moved(model, placement.orElseThrow());
                             }

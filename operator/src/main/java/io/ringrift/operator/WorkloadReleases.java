@@ -69,7 +69,7 @@ final class WorkloadReleases extends LifecycleSource {
         }
         Optional<String> failure;
         try {
-            failure = injector.release(resource);
+            failure = injector.release(resource, news -> statuses.events().publish(resource, news));
         } catch (UnansweredException slow) {
             later(() -> release(id, waited), 1);
             return;

@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
-import io.ringrift.operator.roll.RollPod;
 import java.net.HttpURLConnection;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -30,46 +29,45 @@ final class Evictions {
      * @param evicted runs on another thread when the API server has agreed, however late
      * @throws KubernetesClientException if the API server is not well
      */
-    Optional<String> evict(ResourceID cluster, RollPod pod, Runnable evicted) {
+    Optional<String> evict(ResourceID cluster, String pod, String uid, Runnable evicted) {
         String namespace = cluster.getNamespace().orElseThrow();
-        String path = "/api/v1/namespaces/" + namespace + "/pods/" + pod.name() + "/eviction";
+        String path = "/api/v1/namespaces/" + namespace + "/pods/" + pod + "/eviction";
         var key = new ObjectKey(namespace, "Eviction", cluster.getName());
         try {
-            Optional<RollPod> answered = requests.call(key, () -> {
-                client.call(once -> once.raw(path, "POST", eviction(namespace, pod)));
+            Optional<String> answered = requests.call(key, () -> {
+                client.call(once -> once.raw(path, "POST", eviction(namespace, pod, uid)));
                 evicted.run();
                 return pod;
             });
             String why = requests.hasWaited(key, SlowRequests.WORTH_TELLING) ? ": " + SlowRequests.SILENCE : "";
-            return answered.isPresent() ? Optional.empty() : Optional.of(pod.name() + " is to be evicted" + why);
+            return answered.isPresent() ? Optional.empty() : Optional.of(pod + " is to be evicted" + why);
         } catch (KubernetesClientException e) {
             return Optional.of(refusal(pod, e));
         }
     }
 
-    private static String refusal(RollPod pod, KubernetesClientException answer) {
+    private static String refusal(String pod, KubernetesClientException answer) {
         return switch (answer.getCode()) {
-            case HttpURLConnection.HTTP_NOT_FOUND, HttpURLConnection.HTTP_CONFLICT ->
-                pod.name() + " has gone by itself";
-            case TOO_MANY_REQUESTS -> "the disruption budget keeps " + pod.name() + ": " + Refusals.words(answer);
+            case HttpURLConnection.HTTP_NOT_FOUND, HttpURLConnection.HTTP_CONFLICT -> pod + " has gone by itself";
+            case TOO_MANY_REQUESTS -> "the disruption budget keeps " + pod + ": " + Refusals.words(answer);
             default -> {
                 if (!Refusals.isRefusal(answer)) {
                     throw answer;
                 }
-                yield "the API server does not evict " + pod.name() + ": " + Refusals.words(answer);
+                yield "the API server does not evict " + pod + ": " + Refusals.words(answer);
             }
         };
     }
 
-    private static Eviction eviction(String namespace, RollPod pod) {
+    private static Eviction eviction(String namespace, String pod, String uid) {
         return new EvictionBuilder()
                 .withNewMetadata()
                 .withNamespace(namespace)
-                .withName(pod.name())
+                .withName(pod)
                 .endMetadata()
                 .withDeleteOptions(new DeleteOptionsBuilder()
                         .withNewPreconditions()
-                        .withUid(pod.uid())
+                        .withUid(uid)
                         .endPreconditions()
                         .build())
                 .build();

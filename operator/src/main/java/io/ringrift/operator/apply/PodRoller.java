@@ -120,7 +120,7 @@ public final class PodRoller {
                                     : ".")));
         };
         return evictions
-                .evict(cluster, pod, evicted)
+                .evict(cluster, pod.name(), pod.uid(), evicted)
                 .map(whyNot -> new Outcome(progress.doing(whyNot), Optional.of(TRY_AGAIN)))
                 .orElseGet(() -> new Outcome(progress.doing(pod.name() + " was evicted"), Optional.empty()));
     }

@@ -1,15 +1,20 @@
 package io.ringrift.operator.apply;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.desired.ClusterModel;
 import io.ringrift.operator.desired.ForeignWorkload;
 import io.ringrift.operator.desired.ForeignWorkload.State;
+import io.ringrift.operator.desired.Labels;
 import io.ringrift.operator.desired.Obstacle;
+import io.ringrift.operator.roll.StuckPods;
+import io.ringrift.operator.status.Transition;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.HttpURLConnection;
@@ -18,6 +23,8 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Puts the agent into workloads that somebody else owns, and takes it out again, by server-side apply under a field manager that does
@@ -36,14 +43,16 @@ public final class SidecarInjector {
     private final OneTry patches;
     private final ObjectWrites writes;
     private final ResourceWrites finalizerWrites;
+    private final StuckPodEvictor evictor;
     private final PatchContext apply;
 
-    /** @param client with the rights to get and patch StatefulSets and to patch RingRiftClusters */
+    /** @param client with the rights to get and patch StatefulSets, to patch RingRiftClusters, and to list and evict pods */
     public SidecarInjector(KubernetesClient client, InstantSource clock) {
         this.client = client;
         this.patches = new OneTry(client, ObjectWrites.TIMEOUT);
         this.writes = new ObjectWrites(clock, LOOK_AGAIN);
         this.finalizerWrites = new ResourceWrites(client, clock);
+        this.evictor = new StuckPodEvictor(client, clock);
         this.apply = new PatchContext.Builder()
                 .withPatchType(PatchType.SERVER_SIDE_APPLY)
                 .withFieldManager(FIELD_MANAGER)
@@ -86,14 +95,16 @@ public final class SidecarInjector {
     /**
      * Takes the agent out of the workload and lets the resource go. Returns why it could not be taken out; empty: the resource may go.
      *
+     * @param news is told what becomes of {@link StuckPods}
      * @throws UnansweredException if that is not known yet
      */
-    public Optional<String> release(RingRiftCluster cluster) {
+    public Optional<String> release(RingRiftCluster cluster, Consumer<Transition> news) {
         Optional<Obstacle> refused = isKept(cluster) ? takeOut(cluster) : Optional.empty();
         if (refused.filter(Obstacle::isUnanswered).isPresent()) {
             throw new UnansweredException();
         }
         if (isKept(cluster) && refused.isEmpty()) {
+            workload(cluster).ifPresent(found -> leaveNoneStuck(cluster, found, news));
             finalizers(
                     cluster,
                     cluster.getMetadata().getFinalizers().stream()
@@ -101,6 +112,30 @@ public final class SidecarInjector {
                             .toList());
         }
         return refused.map(Obstacle::words);
+    }
+
+    /** Nobody looks at them once the resource is gone. One that cannot be evicted does not keep it. */
+    private void leaveNoneStuck(RingRiftCluster cluster, StatefulSet workload, Consumer<Transition> news) {
+        List<Pod> pods = client.pods()
+                .inNamespace(cluster.getMetadata().getNamespace())
+                .withLabel(Labels.CLUSTER, cluster.getMetadata().getName())
+                .list()
+                .getItems();
+        StuckPods stuck = StuckPods.of(workload, pods.stream());
+        if (stuck.undecided() && !workload.isMarkedForDeletion()) {
+            throw new UnansweredException();
+        }
+        evictor.evict(ResourceID.fromResource(cluster), stuck, news)
+                .ifPresent(words -> news.accept(new Transition(true, "WorkloadKeepsAgent", words)));
+    }
+
+    /** Has the template reach {@link StuckPods} among the cluster's. Returns what is left to the workload's owner, as a sentence. */
+    public Optional<String> evictStuck(
+            RingRiftCluster cluster, StatefulSet workload, Stream<Pod> pods, Consumer<Transition> news) {
+        // Without the finalizer the owner has never agreed.
+        return isKept(cluster)
+                ? evictor.evict(ResourceID.fromResource(cluster), StuckPods.of(workload, pods), news)
+                : Optional.empty();
     }
 
     /** When to look at a workload again that is not watched because it has no agent yet. */

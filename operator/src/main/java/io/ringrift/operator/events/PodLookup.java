@@ -4,9 +4,11 @@ import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimVolumeSource;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.apps.RollingUpdateStatefulSetStrategy;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.ringrift.operator.desired.Labels;
+import io.ringrift.operator.roll.StuckPods;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -39,6 +41,15 @@ final class PodLookup {
             return Integer.valueOf(0).equals(workload.getSpec().getReplicas())
                     ? Optional.of("has no pod: StatefulSet " + name + " has 0 replicas")
                     : Optional.empty();
+        }
+        int partition = Optional.ofNullable(
+                        workload.getSpec().getUpdateStrategy().getRollingUpdate())
+                .map(RollingUpdateStatefulSetStrategy::getPartition)
+                .orElse(0);
+        if (StuckPods.ordinal(pod) < partition) {
+            return Optional.of(
+                    "has a pod without the agent until updateStrategy.rollingUpdate.partition of StatefulSet " + name
+                            + " is lowered from " + partition);
         }
         return ON_DELETE.equals(workload.getSpec().getUpdateStrategy().getType())
                 ? Optional.of("has a pod without the agent, which StatefulSet " + name + " replaces only when it is"

@@ -84,7 +84,7 @@ public record ClusterObservation(
     private Optional<String> absence(String member) {
         PodObservation pod = pods.get(member);
         if (pod == null) {
-            return Optional.of(missing.getOrDefault(member, "has no pod"));
+            return Optional.of(missing.getOrDefault(member, "has no pod with an agent"));
         }
         if (pod.leaving()) {
             return pod.trouble().or(() -> Optional.of("its pod is on its way out"));

@@ -96,7 +96,7 @@ public record RollView(
                 Optional.empty());
     }
 
-    private static boolean isObserved(StatefulSet workload) {
+    static boolean isObserved(StatefulSet workload) {
         Long observed =
                 workload.getStatus() == null ? null : workload.getStatus().getObservedGeneration();
         return observed != null && observed >= workload.getMetadata().getGeneration();

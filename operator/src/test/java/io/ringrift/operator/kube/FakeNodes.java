@@ -208,7 +208,10 @@ public final class FakeNodes implements AutoCloseable {
     /** What a pod of this workload finds when it starts. */
     private Mounts mounts(StatefulSet workload) {
         return new Mounts(
-                workload, mounted(), secret("credential").orElseThrow().get("token").strip(), secret("tls"));
+                workload,
+                mounted(),
+                secret("credential").orElseThrow().get("token").strip(),
+                secret("tls"));
     }
 
     /** @param tls empty: agents speak plain HTTP */
