@@ -98,7 +98,12 @@ final class Reconciliation {
                 .explain(model.namespace(), cluster.workloadName(), foreign.or(model::existing), observed());
         this.now = tools.clock().instant();
         this.state = StateMemory.next(
-                model.state(), model.spec().consensus().recoveryGeneration(), cluster.acknowledgedLoss(), seen, now);
+                model.state(),
+                model.spec().consensus().recoveryGeneration(),
+                cluster.acknowledgedLoss(),
+                tools.agents().written(cluster),
+                seen,
+                now);
     }
 
     /** What was decided and recorded, and what follows from it. */
@@ -124,7 +129,8 @@ final class Reconciliation {
         tools.drainer().drain(id, seen, model.spec().ports().http()).ifPresent(this::publish);
         Plan plan = record(decide());
         Acted acted = act(plan);
-        if (acted.obstacles().stream().anyMatch(Obstacle::isUnanswered)) {
+        if (acted.obstacles().stream().anyMatch(Obstacle::isUnanswered)
+                && acted.obstacles().stream().noneMatch(Obstacle::isRefused)) {
             // A report would claim that the objects are as they should be, or that they are refused.
             followLeader();
             return Optional.of(LOOK_FOR_ANSWERS);
@@ -217,7 +223,7 @@ final class Reconciliation {
                 tools.podMonitors().supported(model.namespace()));
         List<Obstacle> obstacles = new ArrayList<>(tools.objects().apply(model, desired, stored, context));
         tools.injector().reconcile(model, cluster, workload).ifPresent(obstacles::add);
-        tools.announce(plan.recorded(), secrets);
+        tools.announce(plan.recorded(), secrets, obstacles);
         if (!known) {
             tell(plan.documents(), secrets);
         }
@@ -264,7 +270,8 @@ final class Reconciliation {
                 plan.decision(),
                 plan.rollout(),
                 image,
-                Stream.concat(acted.obstacles().stream(), unpatched.filter(pod -> !pod.isUnanswered()).stream())
+                Stream.concat(acted.obstacles().stream(), unpatched.stream())
+                        .filter(obstacle -> !obstacle.isUnanswered())
                         .toList(),
                 warnings(acted.secrets(), stuck),
                 rolled.progress(),

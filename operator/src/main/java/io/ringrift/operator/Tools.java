@@ -16,6 +16,7 @@ import io.ringrift.operator.apply.VoterMoves;
 import io.ringrift.operator.desired.ClusterModel;
 import io.ringrift.operator.desired.ClusterSecrets;
 import io.ringrift.operator.desired.KnownCertificates;
+import io.ringrift.operator.desired.Obstacle;
 import io.ringrift.operator.desired.Platform;
 import io.ringrift.operator.events.EventRecorder;
 import io.ringrift.operator.events.PodFailures;
@@ -27,6 +28,7 @@ import io.ringrift.operator.telemetry.ClusterMetrics;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -97,8 +99,11 @@ record Tools(
                 model, stored, GossipAnnotation.occasion(cluster, model, seen), knownCertificates, now, random);
     }
 
-    /** Tells of what was made or replaced in them. */
-    void announce(RingRiftCluster cluster, ClusterSecrets secrets) {
+    /** Tells of what was made or replaced in them, unless the API server has refused it. */
+    void announce(RingRiftCluster cluster, ClusterSecrets secrets, List<Obstacle> obstacles) {
+        if (obstacles.stream().anyMatch(obstacle -> obstacle.kind().equals("Secret") && obstacle.isRefused())) {
+            return;
+        }
         secrets.changes().forEach(change -> events().publish(cluster, new Transition(false, "SecretChanged", change)));
     }
 }

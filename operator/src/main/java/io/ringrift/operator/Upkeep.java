@@ -13,6 +13,7 @@ import io.ringrift.operator.desired.ClusterSecrets;
 import io.ringrift.operator.desired.DesiredObjects;
 import io.ringrift.operator.desired.Electorate;
 import io.ringrift.operator.desired.ForeignWorkload;
+import io.ringrift.operator.desired.Obstacle;
 import io.ringrift.operator.observe.AgentDocument;
 import io.ringrift.operator.observe.AgentReply;
 import io.ringrift.operator.observe.ClusterObservation;
@@ -88,7 +89,8 @@ final class Upkeep {
         boolean patched = tools.podPatcher()
                 .patch(model.namespace(), PodPatch.labels(seen, StatusReport.leaderless(refused.getStatus(), now)))
                 .isEmpty();
-        tools.statuses().write(refused, StatusReport.observed(refused, seen, now), context);
+        tools.statuses()
+                .write(refused, StatusReport.observed(refused, tools.agents().written(refused), seen, now), context);
         return seen.leader().isPresent() && patched && kept ? Optional.empty() : Optional.of(PodPatch.BETWEEN_LEADERS);
     }
 
@@ -96,10 +98,9 @@ final class Upkeep {
     private boolean keepObjects(ClusterModel model, ClusterObservation seen, Optional<Electorate> electorate) {
         Map<String, Secret> stored = tools.objects().secrets(model).get();
         ClusterSecrets secrets = tools.secrets(cluster, model, stored, seen, now);
-        boolean kept = tools.objects()
-                .apply(model, DesiredObjects.upkeep(model, electorate, secrets), stored, context)
-                .isEmpty();
-        tools.announce(cluster, secrets);
+        List<Obstacle> obstacles =
+                tools.objects().apply(model, DesiredObjects.upkeep(model, electorate, secrets), stored, context);
+        tools.announce(cluster, secrets, obstacles);
         Map<String, AgentDocument> nothingNew = model.members().stream()
                 .collect(Collectors.toMap(member -> member, member -> AgentDocument.credentialOnly(secrets.token())));
         tools.agents().underWay(id, false);
@@ -109,6 +110,6 @@ final class Upkeep {
                         ClusterObserver.endpoints(model, seen, secrets),
                         secrets.authorityCertificate(),
                         nothingNew);
-        return kept;
+        return obstacles.isEmpty();
     }
 }

@@ -53,6 +53,25 @@ class LeaderEventsIT {
         }
     }
 
+    @Test
+    void aFirstWriteIsRecordedThoughNoAgentIsAskedAnyMore(KubeApi api) {
+        String namespace = api.newNamespace();
+        try (var _ = RunningOperator.thatRarelyLooks(api, namespace);
+                var cluster = new TestCluster(api.client(), namespace, "brief")
+                        .create("{stage: 0, replicas: 3, consensus: {mode: raft}}")
+                        .run(3)) {
+            await("the agents' events")
+                    .atMost(PATIENCE)
+                    .until(() -> cluster.nodes.agent(0).followers() > 0);
+
+            cluster.nodes.agent(0).tellOfState("1-0000000a");
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(cluster.nodes.mounted())
+                            .containsEntry("RINGRIFT_RAFT_STATE_GROUP", "1-0000000a"));
+        }
+    }
+
     /** Its agent is told to end only when the workload has, which may take the pod's whole grace period. */
     @Test
     void aLeaderWhosePodIsDeletedIsAskedOnceToHandOver(KubeApi api) {

@@ -35,6 +35,9 @@ public sealed interface AgentEvent {
     /** A configuration was applied or refused. */
     record ConfigChanged(ConfigStatus status, Duration at) implements AgentEvent {}
 
+    /** This Raft group holds replicated state, so that there is something to lose. Told once for each group. */
+    record StateHeld(String group, Duration at) implements AgentEvent {}
+
     /** What a fallback stands in for. */
     enum Protocol implements Token {
         MEMBERSHIP,

@@ -71,6 +71,7 @@ final class RaftSide {
     private final Map<PeerId, Duration> ending = new HashMap<>();
     private Duration nextLetGo = Duration.ZERO;
     private boolean diskEnds;
+    private Optional<String> groupWithState = Optional.empty();
     private Duration deadline = Duration.ZERO;
 
     RaftSide(AgentConfig config, Boot boot, Bully bully, Directory directory, Outbox outbox) {
@@ -94,6 +95,11 @@ final class RaftSide {
     }
 
     void reported(RaftReport latest, Duration now) {
+        Optional<String> group = latest.disk().flatMap(PeerDisk::group);
+        if (latest.holdsState() && group.isPresent() && !group.equals(groupWithState)) {
+            groupWithState = group;
+            outbox.emit(new AgentEvent.StateHeld(group.get(), now));
+        }
         report = latest;
         reportedAt = now;
     }

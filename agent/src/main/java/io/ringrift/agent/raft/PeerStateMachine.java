@@ -178,6 +178,7 @@ final class PeerStateMachine extends BaseStateMachine {
         LogEntryProto entry = transaction.getLogEntry();
         byte[] data = entry.getStateMachineLogEntry().getLogData().toByteArray();
         Applied applied;
+        boolean wasEmpty = stateBytes == 0;
         lock.writeLock().lock();
         try {
             applied = state.apply(data);
@@ -201,7 +202,7 @@ final class PeerStateMachine extends BaseStateMachine {
         if (transaction.getStateMachineContext() instanceof Pending pending) {
             pending.applied.complete(applied);
         }
-        if (applied.results().isEmpty()) {
+        if (applied.results().isEmpty() || (wasEmpty && stateBytes > 0)) {
             changed.run();
         }
         return CompletableFuture.completedFuture(Message.EMPTY);

@@ -26,17 +26,25 @@ record EventDocuments(WallClock times) {
             case AgentEvent.LeaderChanged leader -> leader(leader.leadership(), leader.at());
             case AgentEvent.FallbackChanged fallback -> fallback(fallback.protocol(), fallback.state(), fallback.at());
             case AgentEvent.ConfigChanged config -> config(config.status(), config.at());
+            case AgentEvent.StateHeld held -> held(held.group(), held.at());
         };
     }
 
-    /** The present state as events, made when they are asked for: each member, the leader, the fallbacks. */
+    /** The present state as events, made when they are asked for: each member, the leader, the fallbacks, and Raft's group if it holds state. */
     List<Supplier<Named>> state(AgentView view) {
         Stream<Supplier<Named>> members = view.members().stream().map(member -> () -> present(member));
         Stream<Supplier<Named>> others = Stream.of(
                 () -> leader(view.leadership(), view.now()),
                 () -> present(Protocol.MEMBERSHIP, view.membershipFallback(), view.now()),
                 () -> present(Protocol.CONSENSUS, view.consensusFallback(), view.now()));
-        return Stream.concat(members, others).toList();
+        Stream<Supplier<Named>> held =
+                view.raft().peer().filter(AgentView.RaftPeer::holdsState).flatMap(AgentView.RaftPeer::group).stream()
+                        .map(group -> () -> held(group, view.now()));
+        return Stream.concat(Stream.concat(members, others), held).toList();
+    }
+
+    private Named held(String group, Duration at) {
+        return new Named("state", new JsonObject().put("group", group).put("at", times.at(at)));
     }
 
     private Named member(AgentEvent.MemberChanged member) {

@@ -33,7 +33,7 @@ public final class EventLog implements Consumer<AgentEvent> {
                 leaderKnown = changed.leadership().leader().isPresent();
                 yield before || leaderKnown;
             }
-            case AgentEvent.FallbackChanged _, AgentEvent.ConfigChanged _ -> true;
+            case AgentEvent.FallbackChanged _, AgentEvent.ConfigChanged _, AgentEvent.StateHeld _ -> true;
         };
     }
 

@@ -55,6 +55,8 @@ public final class LogLines {
             case AgentEvent.LeaderChanged leader -> leader(leader.leadership(), self);
             case AgentEvent.FallbackChanged fallback -> fallback(fallback);
             case AgentEvent.ConfigChanged config -> config(config.status());
+            case AgentEvent.StateHeld held ->
+                new Line(Level.INFO, "[Raft] Group " + held.group() + " holds replicated state");
         };
     }
 

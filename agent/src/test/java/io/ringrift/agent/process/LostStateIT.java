@@ -38,6 +38,9 @@ class LostStateIT {
             assertThat(agent.code("PUT", KEY, VALUE)).isEqualTo(200);
             await().atMost(AgentCluster.PATIENCE).until(() -> raft(agent).getBoolean("holds_state"));
             group = raft(agent).getString("group");
+            await().atMost(AgentCluster.PATIENCE)
+                    .untilAsserted(() ->
+                            assertThat(agent.output()).containsOnlyOnce("Group " + group + " holds replicated state"));
         });
 
         environment.put("RINGRIFT_CLUSTER_NAME", "processse");

@@ -86,6 +86,11 @@ class EventStreamsTest {
             List<Long> ids = new ArrayList<>(state.stream().map(Seen::id).toList());
             ids.addAll(live.stream().map(Seen::id).toList());
             assertThat(ids).isSorted().doesNotHaveDuplicates();
+
+            agent.server.publish(new AgentEvent.StateHeld("1-0000000a", Duration.ofSeconds(92)));
+            Seen held = next(raw);
+            assertThat(held.name()).isEqualTo("state");
+            assertThat(held.data().getString("group")).isEqualTo("1-0000000a");
         }
     }
 

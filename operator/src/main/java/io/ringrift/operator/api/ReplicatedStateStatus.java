@@ -35,6 +35,11 @@ public record ReplicatedStateStatus(
         LostState lost)
         implements ReplicatedStateStatusBuilder.With {
 
+    /** Whether that Raft group is known to hold state, or to have lost it. */
+    public boolean names(String raftGroup) {
+        return raftGroup.equals(group) || (lost != null && raftGroup.equals(lost.group()));
+    }
+
     /**
      * Replicated state that went with all disks of its group.
      *

@@ -31,6 +31,11 @@ public record Obstacle(String kind, String name, boolean taken, String words) {
         return words.isEmpty();
     }
 
+    /** Whether the API server has refused it, or has left it unanswered for long. */
+    public boolean isRefused() {
+        return !taken && !isUnanswered();
+    }
+
     /** The same with a clause before its words, if it has any. */
     public Obstacle prefaced(String clause) {
         return isUnanswered() ? this : new Obstacle(kind, name, taken, clause + ": " + words);

@@ -4,6 +4,7 @@ import io.javaoperatorsdk.operator.processing.event.Event;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.AbstractEventSource;
 import io.javaoperatorsdk.operator.processing.event.source.ResourceEventAware;
+import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -60,6 +61,8 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
     private final Map<ResourceID, Map<String, AgentReply>> latest = new ConcurrentHashMap<>();
     /** By member, as they come in. */
     private final Map<ResourceID, Map<String, AgentFigures>> figures = new ConcurrentHashMap<>();
+
+    private final Map<ResourceID, String> written = new ConcurrentHashMap<>();
 
     private long timer = -1;
 
@@ -136,6 +139,14 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
         return Optional.ofNullable(latest.get(cluster));
     }
 
+    /** The Raft group that holds state by an agent's event, until the resource's status names it: by then that agent and all others may be gone. */
+    public Optional<String> written(RingRiftCluster cluster) {
+        ReplicatedStateStatus recorded = cluster.knownStatus().replicatedState();
+        return Optional.ofNullable(written.computeIfPresent(
+                ResourceID.fromResource(cluster),
+                (id, group) -> recorded != null && recorded.names(group) ? null : group));
+    }
+
     /** What the agents said last of what decides nothing; of those alone that answered. */
     public Collection<AgentFigures> figures(ResourceID cluster) {
         return figures.getOrDefault(cluster, Map.of()).values();
@@ -179,6 +190,7 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
             }
             latest.remove(cluster);
             figures.remove(cluster);
+            written.remove(cluster);
             rounds.forget(cluster);
         });
     }
@@ -220,6 +232,12 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
         public void led() {
             // Somebody may be waiting for the next leader.
             publish(cluster, AgentSync.this::wake);
+        }
+
+        @Override
+        public void written(String group) {
+            written.put(cluster, group);
+            wake(cluster);
         }
 
         @Override

@@ -79,6 +79,9 @@ final class ClusterSync {
         /** One tells of a new leader. */
         void led();
 
+        /** One tells that this Raft group holds replicated state. */
+        void written(String group);
+
         /** Something has happened that agents may soon have more to say about. */
         void stirred();
 
@@ -230,8 +233,8 @@ final class ClusterSync {
     }
 
     /**
-     * The leader, who knows it first when it ends, and some that outlive it; where there is to be one alone, one that outlives it. Of those one that is
-     * followed already, then whoever answers, in order of names.
+     * The leader, who knows it first when it ends, and some that outlive it; where there is to be one alone, one that outlives it. Of those first voters, who
+     * tell of the first write, then one that is followed already, then whoever answers, in order of names.
      */
     private List<AgentEndpoint> toFollow(int most) {
         boolean leaderFirst = most > 1;
@@ -239,10 +242,16 @@ final class ClusterSync {
                 .filter(endpoint ->
                         replies.get(endpoint.member()) instanceof Reported && !followed.isLeft(endpoint.member()))
                 .sorted(Comparator.comparing((AgentEndpoint endpoint) -> isLeader(endpoint.member()) != leaderFirst)
+                        .thenComparing(endpoint -> !hasLog(endpoint.member()))
                         .thenComparing(endpoint -> !followed.isFollowed(endpoint.member()))
                         .thenComparing(AgentEndpoint::member))
                 .limit(most)
                 .toList();
+    }
+
+    private boolean hasLog(String member) {
+        return replies.get(member) instanceof Reported(AgentReport report)
+                && report.raft().flatMap(AgentReport.RaftPeer::group).isPresent();
     }
 
     private boolean isLeader(String member) {
@@ -255,6 +264,8 @@ final class ClusterSync {
         public void happened(String member, String name, String data) {
             if (LeaderEvent.NAME.equals(name)) {
                 LeaderEvent.read(data).ifPresent(elected -> note(member, elected));
+            } else if (StateEvent.NAME.equals(name)) {
+                StateEvent.read(data).map(StateEvent::group).ifPresent(attention::written);
             } else if (MemberEvent.NAME.equals(name)) {
                 MemberEvent.read(data).filter(this::isNews).ifPresent(other -> hurry(other.member(), GATHER_MILLIS));
             }

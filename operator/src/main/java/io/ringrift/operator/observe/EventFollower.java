@@ -25,7 +25,7 @@ final class EventFollower {
     private boolean ended;
 
     /**
-     * @param event takes the name of each event, which is leader, member, fallback or config, and its data
+     * @param event takes the name of each event, which is leader, member, fallback, config or state, and its data
      * @param over is run once if the agent ended it, or could not be reached; not after {@link #close}
      */
     EventFollower(AgentEndpoint endpoint, BiConsumer<String, String> event, Runnable over) {

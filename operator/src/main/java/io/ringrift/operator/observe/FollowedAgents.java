@@ -28,7 +28,7 @@ final class FollowedAgents {
 
     /** Hears of everything. */
     interface Listener {
-        /** @param name leader, member, fallback or config */
+        /** @param name leader, member, fallback, config or state */
         void happened(String member, String name, String data);
 
         /** Its events have ended: it went away, or something between here and there did. */

@@ -24,19 +24,25 @@ public final class StateMemory {
      * @param before null: nothing was
      * @param recoveryGeneration of the resource; whoever raises it knows of the loss, and has decided
      * @param acknowledged the time of the loss that a user has acknowledged
+     * @param written a group that holds state, or did a moment ago, and that {@code before} does not name
      * @return null: there is nothing to remember
      */
     public static ReplicatedStateStatus next(
             ReplicatedStateStatus before,
             int recoveryGeneration,
             Optional<String> acknowledged,
+            Optional<String> written,
             ClusterObservation seen,
             Instant now) {
         boolean same = before != null
                 && before.recoveryGeneration() != null
                 && before.recoveryGeneration() == recoveryGeneration;
-        var known = same ? before : new ReplicatedStateStatus(null, null, null, recoveryGeneration, null);
+        var recorded = same ? before : new ReplicatedStateStatus(null, null, null, recoveryGeneration, null);
         String incarnation = (recoveryGeneration + 1) + "-";
+        ReplicatedStateStatus known = written.filter(
+                        group -> recorded.heldSince() == null && group.startsWith(incarnation))
+                .map(group -> recorded.withGroup(group).withHeldSince(now.toString()))
+                .orElse(recorded);
         Optional<RaftPeer> leader = seen.raftLeader()
                 // One of before the recovery generation was raised is there for a moment still.
                 .filter(peer -> peer.group()

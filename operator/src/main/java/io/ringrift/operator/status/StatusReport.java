@@ -68,14 +68,15 @@ public final class StatusReport {
     }
 
     /** The status of a refused resource that has run before, with what its pods and agents show now. */
-    public static RingRiftClusterStatus observed(RingRiftCluster cluster, ClusterObservation seen, Instant now) {
+    public static RingRiftClusterStatus observed(
+            RingRiftCluster cluster, Optional<String> written, ClusterObservation seen, Instant now) {
         RingRiftClusterStatus previous = cluster.knownStatus();
         // One that the refused spec raises has reached no agent.
         int recoveryGeneration = Optional.ofNullable(previous.replicatedState())
                 .map(ReplicatedStateStatus::recoveryGeneration)
                 .orElse(cluster.getSpec().consensus().recoveryGeneration());
-        ReplicatedStateStatus state =
-                StateMemory.next(previous.replicatedState(), recoveryGeneration, cluster.acknowledgedLoss(), seen, now);
+        ReplicatedStateStatus state = StateMemory.next(
+                previous.replicatedState(), recoveryGeneration, cluster.acknowledgedLoss(), written, seen, now);
         var remembering = new RingRiftCluster();
         remembering.setMetadata(cluster.getMetadata());
         remembering.setSpec(cluster.getSpec());

@@ -118,6 +118,11 @@ public final class FakeAgent implements AutoCloseable {
         raftState = new JsonObject().put("group", group).put("holds_state", true);
     }
 
+    /** Tells of a first write by an event alone, as an agent does that ends before it is asked. */
+    public void tellOfState(String group) {
+        tell("state", new JsonObject().put("group", group));
+    }
+
     /** From now on its disk is new, and it waits for somebody to note that this group's state is lost. */
     public void loseState(String group) {
         raftState = new JsonObject().put("lost_state", new JsonObject().put("group", group));

@@ -62,10 +62,10 @@ class StateMemoryTest {
     @Test
     void whoRaisesTheRecoveryGenerationKnowsOfTheLoss() {
         ReplicatedStateStatus lost = HELD.withLost(LOST);
-        assertThat(StateMemory.next(lost, 1, Optional.empty(), leads(GROUP, true, 64), LATER))
+        assertThat(StateMemory.next(lost, 1, Optional.empty(), Optional.empty(), leads(GROUP, true, 64), LATER))
                 .as("the group of before is there still")
                 .isNull();
-        assertThat(StateMemory.next(lost, 1, Optional.empty(), leads("2-0000000c", true, 4), LATER))
+        assertThat(StateMemory.next(lost, 1, Optional.empty(), Optional.empty(), leads("2-0000000c", true, 4), LATER))
                 .isEqualTo(new ReplicatedStateStatus("2-0000000c", 4L, LATER.toString(), 1, null));
     }
 
@@ -73,22 +73,39 @@ class StateMemoryTest {
     void aLossIsShownUntilItIsAcknowledgedOrTheNewStateIsAnHourOld() {
         ReplicatedStateStatus empty = new ReplicatedStateStatus(null, null, null, 0, LOST);
         Instant hour = NOW.plus(StateMemory.SHOWN);
-        assertThat(StateMemory.next(empty, 0, Optional.of(LOST.since()), NOBODY, LATER))
+        assertThat(StateMemory.next(empty, 0, Optional.of(LOST.since()), Optional.empty(), NOBODY, LATER))
                 .isNull();
-        assertThat(StateMemory.next(empty, 0, Optional.of(NOW.toString()), NOBODY, LATER))
+        assertThat(StateMemory.next(empty, 0, Optional.of(NOW.toString()), Optional.empty(), NOBODY, LATER))
                 .as("an earlier loss was acknowledged")
                 .isEqualTo(empty);
-        assertThat(StateMemory.next(empty, 0, Optional.empty(), NOBODY, hour.plusSeconds(100_000)))
+        assertThat(StateMemory.next(empty, 0, Optional.empty(), Optional.empty(), NOBODY, hour.plusSeconds(100_000)))
                 .as("the new group holds nothing yet")
                 .isEqualTo(empty);
         ReplicatedStateStatus written = HELD.withLost(LOST);
-        assertThat(StateMemory.next(written, 0, Optional.empty(), NOBODY, hour.minusMillis(1)))
+        assertThat(StateMemory.next(written, 0, Optional.empty(), Optional.empty(), NOBODY, hour.minusMillis(1)))
                 .isEqualTo(written);
-        assertThat(StateMemory.next(written, 0, Optional.empty(), NOBODY, hour)).isEqualTo(HELD);
+        assertThat(StateMemory.next(written, 0, Optional.empty(), Optional.empty(), NOBODY, hour))
+                .isEqualTo(HELD);
+    }
+
+    @Test
+    void aGroupOfWhichOnlyAnEventHasToldIsMissedToo() {
+        Optional<String> written = Optional.of(GROUP);
+
+        assertThat(StateMemory.next(null, 0, Optional.empty(), written, NOBODY, LATER)
+                        .group())
+                .isEqualTo(GROUP);
+        assertThat(StateMemory.next(null, 0, Optional.empty(), written, leads("1-0000000c", false, 1), LATER)
+                        .lost()
+                        .group())
+                .isEqualTo(GROUP);
+        assertThat(StateMemory.next(null, 1, Optional.empty(), written, NOBODY, LATER))
+                .as("after a recovery")
+                .isNull();
     }
 
     private static ReplicatedStateStatus next(ReplicatedStateStatus before, ClusterObservation seen) {
-        return StateMemory.next(before, 0, Optional.empty(), seen, LATER);
+        return StateMemory.next(before, 0, Optional.empty(), Optional.empty(), seen, LATER);
     }
 
     private static ClusterObservation leads(String group, boolean holds, long entries) {

@@ -482,7 +482,8 @@ class StatusReportTest {
         RingRiftClusterStatus before = report(cluster("{stage: 0}", null), allHealthy(), NOW);
         RingRiftClusterStatus refused = StatusReport.refused(cluster("{stage: 0}", before), problems, NOW);
 
-        RingRiftClusterStatus status = StatusReport.observed(cluster("{stage: 0}", refused), NONE, NOW);
+        RingRiftClusterStatus status =
+                StatusReport.observed(cluster("{stage: 0}", refused), Optional.empty(), NONE, NOW);
 
         assertThat(status.consensus().leader()).isNull();
         assertThat(status.summary().alive()).isEqualTo("0/3");
@@ -490,7 +491,7 @@ class StatusReportTest {
         assertThat(condition(status, "Degraded").getReason()).isEqualTo("SpecRefused");
         assertThat(StatusReport.refused(cluster("{stage: 0}", status), problems, LATER))
                 .isEqualTo(status);
-        assertThat(StatusReport.observed(cluster("{stage: 0}", status), NONE, LATER))
+        assertThat(StatusReport.observed(cluster("{stage: 0}", status), Optional.empty(), NONE, LATER))
                 .isEqualTo(status);
     }
 
