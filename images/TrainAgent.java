@@ -1,41 +1,64 @@
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Records the agent's AOT cache: an agent with one peer, doing what an agent does all day and no more. What is in the cache is
- * resident from the start, needed or not: recorded with TLS an agent without it holds 8 MB more, and one with it 2 MB less.
+ * Records the agent's AOT caches, each from an agent with one peer that does what an agent does all day and no more. What is in a cache is resident from
+ * the start, needed or not. So agent.aot knows plain HTTP and Bully alone, and agent-tls.aot also TLS, SWIM and Raft.
  */
-class TrainAgent {
+record TrainAgent(Path home, Path work, boolean tls) {
     private static final String TOKEN = "only-for-the-training-run";
+    private static final String[] HEADERS = {"Authorization", "Bearer " + TOKEN, "Content-Type", "application/json"};
 
     public static void main(String[] arguments) throws Exception {
-        Path home = Path.of(arguments[0]);
-        Path work = Files.createTempDirectory("training");
+        for (boolean tls : new boolean[] {false, true}) {
+            new TrainAgent(Path.of(arguments[0]), Files.createTempDirectory("training"), tls).train();
+        }
+    }
+
+    private void train() throws Exception {
         Files.writeString(work.resolve("token"), TOKEN);
+        if (tls) {
+            TrainingKeys.in(work).writeForAgents(work);
+            Files.writeString(work.resolve("gossip"), Base64.getEncoder().encodeToString(new byte[32]));
+        }
         int port = Training.freePort();
         int peerPort = Training.freePort();
-        Process peer = peer(home, environment(work, "peer", peerPort, "trained=127.0.0.1:" + port));
+        Process peer = peer(environment("peer", peerPort, "trained=" + host() + ":" + port));
         try {
             URI agent = URI.create("http://127.0.0.1:" + port);
-            new Training(home, "agent", environment(work, "trained", port, "peer=127.0.0.1:" + peerPort))
-                    .run(agent.resolve("/health/ready"), () -> exercise(agent, document("peer=127.0.0.1:" + peerPort)));
+            String peers = "peer=" + host() + ":" + peerPort;
+            Training training = new Training(home, "agent", environment("trained", port, peers));
+            if (tls) {
+                training.run("agent-tls.aot", "-Xms6m", agent.resolve("/health/ready"), () -> {
+                    leadAndFollow(agent, URI.create("http://127.0.0.1:" + peerPort));
+                    exercise(agent, document(peers));
+                });
+            } else {
+                training.run(agent.resolve("/health/ready"), () -> exercise(agent, document(peers)));
+            }
         } finally {
             peer.destroyForcibly();
         }
     }
 
-    private static Process peer(Path home, Map<String, String> environment) throws Exception {
+    /** On 127.0.0.1 an agent always speaks plain HTTP. */
+    private String host() {
+        return tls ? "127.0.0.2" : "127.0.0.1";
+    }
+
+    private Process peer(Map<String, String> environment) throws Exception {
         ProcessBuilder builder = new ProcessBuilder(
-                home.resolve("jre/bin/java").toString(), "-jar", home.resolve("ringrift-agent.jar").toString());
+                home.resolve("jre/bin/java").toString(), "-XX:TieredStopAtLevel=1", "-jar", home.resolve("ringrift-agent.jar").toString());
         builder.environment().putAll(environment);
         return builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).redirectErrorStream(true).start();
     }
 
-    private static Map<String, String> environment(Path work, String node, int port, String peers) throws Exception {
+    private Map<String, String> environment(String node, int port, String peers) throws Exception {
         Path runtime = Files.createDirectories(work.resolve(node + "-runtime"));
         for (Map.Entry<String, String> key : document(peers).entrySet()) {
             Files.writeString(runtime.resolve(key.getKey()), key.getValue());
@@ -43,24 +66,40 @@ class TrainAgent {
         Map<String, String> environment = new HashMap<>();
         environment.put("RINGRIFT_NODE_ID", node);
         environment.put("RINGRIFT_CLUSTER_NAME", "default/training");
-        environment.put("RINGRIFT_BIND_ADDR", "127.0.0.1");
-        environment.put("RINGRIFT_ADVERTISE_HOST", "127.0.0.1");
+        environment.put("RINGRIFT_BIND_ADDR", host());
+        environment.put("RINGRIFT_ADVERTISE_HOST", host());
         environment.put("RINGRIFT_P2P_PORT", Integer.toString(port));
         environment.put("RINGRIFT_SWIM_PORT", Integer.toString(Training.freePort()));
         environment.put("RINGRIFT_RAFT_PORT", Integer.toString(Training.freePort()));
         environment.put("RINGRIFT_CONFIG_DIR", runtime.toString());
         environment.put("RINGRIFT_CLUSTER_AUTH_TOKEN_FILE", work.resolve("token").toString());
         environment.put("RINGRIFT_DATA_DIR", work.resolve(node).toString());
+        if (tls) {
+            environment.put("RINGRIFT_TLS_DIR", work.toString());
+            environment.put("RINGRIFT_GOSSIP_KEYS_FILE", work.resolve("gossip").toString());
+        }
         return environment;
     }
 
-    private static Map<String, String> document(String peers) {
-        return Map.of(
-                "RINGRIFT_CONFIG_GENERATION", "1",
-                "RINGRIFT_PEERS", peers,
-                "RINGRIFT_HTTP_POLL_INTERVAL", "500ms",
-                "RINGRIFT_HTTP_SUSPECT_AFTER", "2s",
-                "RINGRIFT_HTTP_FAILED_AFTER", "4s");
+    private Map<String, String> document(String peers) {
+        Map<String, String> keys = new HashMap<>(Map.of("RINGRIFT_CONFIG_GENERATION", "1", "RINGRIFT_PEERS", peers));
+        keys.putAll(tls
+                // Raft's longest times, because a build may get little of the processor.
+                ? Map.of("RINGRIFT_MEMBERSHIP_MODE", "swim", "RINGRIFT_CONSENSUS_MODE", "raft", "RAFT_VOTERS", "peer,trained", "RINGRIFT_RAFT_PROFILE", "throttled")
+                : Map.of("RINGRIFT_HTTP_POLL_INTERVAL", "500ms", "RINGRIFT_HTTP_SUSPECT_AFTER", "2s", "RINGRIFT_HTTP_FAILED_AFTER", "4s"));
+        return keys;
+    }
+
+    /** After two hand-overs each of the two has led and followed. */
+    private static void leadAndFollow(URI agent, URI peer) throws Exception {
+        for (int round = 0; round < 2; round++) {
+            Training.insist("POST", agent.resolve("/raft/transfer"), "", HEADERS);
+            for (URI each : new URI[] {agent, peer}) {
+                Training.insist("PUT", each.resolve("/kv/training"), "{\"value\": 1}", HEADERS);
+                Training.insist("GET", each.resolve("/kv/training"), "", HEADERS);
+            }
+            Training.get(agent.resolve("/raft/status"));
+        }
     }
 
     /** @param document what runs already: a refusal would record what agents hardly ever say */
@@ -72,7 +111,7 @@ class TrainAgent {
             for (String path : new String[] {"/health/live", "/health/ready", "/health/startup", "/status", "/metrics", "/leader"}) {
                 Training.get(agent.resolve(path));
             }
-            Training.send("PUT", agent.resolve("/config"), keys, "Authorization", "Bearer " + TOKEN, "Content-Type", "application/json");
+            Training.send("PUT", agent.resolve("/config"), keys, HEADERS);
             Thread.sleep(300); // polls and heart-beats of the peer are part of what is recorded
         }
     }

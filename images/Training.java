@@ -33,15 +33,25 @@ record Training(Path home, String name, Map<String, String> environment) {
 
     /** Starts the program, waits until {@code ready} answers 200, exercises it, ends it by SIGTERM, and checks the cache. */
     void run(URI ready, Exercise exercise) throws Exception {
-        Path cache = home.resolve(name + ".aot");
+        record(home.resolve(name + ".aot"), List.of(), ready, exercise);
+    }
+
+    /** The same for a further cache, which is chosen as JDK_JAVA_OPTIONS does it: by options before the image's own. */
+    void run(String cacheName, String heapOption, URI ready, Exercise exercise) throws Exception {
+        Path cache = home.resolve(cacheName);
+        record(cache, List.of("-XX:AOTCache=" + cache, heapOption), ready, exercise);
+    }
+
+    private void record(Path cache, List<String> choice, URI ready, Exercise exercise) throws Exception {
         List<String> recording = new ArrayList<>(arguments());
-        recording.removeIf(argument -> argument.startsWith("-XX:AOTCache="));
+        recording.removeIf(argument -> argument.startsWith("-XX:AOTCache=") || argument.startsWith("-XX:Flags="));
         recording.add(0, "-XX:AOTCacheOutput=" + cache);
         runOnce(recording, ready, exercise);
         if (!Files.exists(cache)) {
             throw new IOException(name + " ended without writing " + cache);
         }
         List<String> strict = new ArrayList<>(arguments());
+        strict.addAll(0, choice);
         strict.add(0, "-XX:AOTMode=on"); // a cache that does not fit is fatal, where the image only starts more slowly
         long start = System.nanoTime();
         runOnce(strict, ready, () -> System.out.printf("%s: ready with its cache in %d ms, %d MB of cache%n",
@@ -97,6 +107,18 @@ record Training(Path home, String name, Map<String, String> environment) {
             }
         } while (!GIVEN.add(port));
         return port;
+    }
+
+    /** Repeats a request until it is answered with 200. */
+    static void insist(String method, URI uri, String body, String... headers) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        int status;
+        while ((status = send(method, uri, body, headers)) != 200) {
+            if (System.nanoTime() > deadline) {
+                throw new IOException(method + " " + uri + " is still answered with " + status + " after " + PATIENCE.toSeconds() + " s");
+            }
+            Thread.sleep(300);
+        }
     }
 
     /** The status of a GET. */

@@ -27,9 +27,18 @@ record TrainingKeys(KeyStore store) {
 
     /** Writes the certificate, for clients that shall trust it. */
     void writeCertificate(Path file) throws Exception {
-        Files.writeString(file, "-----BEGIN CERTIFICATE-----\n"
-                + Base64.getMimeEncoder().encodeToString(store.getCertificate(ALIAS).getEncoded())
-                + "\n-----END CERTIFICATE-----\n");
+        writePem(file, "CERTIFICATE", store.getCertificate(ALIAS).getEncoded());
+    }
+
+    /** Writes what an agent expects in RINGRIFT_TLS_DIR. */
+    void writeForAgents(Path directory) throws Exception {
+        writeCertificate(directory.resolve("ca.crt"));
+        writeCertificate(directory.resolve("tls.crt"));
+        writePem(directory.resolve("tls.key"), "PRIVATE KEY", store.getKey(ALIAS, PASSWORD).getEncoded());
+    }
+
+    private static void writePem(Path file, String label, byte[] content) throws IOException {
+        Files.writeString(file, "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END " + label + "-----\n");
     }
 
     /** For a server with this key. */

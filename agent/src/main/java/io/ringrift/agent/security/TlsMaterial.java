@@ -36,6 +36,12 @@ import javax.net.ssl.X509KeyManager;
 public final class TlsMaterial {
     private static final Set<String> PROTOCOLS = Set.of("TLSv1.2", "TLSv1.3");
 
+    static {
+        // Vert.x passes a PEM key through a key store in memory, under a fixed password. Stretching that 10,000 times
+        // protects nothing, and costs half a second for this check and for each listener.
+        System.getProperties().putIfAbsent("keystore.pkcs12.keyPbeIterationCount", "1");
+    }
+
     private final TlsFiles files;
     private final List<X509Certificate> chain;
     private final List<X509Certificate> authorities;

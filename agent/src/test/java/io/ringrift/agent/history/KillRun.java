@@ -3,6 +3,7 @@ package io.ringrift.agent.history;
 import io.ringrift.agent.history.StateClient.Outcome;
 import io.ringrift.agent.process.AgentProcess;
 import io.ringrift.agent.process.FreePorts;
+import io.ringrift.agent.security.Certificates;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,19 +46,26 @@ final class KillRun {
     private int lost;
     private long checked;
 
-    private KillRun(long seed, Path root, List<String> command) throws IOException {
+    private KillRun(long seed, Path root, boolean tls, List<String> command) throws IOException {
+        // On 127.0.0.1, where this program asks them, agents always speak plain HTTP.
+        String host = tls ? "127.0.0.2" : "127.0.0.1";
         random = new SplittableRandom(seed);
         List<Integer> ports = FreePorts.take(3 * VOTERS);
+        Certificates certificates = new Certificates().authority("ca");
         String peers = "";
         for (int i = 0; i < VOTERS; i++) {
-            peers += (i == 0 ? "" : ",") + "n-" + i + "=127.0.0.1:" + ports.get(3 * i);
+            peers += (i == 0 ? "" : ",") + "n-" + i + "=" + host + ":" + ports.get(3 * i);
         }
         for (int i = 0; i < VOTERS; i++) {
             Path directory = Files.createDirectories(root.resolve("n-" + i));
             Map<String, String> environment = new LinkedHashMap<>();
             environment.put("RINGRIFT_NODE_ID", "n-" + i);
             environment.put("RINGRIFT_CLUSTER_NAME", "kills");
-            environment.put("RINGRIFT_BIND_ADDR", "127.0.0.1");
+            environment.put("RINGRIFT_BIND_ADDR", host);
+            if (tls) {
+                certificates.issue("ca", "n-" + i, "EC", directory.resolve("tls"));
+                environment.put("RINGRIFT_TLS_DIR", directory.resolve("tls").toString());
+            }
             environment.put("RINGRIFT_P2P_PORT", ports.get(3 * i).toString());
             environment.put("RINGRIFT_SWIM_PORT", ports.get(3 * i + 1).toString());
             environment.put("RINGRIFT_RAFT_PORT", ports.get(3 * i + 2).toString());
@@ -73,7 +81,7 @@ final class KillRun {
     }
 
     /**
-     * Arguments: {@code --count N}, {@code --rest SECONDS} before each kill, {@code --seed N}, and {@code --disks lost} where whoever is killed comes back
+     * Arguments: {@code --count N}, {@code --rest SECONDS} before each kill, {@code --seed N}, {@code --tls on}, and {@code --disks lost} where whoever is killed comes back
      * on a new disk; after {@code --} the command that starts an agent. Ends with 1 where an acknowledged write was lost.
      */
     public static void main(String[] arguments) throws Exception {
@@ -81,6 +89,7 @@ final class KillRun {
         Duration rest = Duration.ofSeconds(15);
         long seed = System.nanoTime() % 1_000_000;
         boolean losesDisks = false;
+        boolean tls = false;
         List<String> words = List.of(arguments);
         int command = words.indexOf("--");
         for (int i = 0; i < command; i += 2) {
@@ -88,14 +97,15 @@ final class KillRun {
                 case "--count" -> count = Integer.parseInt(arguments[i + 1]);
                 case "--rest" -> rest = Duration.ofSeconds(Long.parseLong(arguments[i + 1]));
                 case "--seed" -> seed = Long.parseLong(arguments[i + 1]);
+                case "--tls" -> tls = arguments[i + 1].equals("on");
                 case "--disks" -> losesDisks = arguments[i + 1].equals("lost");
                 default ->
                     throw new IllegalArgumentException(
-                            arguments[i] + ": allowed are --count, --rest, --seed and --disks lost");
+                            arguments[i] + ": allowed are --count, --rest, --seed, --tls on and --disks lost");
             }
         }
         Path root = Files.createTempDirectory("ringrift-kills");
-        KillRun run = new KillRun(seed, root, words.subList(command + 1, words.size()));
+        KillRun run = new KillRun(seed, root, tls, words.subList(command + 1, words.size()));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> run.agents.forEach(AgentProcess::close)));
         System.out.printf(
                 "seed %d, %d kills of the leader of %d voters, %d writers, logs in %s%n",

@@ -90,6 +90,8 @@ public final class AgentContainer {
         }
         if (model.spec().security().tls()) {
             environment.add(value("RINGRIFT_TLS_DIR", AgentVolumes.TLS_PATH));
+            // An older image lacks this cache, and names its own in a flag that wins over this variable.
+            environment.add(value("JDK_JAVA_OPTIONS", "-XX:AOTCache=/opt/ringrift/agent-tls.aot -Xms6m"));
         }
         // The only variable that wins over the flags of the image.
         AgentMemory.heapOption(model.spec().agent()).ifPresent(heap -> environment.add(value("_JAVA_OPTIONS", heap)));

@@ -132,7 +132,8 @@ class PodTemplateTest {
                         Map.entry("RINGRIFT_CONFIG_DIR", "/etc/ringrift/config"),
                         Map.entry("RINGRIFT_CLUSTER_AUTH_TOKEN_FILE", "/etc/ringrift/credential/token"),
                         Map.entry("RINGRIFT_GOSSIP_KEYS_FILE", "/etc/ringrift/gossip/keys"),
-                        Map.entry("RINGRIFT_TLS_DIR", "/etc/ringrift/tls")));
+                        Map.entry("RINGRIFT_TLS_DIR", "/etc/ringrift/tls"),
+                        Map.entry("JDK_JAVA_OPTIONS", "-XX:AOTCache=/opt/ringrift/agent-tls.aot -Xms6m")));
     }
 
     @Test
@@ -154,7 +155,7 @@ class PodTemplateTest {
 
         assertThat(agent.getEnv())
                 .extracting(EnvVar::getName)
-                .doesNotContain("RINGRIFT_TLS_DIR", "RINGRIFT_GOSSIP_KEYS_FILE");
+                .doesNotContain("JDK_JAVA_OPTIONS", "RINGRIFT_TLS_DIR", "RINGRIFT_GOSSIP_KEYS_FILE");
         assertThat(agent.getReadinessProbe().getHttpGet().getScheme()).isEqualTo("HTTP");
         assertThat(agent("").getReadinessProbe().getHttpGet().getScheme()).isEqualTo("HTTPS");
     }
