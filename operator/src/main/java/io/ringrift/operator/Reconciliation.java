@@ -239,6 +239,12 @@ final class Reconciliation {
                 }));
         tools.agents()
                 .follow(id, ClusterObserver.endpoints(model, seen, secrets), secrets.authorityCertificate(), wanted);
+        RingRiftClusterStatus status = cluster.knownStatus();
+        boolean awaited = !Integer.valueOf(model.spec().stage()).equals(status.stage())
+                || seen.pods().values().stream().noneMatch(pod -> pod.leads() && !pod.leaving());
+        if (replies.isEmpty() && awaited) {
+            tools.agents().prefer(id);
+        }
     }
 
     private Optional<Duration> report(Plan plan, Acted acted) throws StaleException {
@@ -281,7 +287,7 @@ final class Reconciliation {
         RingRiftClusterStatus report = StatusReport.withNewLeader(StatusReport.of(facts), observed());
         RingRiftCluster reported = tools.statuses().write(plan.recorded(), report, context);
         tools.metrics().silent(id, seen.silent().size());
-        if (plan.decision().directiveDone()) {
+        if (plan.decision().directiveDone() || RolloutAnnotation.lingers(tools.client(), reported)) {
             RolloutAnnotation.remove(tools.client(), tools.annotationWrites(), reported);
         }
         // Whoever has stopped voting may go now.

@@ -61,6 +61,18 @@ final class RolloutAnnotation {
         return Objects.equals(text, rollout.directive()) ? rollout : rollout.withDirective(text);
     }
 
+    /** Whether an earlier look acted on it, and ended before it removed it. Asks the API server: since the cache's version the user may have typed it anew. */
+    static boolean lingers(KubernetesClient client, RingRiftCluster cluster) {
+        return word(cluster)
+                .filter(text -> text.equals(known(cluster)))
+                .map(text -> client.resource(cluster).get())
+                .map(RingRiftCluster::getMetadata)
+                .filter(stored -> !isKeptElsewhere(stored)
+                        && stored.getResourceVersion()
+                                .equals(cluster.getMetadata().getResourceVersion()))
+                .isPresent();
+    }
+
     /** Removes it once it was acted on, unless it is kept elsewhere, or the user has written another one meanwhile. */
     static void remove(KubernetesClient client, ResourceWrites writes, RingRiftCluster cluster) {
         Optional<String> text = word(cluster);

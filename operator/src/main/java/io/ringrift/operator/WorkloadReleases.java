@@ -21,6 +21,9 @@ import java.util.concurrent.ConcurrentHashMap;
 final class WorkloadReleases extends LifecycleSource {
     private static final long LONGEST_WAIT_SECONDS = 60;
 
+    /** So often, once a second, it looks whether the workload's controller has seen the change. */
+    private static final int PATIENT_TRIES = 20;
+
     private final System.Logger log = System.getLogger(WorkloadReleases.class.getName());
     private final SidecarInjector injector;
     private final Statuses statuses;
@@ -35,7 +38,7 @@ final class WorkloadReleases extends LifecycleSource {
     @Override
     public void start() {
         super.start();
-        leaving.keySet().forEach(id -> later(() -> release(id, 0), 0));
+        leaving.keySet().forEach(id -> later(() -> release(id, 0, 0), 0));
     }
 
     @Override
@@ -57,21 +60,24 @@ final class WorkloadReleases extends LifecycleSource {
         if (resource.isMarkedForDeletion() && SidecarInjector.isKept(resource)) {
             ResourceID id = ResourceID.fromResource(resource);
             if (leaving.put(id, resource) == null) {
-                later(() -> release(id, 0), 0);
+                later(() -> release(id, 0, 0), 0);
             }
         }
     }
 
-    private void release(ResourceID id, long waited) {
+    private void release(ResourceID id, long waited, int unanswered) {
         RingRiftCluster resource = leaving.get(id);
         if (resource == null || !isRunning()) {
             return;
         }
         Optional<String> failure;
         try {
-            failure = injector.release(resource, news -> statuses.events().publish(resource, news));
+            failure = injector.release(
+                    resource,
+                    unanswered < PATIENT_TRIES,
+                    news -> statuses.events().publish(resource, news));
         } catch (UnansweredException slow) {
-            later(() -> release(id, waited), 1);
+            later(() -> release(id, waited, unanswered + 1), 1);
             return;
         } catch (KubernetesClientException unwell) {
             failure = Optional.of(Refusals.words(unwell));
@@ -84,7 +90,7 @@ final class WorkloadReleases extends LifecycleSource {
         }
         tell(resource, "This resource is deleted once its workload has no agent. " + failure.get());
         long wait = Math.min(LONGEST_WAIT_SECONDS, Math.max(1, 2 * waited));
-        later(() -> release(id, wait), wait);
+        later(() -> release(id, wait, 0), wait);
     }
 
     private void tell(RingRiftCluster resource, String words) {

@@ -90,6 +90,17 @@ class AdmissionIT {
     }
 
     @Test
+    void aDirectiveThatIsRecordedLateIsStillRemoved(KubeApi api) throws IOException {
+        hangOn("ringriftclusters/status", "object.?status.?rollout.?directive.hasValue()", "Ignore");
+        run();
+        api.run("kubectl", "annotate", "-n", cluster.namespace, "rrc/hooked", "ringrift.io/rollout=promote");
+        followsTheLeaderWhileItHangs();
+        await().atMost(PATIENCE)
+                .untilAsserted(
+                        () -> assertThat(RolloutAnnotation.word(cluster.get())).isEmpty());
+    }
+
+    @Test
     void aPolicyThatKeepsTheLeadersLabelFromItsPod() {
         rules.addAll(
                 cluster.client.resourceList("""

@@ -95,16 +95,17 @@ public final class SidecarInjector {
     /**
      * Takes the agent out of the workload and lets the resource go. Returns why it could not be taken out; empty: the resource may go.
      *
+     * @param patient whether to wait until the workload's controller has seen the change
      * @param news is told what becomes of {@link StuckPods}
      * @throws UnansweredException if that is not known yet
      */
-    public Optional<String> release(RingRiftCluster cluster, Consumer<Transition> news) {
+    public Optional<String> release(RingRiftCluster cluster, boolean patient, Consumer<Transition> news) {
         Optional<Obstacle> refused = isKept(cluster) ? takeOut(cluster) : Optional.empty();
         if (refused.filter(Obstacle::isUnanswered).isPresent()) {
             throw new UnansweredException();
         }
         if (isKept(cluster) && refused.isEmpty()) {
-            workload(cluster).ifPresent(found -> leaveNoneStuck(cluster, found, news));
+            workload(cluster).ifPresent(found -> leaveNoneStuck(cluster, found, patient, news));
             finalizers(
                     cluster,
                     cluster.getMetadata().getFinalizers().stream()
@@ -115,14 +116,15 @@ public final class SidecarInjector {
     }
 
     /** Nobody looks at them once the resource is gone. One that cannot be evicted does not keep it. */
-    private void leaveNoneStuck(RingRiftCluster cluster, StatefulSet workload, Consumer<Transition> news) {
+    private void leaveNoneStuck(
+            RingRiftCluster cluster, StatefulSet workload, boolean patient, Consumer<Transition> news) {
         List<Pod> pods = client.pods()
                 .inNamespace(cluster.getMetadata().getNamespace())
                 .withLabel(Labels.CLUSTER, cluster.getMetadata().getName())
                 .list()
                 .getItems();
         StuckPods stuck = StuckPods.of(workload, pods.stream());
-        if (stuck.undecided() && !workload.isMarkedForDeletion()) {
+        if (stuck.undecided() && patient) {
             throw new UnansweredException();
         }
         evictor.evict(ResourceID.fromResource(cluster), stuck, news)

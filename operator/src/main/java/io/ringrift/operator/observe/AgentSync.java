@@ -128,6 +128,11 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
         loop.runOnContext(now -> rounds.underWay(cluster, underWay));
     }
 
+    /** Asks that cluster's agents before others that were not asked yet: an operator that starts needs minutes for a thousand clusters. */
+    public void prefer(ResourceID cluster) {
+        loop.runOnContext(now -> gates.unknown().prefer(name(cluster)));
+    }
+
     /** How long a cluster where nothing happens need not be looked at: the more there are, the longer, so that all together cost the same. */
     public Duration rest() {
         Duration turns = REST_PER_CLUSTER.multipliedBy(latest.size());
@@ -204,11 +209,14 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
         return Duration.ofNanos(System.nanoTime() - BEGAN);
     }
 
+    private static String name(ResourceID cluster) {
+        return cluster.getNamespace().orElse("") + "/" + cluster.getName();
+    }
+
     private ClusterSync newSync(ResourceID cluster) {
-        String name = cluster.getNamespace().orElse("") + "/" + cluster.getName();
         Map<String, AgentFigures> told = new ConcurrentHashMap<>();
         figures.put(cluster, told);
-        return new ClusterSync(name, vertx, connections, gates, new Attention(cluster), told);
+        return new ClusterSync(name(cluster), vertx, connections, gates, new Attention(cluster), told);
     }
 
     private final class Attention implements ClusterSync.Attention {

@@ -13,7 +13,10 @@ import java.util.function.Supplier;
  * by one at most. Lives on one event loop.
  */
 final class RequestGate {
+    private static final int MOST_PREFERRED = 32;
+
     private final int most;
+    private final Deque<Runnable> preferred = new ArrayDeque<>();
     /** By cluster; whose turn it is comes first. */
     private final Map<String, Deque<Runnable>> waiting = new LinkedHashMap<>();
 
@@ -45,6 +48,13 @@ final class RequestGate {
         return outcome.future();
     }
 
+    /** Lets those of a cluster that wait now go first, unless they are so many that this would hold up the others. */
+    void prefer(String cluster) {
+        if (waiting.containsKey(cluster) && waiting.get(cluster).size() <= MOST_PREFERRED) {
+            preferred.addAll(waiting.remove(cluster));
+        }
+    }
+
     /** One that is over at once lets the loop below go on: called from in there, thousands of them would fill the stack. */
     private void startNext() {
         if (starting) {
@@ -52,7 +62,7 @@ final class RequestGate {
         }
         starting = true;
         try {
-            while (running < most && !waiting.isEmpty()) {
+            while (running < most && !(waiting.isEmpty() && preferred.isEmpty())) {
                 running++;
                 next().run();
             }
@@ -62,6 +72,9 @@ final class RequestGate {
     }
 
     private Runnable next() {
+        if (!preferred.isEmpty()) {
+            return preferred.remove();
+        }
         var turn = waiting.entrySet().iterator().next();
         waiting.remove(turn.getKey());
         Runnable request = turn.getValue().remove();

@@ -17,6 +17,9 @@ final class Rounds {
     /** So long a cluster is looked at closely after something has happened there. */
     static final Duration CLOSELY = Duration.ofSeconds(30);
 
+    /** So many agents of such clusters are each asked again before an idle connection is closed. A step of a roll-out takes three requests to each. */
+    static final int MOST_CONNECTED = 300;
+
     private final Turns<Agent> resting;
     private final Turns<Agent> stirring;
     private final Map<ResourceID, Watched> clusters = new HashMap<>();
@@ -102,7 +105,7 @@ final class Rounds {
 
     /** Whether agents like those of that cluster are few enough, and so asked often enough, for connections to be kept open. */
     boolean keepsConnections(ResourceID cluster) {
-        return turns(cluster).isFew();
+        return isClose(cluster) ? stirring.size() <= MOST_CONNECTED : resting.isFew();
     }
 
     /**

@@ -11,7 +11,7 @@ import java.util.Set;
  * together cost the same. Pure; not safe for use by several threads.
  */
 final class Turns<T> {
-    /** Connections to so many are kept open, and to ask costs little; to more each question takes a handshake. */
+    /** Connections to so many are kept open, and to ask costs little; to more a question may take a handshake. */
     static final int FEW = 100;
 
     private final double mostInASecond;

@@ -15,6 +15,21 @@ class RequestGateTest {
     private final Map<String, Promise<Void>> running = new HashMap<>();
 
     @Test
+    void aClusterThatSomebodyWaitsForGoesFirst() {
+        var narrow = new RequestGate(1);
+        Promise<Void> first = Promise.promise();
+        List<String> order = new ArrayList<>();
+        narrow.pass("a", first::future);
+        List.of("a", "a", "b", "c", "c")
+                .forEach(cluster -> narrow.pass(cluster, () -> Future.succeededFuture(order.add(cluster))));
+
+        narrow.prefer("c");
+        first.complete();
+
+        assertThat(order).containsExactly("c", "c", "a", "b", "a");
+    }
+
+    @Test
     void clustersTakeTurns() {
         RequestGate gate = new RequestGate(1);
         List.of("a1", "a2", "a3", "b1", "c1", "b2").forEach(name -> pass(gate, name));

@@ -20,6 +20,17 @@ class RoundsTest {
     private Duration now = Duration.ofDays(3);
 
     @Test
+    void connectionsAreKeptWhileDozensOfClustersChangeButNotForAll() {
+        var busy = new Rounds(Duration.ofSeconds(5), 8, 20);
+        for (int agents = 5; agents <= Rounds.MOST_CONNECTED + 5; agents += 5) {
+            busy.follow(cluster(agents), Set.of("a", "b", "c", "d", "e"));
+            busy.stir(cluster(agents), Duration.ZERO);
+
+            assertThat(busy.keepsConnections(cluster(5))).isEqualTo(agents <= Rounds.MOST_CONNECTED);
+        }
+    }
+
+    @Test
     void fewAgentsAreAskedOnceInAPeriodEvenlySpread() {
         rounds.follow(cluster(0), FIVE);
         rounds.next(now);
