@@ -146,7 +146,8 @@ final class ConfigFiles {
             return directory;
         }
         try {
-            return link.toRealPath();
+            // Not its real path, which a version that was just removed no longer has.
+            return link.resolveSibling(Files.readSymbolicLink(link));
         } catch (IOException e) {
             return link;
         }
