@@ -136,35 +136,6 @@ metadata:
     app.kubernetes.io/name: "ringrift"
     app.kubernetes.io/part-of: "ringrift"
     ringrift.io/cluster: "demo"
-  name: "demo"
-  namespace: "games"
-  ownerReferences:
-  - apiVersion: "ringrift.io/v1alpha1"
-    kind: "RingRiftCluster"
-    blockOwnerDeletion: true
-    controller: true
-    name: "demo"
-    uid: "5f5d6e3a-0000-4000-8000-000000000001"
-spec:
-  ports:
-  - appProtocol: "https"
-    name: "http"
-    port: 8770
-    protocol: "TCP"
-    targetPort: 8770
-  selector:
-    ringrift.io/cluster: "demo"
-  type: "ClusterIP"
----
-apiVersion: "v1"
-kind: "Service"
-metadata:
-  labels:
-    app.kubernetes.io/instance: "demo"
-    app.kubernetes.io/managed-by: "ringrift-operator"
-    app.kubernetes.io/name: "ringrift"
-    app.kubernetes.io/part-of: "ringrift"
-    ringrift.io/cluster: "demo"
   name: "demo-peers"
   namespace: "games"
   ownerReferences:
@@ -191,6 +162,35 @@ spec:
     protocol: "TCP"
     targetPort: 4321
   publishNotReadyAddresses: true
+  selector:
+    ringrift.io/cluster: "demo"
+  type: "ClusterIP"
+---
+apiVersion: "v1"
+kind: "Service"
+metadata:
+  labels:
+    app.kubernetes.io/instance: "demo"
+    app.kubernetes.io/managed-by: "ringrift-operator"
+    app.kubernetes.io/name: "ringrift"
+    app.kubernetes.io/part-of: "ringrift"
+    ringrift.io/cluster: "demo"
+  name: "demo"
+  namespace: "games"
+  ownerReferences:
+  - apiVersion: "ringrift.io/v1alpha1"
+    kind: "RingRiftCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "demo"
+    uid: "5f5d6e3a-0000-4000-8000-000000000001"
+spec:
+  ports:
+  - appProtocol: "https"
+    name: "http"
+    port: 8770
+    protocol: "TCP"
+    targetPort: 8770
   selector:
     ringrift.io/cluster: "demo"
   type: "ClusterIP"
@@ -540,16 +540,16 @@ metadata:
     name: "demo"
     uid: "5f5d6e3a-0000-4000-8000-000000000001"
 spec:
+  selector:
+    matchLabels:
+      ringrift.io/cluster: "demo"
   podMetricsEndpoints:
   - port: "ringrift-http"
     path: "/metrics"
     scheme: "https"
     tlsConfig:
-      serverName: "demo.games.svc"
       ca:
         secret:
-          key: "ca.crt"
           name: "demo-tls"
-  selector:
-    matchLabels:
-      ringrift.io/cluster: "demo"
+          key: "ca.crt"
+      serverName: "demo.games.svc"

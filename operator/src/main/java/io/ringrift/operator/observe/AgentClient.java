@@ -2,6 +2,7 @@ package io.ringrift.operator.observe;
 
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpHeaders;
@@ -180,7 +181,9 @@ final class AgentClient {
         Promise<Answer> answer = Promise.promise();
         Buffer body = Buffer.buffer();
         response.exceptionHandler(answer::tryFail);
-        response.endHandler(end -> answer.tryComplete(new Answer(response.statusCode(), body.toString())));
+        // The connection goes back to the pool after this handler: a request made in it would open a second one.
+        response.endHandler(end -> Vertx.currentContext()
+                .runOnContext(free -> answer.tryComplete(new Answer(response.statusCode(), body.toString()))));
         response.handler(chunk -> {
             if (body.length() + chunk.length() > MOST_BYTES) {
                 answer.tryFail(new AgentException("sent more than " + MOST_BYTES + " bytes"));

@@ -105,7 +105,10 @@ final class Rounds {
 
     /** Whether agents like those of that cluster are few enough, and so asked often enough, for connections to be kept open. */
     boolean keepsConnections(ResourceID cluster) {
-        return isClose(cluster) ? stirring.size() <= MOST_CONNECTED : resting.isFew();
+        return isClose(cluster)
+                ? stirring.size() <= MOST_CONNECTED
+                        && clusters.get(cluster).members.size() <= Turns.FEW
+                : resting.isFew();
     }
 
     /**

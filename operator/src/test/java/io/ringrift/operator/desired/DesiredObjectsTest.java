@@ -71,8 +71,8 @@ class DesiredObjectsTest {
                         "Secret demo-ca",
                         "Secret demo-tls",
                         "ConfigMap demo-runtime",
-                        "Service demo",
                         "Service demo-peers",
+                        "Service demo",
                         "Service demo-leader",
                         "NetworkPolicy demo",
                         "PodDisruptionBudget demo",
@@ -113,10 +113,10 @@ class DesiredObjectsTest {
     void servicesLeadToMembersToEachMemberAndToTheLeader() {
         List<Service> services = DesiredServices.of(model(""));
 
-        assertThat(services.get(0).getSpec().getSelector()).isEqualTo(Map.of(Labels.CLUSTER, "demo"));
-        assertThat(services.get(1).getSpec().getClusterIP()).isEqualTo("None");
-        assertThat(services.get(1).getSpec().getPublishNotReadyAddresses()).isTrue();
-        assertThat(services.get(1).getSpec().getPorts())
+        assertThat(services.get(1).getSpec().getSelector()).isEqualTo(Map.of(Labels.CLUSTER, "demo"));
+        assertThat(services.get(0).getSpec().getClusterIP()).isEqualTo("None");
+        assertThat(services.get(0).getSpec().getPublishNotReadyAddresses()).isTrue();
+        assertThat(services.get(0).getSpec().getPorts())
                 .extracting(port -> port.getProtocol() + " " + port.getPort())
                 .containsExactly("TCP 8770", "UDP 7947", "TCP 4321");
         assertThat(services.get(2).getSpec().getSelector())

@@ -48,6 +48,20 @@ class ManyAgentsTest {
     }
 
     @Test
+    void aRequestThatFollowsAnAnswerTakesTheSameConnection() {
+        var client = new AgentClient(AgentConnections.open(vertx), Optional.empty(), () -> true);
+        AgentEndpoint agent = farm.endpoints().getFirst();
+
+        client.status(agent)
+                .compose(first -> client.status(agent))
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
+
+        assertThat(farm.mostConnections()).isOne();
+    }
+
+    @Test
     void boundsConnectionsMemoryAndProcessorTime() {
         long heap = usedHeap();
         long began = System.nanoTime();
