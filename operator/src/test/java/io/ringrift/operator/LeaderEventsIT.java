@@ -28,6 +28,7 @@ class LeaderEventsIT {
             await("the first leader")
                     .atMost(PATIENCE)
                     .until(() -> cluster.labelledAsLeader().equals(List.of("events-0")));
+            cluster.awaitStatus("the first report", status -> status.consensus() != null);
             await("a few streams, not all")
                     .atMost(PATIENCE)
                     .until(() -> cluster.nodes.agents().stream()
