@@ -34,9 +34,12 @@ record TrainAgent(Path home, Path work, boolean tls) {
             String peers = "peer=" + host() + ":" + peerPort;
             Training training = new Training(home, "agent", environment("trained", port, peers));
             if (tls) {
-                training.run("agent-tls.aot", "-Xms6m", agent.resolve("/health/ready"), () -> {
+                // The run that checks the cache finds the peer dead, and never gets ready.
+                training.run("agent-tls.aot", "-Xms6m", agent.resolve("/health/live"), () -> {
+                    Training.insist("GET", agent.resolve("/health/ready"), "");
                     leadAndFollow(agent, URI.create("http://127.0.0.1:" + peerPort));
                     exercise(agent, document(peers));
+                    loseLeader(agent, peer);
                 });
             } else {
                 training.run(agent.resolve("/health/ready"), () -> exercise(agent, document(peers)));
@@ -100,6 +103,15 @@ record TrainAgent(Path home, Path work, boolean tls) {
             }
             Training.get(agent.resolve("/raft/status"));
         }
+    }
+
+    /** What follows the death of a leader is urgent, and in most processes runs for the first time then. */
+    private static void loseLeader(URI agent, Process peer) throws Exception {
+        Training.insist("POST", agent.resolve("/raft/transfer"), "{\"to\": \"peer\"}", HEADERS);
+        Training.insist("PUT", agent.resolve("/kv/training"), "{\"value\": 2}", HEADERS);
+        peer.destroyForcibly();
+        // Refused in the end: one of two voters is no majority.
+        Training.send("PUT", agent.resolve("/kv/training"), "{\"value\": 3}", HEADERS);
     }
 
     /** @param document what runs already: a refusal would record what agents hardly ever say */
