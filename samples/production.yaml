@@ -37,7 +37,7 @@ spec:
               memory: 256Mi
           securityContext:
             runAsNonRoot: true
-            runAsUser: 1000
+            runAsUser: 1000  # leave it out on OpenShift, which assigns one
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities:

@@ -56,7 +56,7 @@ spec:
               memory: 128Mi
           securityContext:
             runAsNonRoot: true
-            runAsUser: 10001
+            runAsUser: 10001  # leave it out on OpenShift, which assigns one
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities:

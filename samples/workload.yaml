@@ -34,7 +34,7 @@ spec:
               memory: 32Mi
           securityContext:
             runAsNonRoot: true
-            runAsUser: 1000
+            runAsUser: 1000  # leave it out on OpenShift, which assigns one
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities:

@@ -8,21 +8,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What pods with an agent tell other controllers, none of which has to be there. */
 final class PodAnnotations {
     /** Names of local volumes, with commas between: a pod that has others as well is not moved when its node is given up. */
     static final String EVICTABLE_VOLUMES = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
 
-    /**
-     * Agents have TLS and addresses of their own, and measure how fast others answer: a proxy between them can only get in the way. Meshes look at TCP
-     * alone.
-     */
-    private static final List<String> BYPASSED_PORTS = List.of(
-            "traffic.sidecar.istio.io/excludeInboundPorts",
-            "traffic.sidecar.istio.io/excludeOutboundPorts",
-            "config.linkerd.io/skip-inbound-ports",
-            "config.linkerd.io/skip-outbound-ports");
+    private static final List<String> BYPASSED_PORTS = Arrays.stream(Mesh.values())
+            .flatMap(mesh -> Stream.of(mesh.inbound(), mesh.outbound()))
+            .toList();
 
     private PodAnnotations() {}
 

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.desired.AgentContainer;
 import io.ringrift.operator.desired.Labels;
+import io.ringrift.operator.desired.Mesh;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  * @param everReady it is ready, or was
  * @param trouble why it does not start, as a clause behind its name; empty where nothing is known to be wrong
  * @param waitsFor what is missing for it to be ready, likewise, whether or not that is a trouble
+ * @param bypassedMesh the service mesh whose proxy it has, and leads ports around
  */
 @RecordBuilder
 public record PodObservation(
@@ -47,7 +49,8 @@ public record PodObservation(
         boolean agentRan,
         boolean everReady,
         Optional<String> trouble,
-        Optional<String> waitsFor)
+        Optional<String> waitsFor,
+        Optional<Mesh> bypassedMesh)
         implements PodObservationBuilder.With {
     /**
      * The annotation that is changed on a pod so that its kubelet looks at the pod's volumes at once, not within a minute
@@ -84,7 +87,8 @@ public record PodObservation(
                 agentRan(pod),
                 wasReady(pod),
                 leaving || isReady(pod) ? Optional.empty() : PodTrouble.of(pod),
-                leaving || isReady(pod) ? Optional.empty() : waitsFor(pod));
+                leaving || isReady(pod) ? Optional.empty() : waitsFor(pod),
+                Mesh.bypassedBy(annotations));
     }
 
     /** The kubelet names the containers and readiness gates that it waits for. A node that is dead, or mistyped in nodeName, says nothing. */

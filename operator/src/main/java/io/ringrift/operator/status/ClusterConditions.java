@@ -85,6 +85,7 @@ final class ClusterConditions {
                         DATA_DURABLE,
                         DisksCondition.TYPE,
                         VotersCondition.TYPE,
+                        MeshCondition.TYPE,
                         DataLossCondition.TYPE)
                 .forEach(conditions::keep);
         return conditions.list();
@@ -144,7 +145,10 @@ final class ClusterConditions {
             troubles.add(new Reason(
                     "AgentsSilent",
                     "No answer from the agents of " + Absences.names(seen.silent()) + " though their pods are ready: "
-                            + reasonOfSilence(seen.silent().getFirst()) + "."));
+                            + reasonOfSilence(seen.silent().getFirst()) + "."
+                            + MeshCondition.adviceForOperator(seen, httpPort())
+                                    .map(advice -> " " + advice)
+                                    .orElse("")));
         }
     }
 
@@ -247,6 +251,7 @@ final class ClusterConditions {
                                 CONFIG_ACCEPTED, true, "NotRefused", "No agent refused its configuration."));
         DataLossCondition.put(conditions, facts.cluster(), seen);
         DisksCondition.put(conditions, seen);
+        MeshCondition.put(conditions, seen, httpPort());
         facts.workload().ifPresent(state -> workloadAccepted());
         if (facts.cluster().getSpec().workloadRef() == null) {
             podsUpdated();
@@ -269,6 +274,10 @@ final class ClusterConditions {
                 leads,
                 leads ? "Elected" : "NoLeader",
                 leads ? sentence(leadershipSentence(seen)) : "No leader is elected.");
+    }
+
+    private int httpPort() {
+        return facts.cluster().getSpec().ports().http();
     }
 
     private boolean raftDecides() {

@@ -97,6 +97,7 @@ public final class Reports {
                 true,
                 true,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

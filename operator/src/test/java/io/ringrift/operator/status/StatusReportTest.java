@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.ReplicatedStateStatus;
@@ -19,6 +20,7 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutStatus;
 import io.ringrift.operator.desired.Obstacle;
+import io.ringrift.operator.observe.AgentReply;
 import io.ringrift.operator.observe.AgentReport;
 import io.ringrift.operator.observe.ClusterObservation;
 import io.ringrift.operator.observe.PodObservation;
@@ -55,6 +57,42 @@ class StatusReportTest {
             assertThat(entry.stage()).isZero();
             assertThat(entry.result()).isEqualTo("Succeeded");
         });
+    }
+
+    @Test
+    void inAMeshCallersAndAnUnheardOperatorAreToldWhatToSet() {
+        var injected =
+                Map.of("sidecar.istio.io/status", "{}", "traffic.sidecar.istio.io/excludeInboundPorts", "9000,4321");
+        RingRiftClusterStatus status = report(cluster("{stage: 0, ports: {http: 9000}}", null), unheard(injected), NOW);
+        String setting = "add 9000 to the annotation traffic.sidecar.istio.io/excludeOutboundPorts";
+        assertThat(condition(status, "MeshBypassed").getMessage()).contains(setting);
+        assertThat(condition(status, "Degraded").getMessage())
+                .contains("TLS failed", setting + " in the chart's podAnnotations");
+    }
+
+    @Test
+    void noMeshIsMentionedWithoutAProxyOrIfTheProxyTakesAllPorts() {
+        for (var annotations : List.of(
+                Map.of("traffic.sidecar.istio.io/excludeInboundPorts", "8770,4321"),
+                Map.of("sidecar.istio.io/status", "{}", "traffic.sidecar.istio.io/excludeInboundPorts", ""))) {
+            assertThat(report(cluster("{stage: 0}", null), unheard(annotations), NOW)
+                            .conditions())
+                    .noneMatch(condition -> condition.getMessage().contains("mesh"));
+        }
+    }
+
+    private static ClusterObservation unheard(Map<String, String> annotations) {
+        var pod = new PodBuilder()
+                .withNewMetadata()
+                .withName("demo-0")
+                .withCreationTimestamp(NOW.toString())
+                .withAnnotations(annotations)
+                .endMetadata()
+                .build();
+        return new ClusterObservation(
+                VOTERS,
+                Map.of("demo-0", PodObservation.of(pod).withReady(true)),
+                Map.of("demo-0", new AgentReply.Silent("TLS failed")));
     }
 
     @Test

@@ -1,0 +1,37 @@
+package io.ringrift.operator.status;
+
+import io.ringrift.operator.desired.Mesh;
+import io.ringrift.operator.observe.ClusterObservation;
+import java.util.Optional;
+
+/** Says what callers inside a service mesh have to set: their proxies speak the mesh's TLS to the agents' port, where no proxy answers. */
+final class MeshCondition {
+    static final String TYPE = "MeshBypassed";
+
+    private MeshCondition() {}
+
+    /** Outside a mesh there is no such condition. */
+    static void put(Conditions conditions, ClusterObservation seen, int httpPort) {
+        setting(seen, httpPort)
+                .ifPresent(setting -> conditions.put(
+                        TYPE,
+                        true,
+                        "PortsExcluded",
+                        "The agents' ports bypass the mesh's proxy. On other pods of the mesh that call agents, "
+                                + setting + "."));
+    }
+
+    /** What may help if agents do not answer the operator, as a sentence. */
+    static Optional<String> adviceForOperator(ClusterObservation seen, int httpPort) {
+        return setting(seen, httpPort)
+                .map(setting ->
+                        "If the operator's pod is in the mesh too, " + setting + " in the chart's podAnnotations.");
+    }
+
+    private static Optional<String> setting(ClusterObservation seen, int httpPort) {
+        return seen.pods().values().stream()
+                .flatMap(pod -> pod.bypassedMesh().stream())
+                .min(Mesh::compareTo)
+                .map(mesh -> "add " + httpPort + " to the annotation " + mesh.outbound());
+    }
+}
