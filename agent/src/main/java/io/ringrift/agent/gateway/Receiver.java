@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Answers requests with what this node has, its log where it leads, and hands nothing on. On one event loop only. */
 final class Receiver {
@@ -33,14 +34,17 @@ final class Receiver {
     private final StateLog log;
     private final Intake intake;
     private final Waiters waiters;
+    private final LeaseWait lease;
     /** By agent: ends the message of it that waits here. */
     private final Map<String, Promise<Void>> waits = new HashMap<>();
 
-    Receiver(Vertx vertx, StateLog log, Intake intake, Waiters waiters) {
+    Receiver(Vertx vertx, Supplier<Duration> clock, StateLog log, Intake intake, Waiters waiters) {
         this.vertx = vertx;
         this.log = log;
         this.intake = intake;
         this.waiters = waiters;
+        this.lease = new LeaseWait(
+                log::isLeaseLapsed, clock, (after, step) -> vertx.setTimer(after.toMillis(), fired -> step.run()));
     }
 
     /**
@@ -145,6 +149,10 @@ final class Receiver {
     }
 
     private Future<byte[]> submit(byte[] request) {
+        return log.mayAct() ? intake.submit(request) : lease.over().compose(over -> submitOrRefuse(request));
+    }
+
+    private Future<byte[]> submitOrRefuse(byte[] request) {
         return log.mayAct()
                 ? intake.submit(request)
                 : Future.failedFuture(

@@ -61,7 +61,7 @@ public final class StateGateway implements StateApi {
     private final Attempts waitingAttempts;
 
     private final GatewayCounters counters = new GatewayCounters();
-    private final LeaderNews news = new LeaderNews();
+    private final LeaderNews news;
     private final Patience patience;
     private final Waiters waiters;
     private final PatientRequests patient;
@@ -94,9 +94,11 @@ public final class StateGateway implements StateApi {
         this.transport = transport;
         this.attempts = new Attempts(instance);
         this.waitingAttempts = new Attempts(instance + "-w");
+        this.news = new LeaderNews(view.get().nodeId());
         this.patience = new Patience(view, clock);
         this.waiters = new Waiters(vertx, log, clock);
         this.patient = new PatientRequests(
+                view.get().nodeId(),
                 vertx,
                 clock,
                 this::course,
@@ -106,7 +108,7 @@ public final class StateGateway implements StateApi {
                 (how, request) -> round(how, request, waitingAttempts));
         this.untaken = new UntakenWork(vertx, clock, request -> deliver(How.COMMITTED, request.encode()));
         this.intake = new Intake(vertx, log);
-        this.here = new Receiver(vertx, log, intake, waiters);
+        this.here = new Receiver(vertx, clock, log, intake, waiters);
         this.limits = new LimitKeeper(vertx, clock, log, new VoterRooms(view, transport));
         news.missed(Duration.ZERO);
     }
@@ -337,7 +339,7 @@ public final class StateGateway implements StateApi {
     }
 
     private static ApiException exception(StateLogException why, boolean uncertain) {
-        String sentence = why.getMessage();
+        String sentence = why.getMessage().endsWith(".") ? why.getMessage() : why.getMessage() + ".";
         if (uncertain) {
             return new ApiException(
                     ErrorCode.OUTCOME_UNKNOWN,

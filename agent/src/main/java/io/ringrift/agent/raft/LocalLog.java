@@ -77,6 +77,11 @@ public final class LocalLog implements StateLog {
     }
 
     @Override
+    public boolean isLeaseLapsed() {
+        return acting.isPresent() && !mayAct();
+    }
+
+    @Override
     public long nowMillis() {
         return running().clock().millis();
     }

@@ -15,6 +15,9 @@ public interface StateLog {
     /** This node leads by Raft and may act now. */
     boolean mayAct();
 
+    /** This node leads by Raft, and may act again as soon as a majority of the voters answers in time. */
+    boolean isLeaseLapsed();
+
     /** What time it is for the state, in milliseconds since 1970. Throws {@link StateLogException} where no peer runs here. */
     long nowMillis();
 

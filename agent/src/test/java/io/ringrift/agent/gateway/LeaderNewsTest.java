@@ -13,17 +13,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class LeaderNewsTest {
-    private final LeaderNews news = new LeaderNews();
+    private final LeaderNews news = new LeaderNews("self");
 
     @BeforeEach
     void start() {
         news.missed(ofSeconds(0));
+        // The first member that an agent reports is itself.
+        hear("self", 0);
     }
 
     @Test
-    void anAgentThatHearsNobodyRefusesSoon() {
-        assertThat(holdsAt(2)).isTrue();
-        assertThat(holdsAt(3)).isFalse();
+    void anAgentThatHearsNobodyRefusesOnceItsStartIsOver() {
+        assertThat(holdsAt(14)).isTrue();
+        assertThat(holdsAt(15)).isFalse();
     }
 
     @Test
