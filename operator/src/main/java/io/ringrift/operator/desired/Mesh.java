@@ -3,6 +3,7 @@ package io.ringrift.operator.desired;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A service mesh that puts a proxy into pods, and the annotations that lead ports around it. Agents have TLS and addresses of their own, and measure how
@@ -28,12 +29,20 @@ public enum Mesh {
         this.outbound = outbound;
     }
 
-    /** The mesh whose proxy a pod with these annotations has; empty if there is none, or if the proxy takes all ports. */
-    public static Optional<Mesh> bypassedBy(Map<String, String> annotations) {
+    /** A mesh's proxy in a pod, with the items of the list of inbound ports that bypass it. */
+    public record Proxy(Mesh mesh, Set<String> excluded) {
+        /** Whether callers reach this port without the proxy. */
+        public boolean isBypassedAt(int port) {
+            return excluded.contains(String.valueOf(port));
+        }
+    }
+
+    /** The proxy of a pod with these annotations; empty if it has none. */
+    public static Optional<Proxy> proxy(Map<String, String> annotations) {
         return Arrays.stream(values())
                 .filter(mesh -> annotations.containsKey(mesh.injected))
-                .filter(mesh -> !annotations.getOrDefault(mesh.inbound, "").isBlank())
-                .findFirst();
+                .findFirst()
+                .map(mesh -> new Proxy(mesh, PodAnnotations.items(annotations.getOrDefault(mesh.inbound, ""))));
     }
 
     /** The annotation that lists the ports at which a pod is called without its proxy. */

@@ -63,7 +63,8 @@ final class PodAnnotations {
         return String.join(",", all);
     }
 
-    private static Set<String> items(String list) {
+    /** The items of a list with commas. */
+    static Set<String> items(String list) {
         return Arrays.stream(list.split(","))
                 .map(String::strip)
                 .filter(item -> !item.isEmpty())

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * @param everReady it is ready, or was
  * @param trouble why it does not start, as a clause behind its name; empty where nothing is known to be wrong
  * @param waitsFor what is missing for it to be ready, likewise, whether or not that is a trouble
- * @param bypassedMesh the service mesh whose proxy it has, and leads ports around
+ * @param proxy what a service mesh has put into it
  */
 @RecordBuilder
 public record PodObservation(
@@ -50,7 +50,7 @@ public record PodObservation(
         boolean everReady,
         Optional<String> trouble,
         Optional<String> waitsFor,
-        Optional<Mesh> bypassedMesh)
+        Optional<Mesh.Proxy> proxy)
         implements PodObservationBuilder.With {
     /**
      * The annotation that is changed on a pod so that its kubelet looks at the pod's volumes at once, not within a minute
@@ -88,7 +88,7 @@ public record PodObservation(
                 wasReady(pod),
                 leaving || isReady(pod) ? Optional.empty() : PodTrouble.of(pod),
                 leaving || isReady(pod) ? Optional.empty() : waitsFor(pod),
-                Mesh.bypassedBy(annotations));
+                Mesh.proxy(annotations));
     }
 
     /** The kubelet names the containers and readiness gates that it waits for. A node that is dead, or mistyped in nodeName, says nothing. */

@@ -30,7 +30,9 @@ final class MeshCondition {
 
     private static Optional<String> setting(ClusterObservation seen, int httpPort) {
         return seen.pods().values().stream()
-                .flatMap(pod -> pod.bypassedMesh().stream())
+                .flatMap(pod -> pod.proxy().stream())
+                .filter(proxy -> proxy.isBypassedAt(httpPort))
+                .map(Mesh.Proxy::mesh)
                 .min(Mesh::compareTo)
                 .map(mesh -> "add " + httpPort + " to the annotation " + mesh.outbound());
     }

@@ -71,11 +71,12 @@ class StatusReportTest {
     }
 
     @Test
-    void noMeshIsMentionedWithoutAProxyOrIfTheProxyTakesAllPorts() {
+    void noMeshIsMentionedWithoutAProxyOrIfTheProxyTakesTheAgentsPort() {
         for (var annotations : List.of(
-                Map.of("traffic.sidecar.istio.io/excludeInboundPorts", "8770,4321"),
+                Map.of("traffic.sidecar.istio.io/excludeInboundPorts", "9000,4321"),
+                Map.of("sidecar.istio.io/status", "{}", "traffic.sidecar.istio.io/excludeInboundPorts", "5432,19000"),
                 Map.of("sidecar.istio.io/status", "{}", "traffic.sidecar.istio.io/excludeInboundPorts", ""))) {
-            assertThat(report(cluster("{stage: 0}", null), unheard(annotations), NOW)
+            assertThat(report(cluster("{stage: 0, ports: {http: 9000}}", null), unheard(annotations), NOW)
                             .conditions())
                     .noneMatch(condition -> condition.getMessage().contains("mesh"));
         }
