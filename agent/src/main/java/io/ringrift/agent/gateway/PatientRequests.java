@@ -28,7 +28,7 @@ final class PatientRequests {
     private final Waiters waiters;
     private final RemoteWaiters remoteWaiters;
     private final BiFunction<How, StateRequest, Future<byte[]>> ask;
-    private final LeaderNews news;
+    private final LeaderNews news = new LeaderNews();
 
     /**
      * @param course where requests go now
@@ -36,7 +36,6 @@ final class PatientRequests {
      * @param ask brings a request to whoever leads, under a number of its own
      */
     PatientRequests(
-            String self,
             Vertx vertx,
             Supplier<Duration> clock,
             Supplier<Course> course,
@@ -44,7 +43,6 @@ final class PatientRequests {
             Waiters waiters,
             RemoteWaiters remoteWaiters,
             BiFunction<How, StateRequest, Future<byte[]>> ask) {
-        this.news = new LeaderNews(self);
         this.vertx = vertx;
         this.clock = clock;
         this.course = course;

@@ -61,7 +61,8 @@ public final class StateGateway implements StateApi {
     private final Attempts waitingAttempts;
 
     private final GatewayCounters counters = new GatewayCounters();
-    private final LeaderNews news;
+    private final LeaderNews news = new LeaderNews();
+    private final Arrival arrival;
     private final Patience patience;
     private final Waiters waiters;
     private final PatientRequests patient;
@@ -94,11 +95,10 @@ public final class StateGateway implements StateApi {
         this.transport = transport;
         this.attempts = new Attempts(instance);
         this.waitingAttempts = new Attempts(instance + "-w");
-        this.news = new LeaderNews(view.get().nodeId());
+        this.arrival = new Arrival(view.get().nodeId());
         this.patience = new Patience(view, clock);
         this.waiters = new Waiters(vertx, log, clock);
         this.patient = new PatientRequests(
-                view.get().nodeId(),
                 vertx,
                 clock,
                 this::course,
@@ -323,7 +323,7 @@ public final class StateGateway implements StateApi {
         AgentView.RaftView raft = view.get().raft();
         boolean lossIsNew =
                 raft.lostState().filter(lost -> lost.since().isEmpty()).isPresent();
-        return news.isArriving(now) && !raft.dataLost() && !lossIsNew;
+        return arrival.isRecent(now) && !raft.dataLost() && !lossIsNew;
     }
 
     private void tryAgain() {
@@ -423,6 +423,7 @@ public final class StateGateway implements StateApi {
 
     /** Takes note of leaders that come and go. From any one thread. */
     public void note(AgentEvent event) {
+        arrival.note(event);
         news.note(event);
         patient.news().note(event);
     }

@@ -12,12 +12,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class LeaderNewsTest {
-    private final LeaderNews news = new LeaderNews("self");
+class ArrivalTest {
+    private final Arrival arrival = new Arrival("self");
 
     @BeforeEach
     void start() {
-        news.missed(ofSeconds(0));
         // The first member that an agent reports is itself.
         hear("self", 0);
     }
@@ -40,20 +39,18 @@ class LeaderNewsTest {
     @Test
     void onceItHasKnownALeaderItIsAsPatientAsTheOthers() {
         hear("a", 1);
-        news.note(new AgentEvent.LeaderChanged(
+        arrival.note(new AgentEvent.LeaderChanged(
                 new Leadership(Optional.of("a"), 2, Optional.of(Leadership.Source.RAFT)), ofSeconds(2)));
-        news.note(new AgentEvent.LeaderChanged(Leadership.none(2), ofSeconds(4)));
-        assertThat(holdsAt(6)).isTrue();
-        assertThat(holdsAt(7)).isFalse();
+        arrival.note(new AgentEvent.LeaderChanged(Leadership.none(2), ofSeconds(4)));
+        assertThat(holdsAt(4)).isFalse();
     }
 
     private void hear(String peer, int second) {
-        news.note(new AgentEvent.MemberChanged(
+        arrival.note(new AgentEvent.MemberChanged(
                 peer, MemberState.ALIVE, Optional.empty(), 1, List.of(), Member.Source.HTTP, ofSeconds(second)));
     }
 
     private boolean holdsAt(int second) {
-        news.missed(ofSeconds(second));
-        return news.isNews(ofSeconds(second), ofSeconds(3)) || news.isArriving(ofSeconds(second));
+        return arrival.isRecent(ofSeconds(second));
     }
 }
