@@ -26,6 +26,7 @@ import java.util.OptionalLong;
  * @param members every member, this node included, by node id
  * @param viewHash equal on two nodes when their views are; what that means stands at {@link io.ringrift.agent.membership.MembershipTable}
  * @param joined a peer was heard since start, or there is none
+ * @param seeksLeader this agent is new, and has yet to hear from a leader that its cluster seems to have
  * @param leaderless why nobody leads, in a sentence; empty while somebody does
  * @param mayAct this node leads, and its lease is in force
  * @param draining it hands leadership over and stands no more
@@ -41,6 +42,7 @@ public record AgentView(
         List<Member> members,
         String viewHash,
         boolean joined,
+        boolean seeksLeader,
         Leadership leadership,
         Optional<String> leaderless,
         boolean mayAct,
@@ -53,13 +55,17 @@ public record AgentView(
         implements AgentViewBuilder.With {
 
     /**
-     * Why this agent is not ready, in a sentence; empty where it is. It never depends on a quorum. But a voter that has yet to be given the log of a
+     * Why this agent is not ready, in a sentence; empty where it is. A lost quorum makes no agent unready. But a voter that has yet to be given the log of a
      * group that has a leader, or to be taken into it, is not ready: who drains the next node goes by that. Its majority would not have what was acknowledged,
      * and a leader cannot hand over while it takes somebody in.
      */
     public Optional<String> notReady() {
         if (!joined) {
             return Optional.of("No peer was heard yet; this agent has no view of the cluster to offer.");
+        }
+        if (seeksLeader) {
+            return Optional.of("This agent has not heard from Raft's leader yet; it waits "
+                    + LeaderSearch.LONGEST.toSeconds() + " s at most for that.");
         }
         boolean decides = config.consensusMode() != ConsensusMode.BULLY;
         return raft.peer()

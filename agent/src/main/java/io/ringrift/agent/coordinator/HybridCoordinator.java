@@ -47,6 +47,7 @@ public final class HybridCoordinator {
     private final RaftSide raft;
     private final Outbox outbox;
     private final Conversation conversation;
+    private final LeaderSearch search = new LeaderSearch();
     private AgentConfig config;
     private ConfigStatus configStatus;
     private SwimBasis swimBasis;
@@ -198,7 +199,11 @@ public final class HybridCoordinator {
     /** When {@link #tick} is wanted next, if nothing comes in before. */
     public Duration nextDeadline() {
         Duration next = min(http.nextDeadline(), leadership.nextDeadline());
-        return membership.nextDeadline().map(due -> min(due, next)).orElse(next);
+        return min(
+                next,
+                min(
+                        membership.nextDeadline().orElse(next),
+                        search.nextDeadline().orElse(next)));
     }
 
     /**
@@ -227,6 +232,7 @@ public final class HybridCoordinator {
                 table.members(),
                 table.viewHash(),
                 http.joined(),
+                search.isUnderWay(),
                 leadership.current(now),
                 leadership.leaderless(config.consensusMode(), now),
                 leadership.leaseEnd(now).isPresent(),
@@ -274,7 +280,20 @@ public final class HybridCoordinator {
         }
         outbox.bully(leadership.settle(config.consensusMode(), own.takesPart(), membership.table(), http, now));
         tellLeadership(now);
+        seekLeader(now);
         return outbox.drain();
+    }
+
+    private void seekLeader(Duration now) {
+        if (search.isOver()) {
+            return;
+        }
+        if (config.consensusMode() == ConsensusMode.BULLY
+                || leadership.current(now).leader().isPresent()) {
+            search.end();
+        } else {
+            search.look(raft.isLeaderLikely(), now);
+        }
     }
 
     private void tellLeadership(Duration now) {

@@ -182,6 +182,13 @@ final class RaftSide {
         return Retirement.successor(report, bully::couldTakeOver);
     }
 
+    /** Whether a voter says that it has a leader, or a member tells of a group whose voters were not heard yet. */
+    boolean isLeaderLikely() {
+        boolean votersHeard = config.raft().voters().stream().anyMatch(heard::containsKey);
+        return isEnabled()
+                && heard.values().stream().anyMatch(said -> said.led() || (!votersHeard && said.incarnation() > 0));
+    }
+
     /** Whether Raft takes this node for its leader. */
     boolean leads() {
         return report.role() == RaftRole.LEADER;

@@ -225,6 +225,7 @@ final class TestAgent implements AutoCloseable {
                 List.of(member("demo-0", MemberState.ALIVE), member("demo-1", MemberState.SUSPECTED)),
                 "abc123",
                 true,
+                false,
                 new Leadership(Optional.of("demo-1"), 31, Optional.of(Leadership.Source.BULLY)),
                 Optional.empty(),
                 false,
