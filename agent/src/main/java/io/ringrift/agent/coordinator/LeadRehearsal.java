@@ -48,7 +48,7 @@ public final class LeadRehearsal {
                 .withLeader(Optional.of(config.nodeId()))
                 .withTerm(1)
                 .withReady(true)
-                .withLeaderFor(LATER);
+                .withFormerLeaseAge(LATER);
         for (Effect effect : core.raft(elected, LATER)) {
             if (effect instanceof Effect.Raft(RaftOrder.Begin begin)) {
                 core.persisted(begin.epoch(), true, LATER);

@@ -1,5 +1,6 @@
 package io.ringrift.agent.raft;
 
+import io.ringrift.agent.time.Durations;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -44,8 +45,15 @@ final class Followers {
     /**
      * How long ago that was sent what a majority of {@code voters}, {@code self} among them, has answered as ones who follow. Asked for with every
      * request.
+     *
+     * @param previous the voters before a change that is under way, else none: a majority of them can still elect a leader, so it is needed as well
      */
-    Duration majoritySilence(RaftPeerId self, Collection<RaftPeer> voters) {
+    Duration quorumSilence(RaftPeerId self, Collection<RaftPeer> voters, Collection<RaftPeer> previous) {
+        Duration silence = majoritySilence(self, voters);
+        return previous.isEmpty() ? silence : Durations.max(silence, majoritySilence(self, previous));
+    }
+
+    private Duration majoritySilence(RaftPeerId self, Collection<RaftPeer> voters) {
         long[] silences = new long[voters.size()];
         int count = 0;
         for (RaftPeer voter : voters) {

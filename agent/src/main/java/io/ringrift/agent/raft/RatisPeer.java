@@ -1,6 +1,7 @@
 package io.ringrift.agent.raft;
 
 import io.ringrift.agent.consensus.raft.DiskUse;
+import io.ringrift.agent.consensus.raft.FormerLeases;
 import io.ringrift.agent.consensus.raft.Lateness;
 import io.ringrift.agent.consensus.raft.PeerId;
 import io.ringrift.agent.consensus.raft.PeerPlan;
@@ -53,6 +54,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -71,6 +73,7 @@ final class RatisPeer implements Peer {
     private final System.Logger log = System.getLogger(RatisPeer.class.getName());
     private volatile Map<String, Address> addresses;
     private final Followers followers = new Followers();
+    private final FormerLeases leases = new FormerLeases(System.nanoTime());
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final PeerStateMachine machine;
@@ -102,7 +105,13 @@ final class RatisPeer implements Peer {
         parameters.put(
                 WireSettings.class.getName(),
                 new WireSettings(
-                        plan.self().toString(), at, this::whereabouts, place.sockets, place.clock, new Lateness(times)),
+                        plan.self().toString(),
+                        at,
+                        this::whereabouts,
+                        place.sockets,
+                        place.clock,
+                        new Lateness(times),
+                        leases),
                 WireSettings.class);
         RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(self)
@@ -184,18 +193,19 @@ final class RatisPeer implements Peer {
         boolean joined = voters.stream().anyMatch(peer -> peer.getId().equals(self))
                 || listeners.stream().anyMatch(peer -> peer.getId().equals(self));
         boolean starting = info.getLifeCycleState() == LifeCycle.State.STARTING || !joined;
+        long term = info.getCurrentTerm();
         long applied = info.getLastAppliedIndex();
         return new RaftReport(
                 Optional.empty(),
                 starting ? RaftReport.State.STARTING : RaftReport.State.RUNNING,
                 starting ? Optional.of("Raft's peer waits for the leader to take it into the group") : Optional.empty(),
                 joined ? role(info.getCurrentRole()) : RaftRole.NONE,
-                info.getCurrentTerm(),
+                term,
                 Optional.ofNullable(info.getLeaderId())
                         .flatMap(RatisPeer::peerId)
                         .map(PeerId::nodeId),
                 leads && info.isLeaderReady(),
-                leads ? Duration.ofNanos(System.nanoTime() - machine.leaderSinceNanos()) : Duration.ZERO,
+                leads ? formerLeaseAge(term) : Duration.ZERO,
                 machine.read(ReplicatedState::epoch),
                 machine.read(ReplicatedState::holder),
                 index(division.getRaftLog().getLastCommittedIndex()),
@@ -207,6 +217,11 @@ final class RatisPeer implements Peer {
                 leads ? progress(division, voters) : Map.of(),
                 Optional.empty(),
                 false);
+    }
+
+    private Duration formerLeaseAge(long term) {
+        long renewed = leases.lastRenewal(term, machine.leaderSinceNanos());
+        return Duration.ofNanos(System.nanoTime() - renewed);
     }
 
     private Map<PeerId, RaftReport.Progress> progress(RaftServer.Division division, Collection<RaftPeer> voters) {
@@ -231,8 +246,11 @@ final class RatisPeer implements Peer {
             if (!division.getInfo().isLeaderReady()) {
                 return Optional.empty();
             }
-            Duration silence =
-                    followers.majoritySilence(self, division.getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER));
+            RaftConfiguration voters = division.getRaftConf();
+            Duration silence = followers.quorumSilence(
+                    self,
+                    voters.getCurrentPeers(RaftPeerRole.FOLLOWER),
+                    voters.getPreviousPeers(RaftPeerRole.FOLLOWER));
             return Optional.of(lease.minus(silence)).filter(Duration::isPositive);
         } catch (IOException closed) {
             return Optional.empty();

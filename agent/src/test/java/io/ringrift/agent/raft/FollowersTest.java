@@ -57,8 +57,18 @@ class FollowersTest {
         assertThat(silence()).as("late").isEqualTo(DAY);
     }
 
+    @Test
+    void aNewcomerAloneKeepsNoLeaseWhileThePreviousVotersCanElectAnotherLeader() {
+        answer(begin(), AppendResult.SUCCESS);
+
+        assertThat(followers.quorumSilence(SELF, VOTERS, List.of(peer("a"), peer("c"), peer("d"))))
+                .isEqualTo(DAY);
+        assertThat(followers.quorumSilence(SELF, VOTERS, List.of(peer("a"), peer("b"), peer("d"))))
+                .isLessThan(DAY);
+    }
+
     private Duration silence() {
-        return followers.majoritySilence(SELF, VOTERS);
+        return followers.quorumSilence(SELF, VOTERS, List.of());
     }
 
     private FollowerInfo begin() {

@@ -3,6 +3,7 @@ package io.ringrift.agent.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
+import io.ringrift.agent.consensus.raft.FormerLeases;
 import io.ringrift.agent.consensus.raft.Lateness;
 import io.ringrift.agent.consensus.raft.RaftTimes;
 import io.ringrift.agent.process.FreePorts;
@@ -66,7 +67,8 @@ class TwoLeadersTest {
                         peer -> Optional.empty(),
                         Sockets.plain(),
                         clock,
-                        new Lateness(RaftTimes.of(RaftProfile.DEFAULT))),
+                        new Lateness(RaftTimes.of(RaftProfile.DEFAULT)),
+                        new FormerLeases(System.nanoTime())),
                 WireSettings.class);
         List<RaftPeer> peers = Stream.of(SELF, BEFORE, NOW)
                 .map(id -> RaftPeer.newBuilder().setId(id).setAddress(id).build())

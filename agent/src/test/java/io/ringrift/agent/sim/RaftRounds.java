@@ -47,12 +47,19 @@ final class RaftRounds {
             if (leader.role == RaftRole.LEADER && leader.runs && !leader.node.isFrozen()) {
                 for (PeerId peer : leader.group().orElseThrow().everybody()) {
                     reach(leader, peer).filter(f -> f.term == leader.term).ifPresent(follower -> {
-                        leader.contact.put(peer, simulation.nanos());
-                        follower.heardLeader = simulation.nanos();
+                        meet(leader, peer, follower);
                     });
                 }
             }
         }
+    }
+
+    private void meet(SimPeer leader, PeerId peer, SimPeer follower) {
+        long now = simulation.nanos();
+        leader.contact.put(peer, now);
+        follower.heardLeader = now;
+        leader.leases.contact(now);
+        follower.leases.contact(now);
     }
 
     // ---- the protocol
@@ -89,8 +96,7 @@ final class RaftRounds {
                 return;
             }
             follow(follower, leader.term, Optional.of(leader.node.id));
-            follower.heardLeader = simulation.nanos();
-            leader.contact.put(peer, simulation.nanos());
+            meet(leader, peer, follower);
             if (follower.log != leader.log) {
                 follower.log = leader.log;
                 news.accept(follower);
@@ -152,6 +158,8 @@ final class RaftRounds {
         }
         follow(candidate, term, Optional.empty());
         voters.forEach(voter -> follow(voter, term, Optional.empty()));
+        long now = simulation.nanos();
+        voters.forEach(voter -> candidate.leases.granted(term, voter.leases.silence(now), now));
         candidate.role = RaftRole.CANDIDATE;
         candidate.heardLeader = simulation.nanos();
         if (wins) {

@@ -1,6 +1,7 @@
 package io.ringrift.agent.sim;
 
 import io.ringrift.agent.consensus.Epochs;
+import io.ringrift.agent.consensus.raft.FormerLeases;
 import io.ringrift.agent.consensus.raft.LogEnd;
 import io.ringrift.agent.consensus.raft.PeerId;
 import io.ringrift.agent.consensus.raft.RaftAuthority;
@@ -32,6 +33,7 @@ final class SimPeer {
     Optional<String> leader = Optional.empty();
     long leaderSince;
     long heardLeader;
+    FormerLeases leases = new FormerLeases(0);
     Optional<Long> acting = Optional.empty();
     boolean abstains;
     long latestTerm;

@@ -1,5 +1,6 @@
 package io.ringrift.agent.sim;
 
+import io.ringrift.agent.consensus.raft.FormerLeases;
 import io.ringrift.agent.consensus.raft.PeerDisk;
 import io.ringrift.agent.consensus.raft.PeerId;
 import io.ringrift.agent.consensus.raft.PeerPlan;
@@ -179,6 +180,7 @@ final class SimRaft {
             simulation.input(host.node, millis(20, 500), () -> {
                 if (host.run == run) {
                     host.runs = true;
+                    host.leases = new FormerLeases(simulation.nanos());
                     host.role = RaftRole.FOLLOWER;
                     host.heardLeader = simulation.nanos();
                     tellSoon(host);
@@ -264,7 +266,9 @@ final class SimRaft {
                 host.leader,
                 host.leads() && host.ready,
                 host.leads()
-                        ? Duration.ofNanos((long) ((simulation.nanos() - host.leaderSince) * host.node.clockSpeed))
+                        ? Duration.ofNanos(
+                                (long) ((simulation.nanos() - host.leases.lastRenewal(host.term, host.leaderSince))
+                                        * host.node.clockSpeed))
                         : Duration.ZERO,
                 applied.epoch(),
                 applied.holder(),

@@ -12,7 +12,7 @@ import java.util.Optional;
 /**
  * Turns "this peer leads in Raft" into "this node leads the cluster under an epoch", and back. Three things have to hold before a node that Raft
  * elected acts: the entry that assigns the epoch is applied, so that the log takes commands of nobody else; enough members have
- * promised the epoch, so that no leader of Bully's acts beside it; and so much time has passed since its election that a former leader's lease has
+ * promised the epoch, so that no leader of Bully's acts beside it; and so much time has passed that a former leader's lease has
  * run out. See docs/adr/0005.
  *
  * <p>Pure: reports and the time go in, orders and messages come out. Not thread-safe.
@@ -82,7 +82,7 @@ public final class RaftAuthority {
         if (!report.leads() || acting.isPresent()) {
             return Optional.empty();
         }
-        Duration patience = now.plus(times.patience()).minus(report.leaderFor());
+        Duration patience = now.plus(times.patience()).minus(report.formerLeaseAge());
         if (patience.compareTo(now) > 0) {
             return Optional.of(patience);
         }
@@ -133,7 +133,7 @@ public final class RaftAuthority {
 
     private List<BullyEffect> lead(boolean alone, RaftReport report, Duration now) {
         boolean mayBegin = reign.filter(r -> isApplied(r, report)).isPresent()
-                && report.leaderFor().compareTo(times.patience()) >= 0;
+                && report.formerLeaseAge().compareTo(times.patience()) >= 0;
         return mayBegin ? bully.leadForRaft(alone, now) : List.of();
     }
 

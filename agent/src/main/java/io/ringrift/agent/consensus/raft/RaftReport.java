@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  * @param trouble why it does not run, in a sentence; empty while it runs
  * @param leader the node that leads in this term as far as the peer knows
  * @param ready the peer leads and has applied everything before its term
- * @param leaderFor how long ago it was elected; zero where it does not lead
+ * @param formerLeaseAge how long ago, at least, a former leader's lease was renewed ({@link FormerLeases}); zero where it does not lead
  * @param epoch the epoch that the last applied BEGIN entry assigned; 0 for none
  * @param holder the node that entry assigned it to
  * @param holdsState the replicated state, as applied here, holds anything
@@ -34,7 +34,7 @@ public record RaftReport(
         long term,
         Optional<String> leader,
         boolean ready,
-        Duration leaderFor,
+        Duration formerLeaseAge,
         long epoch,
         Optional<String> holder,
         OptionalLong commitIndex,
@@ -98,7 +98,7 @@ public record RaftReport(
 
     /** The same a while later, if nothing has changed but the time. */
     public RaftReport later(Duration since) {
-        return role == RaftRole.LEADER ? withLeaderFor(leaderFor.plus(since)) : this;
+        return role == RaftRole.LEADER ? withFormerLeaseAge(formerLeaseAge.plus(since)) : this;
     }
 
     /** Whether it leads, ready to take entries. */

@@ -31,7 +31,7 @@ public record RaftTimes(Duration min, Duration max, Duration longestBorne) {
     }
 
     /**
-     * How long a new leader waits, from its election, before it acts: a former leader's lease has run out by then even where a forced
+     * How long a new leader waits, from its voters' last contact with a leader, before it acts: a former leader's lease has run out by then even where a forced
      * election did not wait for the voters' patience, and where clocks differ by 10 % in speed.
      */
     public Duration patience() {

@@ -105,7 +105,12 @@ final class PeerRpc implements RaftServerRpc, PeerVersions {
         if (isEarly(request)) {
             throw new IOException(EARLY);
         }
-        return answered(ANSWERED, Frame.Kind.VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
+        RequestVoteReplyProto vote = answered(
+                ANSWERED, Frame.Kind.VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
+        if (!request.getPreVote() && vote.getServerReply().getSuccess()) {
+            settings.leases().granted(request.getCandidateTerm(), VoteSilence.of(vote), System.nanoTime());
+        }
+        return vote;
     }
 
     @Override
@@ -163,6 +168,9 @@ final class PeerRpc implements RaftServerRpc, PeerVersions {
         if (closed) {
             return CompletableFuture.failedFuture(new IOException("this peer was closed"));
         }
+        if (kind != Frame.Kind.VOTE) {
+            settings.leases().contact(System.nanoTime());
+        }
         return links.computeIfAbsent(to.getReplyId().toStringUtf8(), this::link).ask(kind, request, parser);
     }
 
@@ -217,14 +225,17 @@ final class PeerRpc implements RaftServerRpc, PeerVersions {
     }
 
     private void heard(RaftRpcRequestProto from, long term) {
-        leader.heard(peer(from), term, System.nanoTime());
+        long now = System.nanoTime();
+        leader.heard(peer(from), term, now);
+        settings.leases().contact(now);
     }
 
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
         if (isEarly(request)) {
             throw new IOException(EARLY);
         }
-        return server.requestVote(request);
+        RequestVoteReplyProto vote = server.requestVote(request);
+        return VoteSilence.add(vote, settings.leases().silence(System.nanoTime()));
     }
 
     /** Whether it asks if an election could be won while the leader is late as it was before. Term 0 only keeps a connection, and whoever asks for the vote itself knows better. */

@@ -1,5 +1,6 @@
 package io.ringrift.agent.raft.wire;
 
+import io.ringrift.agent.consensus.raft.FormerLeases;
 import io.ringrift.agent.consensus.raft.Lateness;
 import java.net.InetSocketAddress;
 
@@ -11,6 +12,13 @@ import java.net.InetSocketAddress;
  * @param where where the others are, at the moment of each question
  * @param clock what is told to them and heard from them
  * @param lateness how late they are heard
+ * @param leases learns of each contact with a leader, and of each vote
  */
 public record WireSettings(
-        String self, InetSocketAddress at, Whereabouts where, Sockets sockets, PeerClock clock, Lateness lateness) {}
+        String self,
+        InetSocketAddress at,
+        Whereabouts where,
+        Sockets sockets,
+        PeerClock clock,
+        Lateness lateness,
+        FormerLeases leases) {}
