@@ -2,7 +2,6 @@ package io.ringrift.agent.raft;
 
 import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.consensus.raft.DiskUse;
-import io.ringrift.agent.consensus.raft.LogEnd;
 import io.ringrift.agent.consensus.raft.PeerDisk;
 import io.ringrift.agent.consensus.raft.PeerId;
 import io.ringrift.agent.consensus.raft.PeerPlan;
@@ -39,6 +38,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 
 /**
  * Runs this node's Raft peer as it is told, and watches over it. Everything that may block happens on one thread of its own, which
@@ -64,6 +64,7 @@ public final class RaftHost implements RaftPort {
     private final AtomicBoolean reporting = new AtomicBoolean();
     private final Supervision supervision = new Supervision();
     private final LocalLog localLog;
+    private final DiskKeeper disk;
     private final DiskWatch diskWatch;
     private final LeaderDeath death;
     private final WarmUp warmUp;
@@ -72,7 +73,6 @@ public final class RaftHost implements RaftPort {
     private Optional<PeerPlan> plan = Optional.empty();
     private Map<PeerId, Address> addresses = Map.of();
     private Optional<ScheduledFuture<?>> looking = Optional.empty();
-    private volatile Optional<PeerDisk> disk = Optional.empty();
     private volatile Optional<String> trouble = Optional.empty();
     private volatile Peer peer;
     private boolean abstains;
@@ -100,6 +100,7 @@ public final class RaftHost implements RaftPort {
         this.maker = maker;
         this.obstacle = obstacle;
         this.localLog = new LocalLog(directory.nodeId(), () -> Optional.ofNullable(peer), () -> latest, this::tellSoon);
+        this.disk = new DiskKeeper(directory);
         this.diskWatch = new DiskWatch(directory.root());
         this.warmUp = new WarmUp(rehearsal);
         this.thread = new ScheduledThreadPoolExecutor(
@@ -194,9 +195,9 @@ public final class RaftHost implements RaftPort {
     // ---- on the one thread
 
     private void openDisk() throws IOException {
-        if (disk.isEmpty()) {
+        if (disk.remembered().isEmpty()) {
             try {
-                disk = Optional.of(directory.open());
+                disk.open();
                 trouble = Optional.empty();
             } catch (IOException unusable) {
                 fail("Raft cannot use " + directory.root() + ": " + reason(unusable));
@@ -207,17 +208,13 @@ public final class RaftHost implements RaftPort {
     }
 
     private void readLog() {
-        if (disk.isEmpty() || plan.isPresent()) {
+        if (disk.remembered().isEmpty() || plan.isPresent()) {
             return;
         }
         try {
-            LogEnd end = directory.end(disk.get());
-            log.log(Level.INFO, "[Raft] The log on this disk ends with {0}", end);
-            disk = Optional.of(disk.get().withEnd(Optional.of(end)));
-            trouble = Optional.empty();
-        } catch (DamagedStateException damaged) {
-            log.log(Level.ERROR, "[Raft] No group can be founded from this disk: {0}", damaged.getMessage());
-            disk = Optional.of(disk.get().withEnd(Optional.of(LogEnd.NONE)));
+            if (disk.readLog()) {
+                trouble = Optional.empty();
+            }
         } catch (IOException | RuntimeException unreadable) {
             fail("The log under " + directory.root() + " cannot be read, so no group is founded from it: "
                     + reason(unreadable));
@@ -226,7 +223,7 @@ public final class RaftHost implements RaftPort {
     }
 
     private void forget(PeerId known) {
-        if (disk.filter(present -> present.self().equals(known)).isEmpty()) {
+        if (!disk.isOf(known)) {
             return;
         }
         if (!damaged) {
@@ -234,7 +231,7 @@ public final class RaftHost implements RaftPort {
         }
         change(Optional.empty());
         try {
-            disk = Optional.of(damaged ? directory.replace(disk.get()) : directory.renew(disk.get()));
+            disk.forget(damaged);
             damaged = false;
         } catch (IOException unusable) {
             fail("Raft cannot use " + directory.root() + ": " + reason(unusable));
@@ -261,7 +258,7 @@ public final class RaftHost implements RaftPort {
 
     private void start(PeerPlan wanted) {
         // Ratis binds the port last, when the peer may have stood for election already.
-        Optional<String> now = obstacle.get().or(() -> disk.flatMap(directory::obstacle));
+        Optional<String> now = obstacle.get().or(() -> disk.remembered().flatMap(directory::obstacle));
         if (now.isPresent()) {
             blocked = true;
             fail(now.get());
@@ -272,13 +269,7 @@ public final class RaftHost implements RaftPort {
             log.log(Level.INFO, "[Raft] Nothing keeps the peer from starting any more");
         }
         try {
-            PeerDisk known = disk.orElseThrow(() -> new IOException("the disk was not opened"));
-            disk = Optional.of(
-                    wanted.way() == PeerPlan.Way.RESUME
-                            ? known.withEnd(Optional.empty())
-                            : directory.begin(known, wanted));
-            tellOrigin(known, wanted);
-            peer = maker.make(resumed(wanted, known), addresses, this::tellSoon, this::fail);
+            peer = maker.make(disk.prepare(wanted), addresses, this::tellSoon, this::fail);
             if (abstains) {
                 peer.abstain(true);
             }
@@ -288,32 +279,6 @@ public final class RaftHost implements RaftPort {
             damaged = Stream.iterate((Throwable) failure, Objects::nonNull, Throwable::getCause)
                     .anyMatch(DamagedStateException.class::isInstance);
             fail("Raft's peer does not start: " + reason(failure));
-        }
-    }
-
-    /** Says from what a group was founded, and of a log that is set aside for it what that one held. */
-    private void tellOrigin(PeerDisk before, PeerPlan wanted) {
-        if (before.incarnation() == wanted.incarnation() || wanted.origin().isEmpty()) {
-            return;
-        }
-        LogEnd origin = wanted.origin().get();
-        if (wanted.way() == PeerPlan.Way.RECOVER) {
-            log.log(
-                    Level.WARNING,
-                    "[Raft] Recovery generation {0}: the group is founded from the log on this disk, the newest that is left; it ends with {1}, and what was acknowledged later is lost",
-                    text(wanted.incarnation() - 1),
-                    origin);
-            return;
-        }
-        LogEnd own = before.end().orElse(LogEnd.NONE);
-        if (own.holdsEntries()) {
-            log.log(
-                    own.compareTo(origin) > 0 ? Level.WARNING : Level.INFO,
-                    "[Raft] The log on this disk ends with {0}, {1} that from which the group was founded ({2}); it is kept in {3}",
-                    own,
-                    own.compareTo(origin) > 0 ? "later than" : "no later than",
-                    origin,
-                    directory.root().resolve("set-aside-" + before.incarnation()));
         }
     }
 
@@ -331,11 +296,6 @@ public final class RaftHost implements RaftPort {
             case Throwable other when other.getMessage() != null -> other.getMessage();
             default -> reason.toString();
         };
-    }
-
-    /** A peer that founded or joined once goes on from its disk when it is started again. */
-    private static PeerPlan resumed(PeerPlan wanted, PeerDisk before) {
-        return before.incarnation() == wanted.incarnation() ? wanted.resumed() : wanted;
     }
 
     private void stop() {
@@ -406,7 +366,8 @@ public final class RaftHost implements RaftPort {
                 log.log(Level.INFO, "[Raft] Voters are now {0}", order.voters());
             } else {
                 log.log(
-                        Level.WARNING,
+                        // The order is repeated while a newcomer catches up.
+                        failure.getCause() instanceof ReconfigurationInProgressException ? Level.DEBUG : Level.WARNING,
                         "[Raft] The voters could not be changed to {0}: {1}",
                         order.voters(),
                         failure.getMessage());
@@ -483,11 +444,11 @@ public final class RaftHost implements RaftPort {
         Peer running = peer;
         if (running == null || trouble.isPresent()) {
             State state = trouble.isPresent() ? State.FAILED : plan.isPresent() ? State.STARTING : State.OFF;
-            return RaftReport.without(disk, state, trouble)
+            return RaftReport.without(disk.remembered(), state, trouble)
                     .withDiskUse(plan.flatMap(wanted -> diskWatch.look(Optional.empty())))
                     .withDamaged(damaged);
         }
-        return running.report().withDisk(disk).withDiskUse(diskWatch.look(Optional.of(running)));
+        return running.report().withDisk(disk.remembered()).withDiskUse(diskWatch.look(Optional.of(running)));
     }
 
     private void supervise(RaftReport now) {
