@@ -242,7 +242,9 @@ class ReplacedVotersTest {
             var raft = node.core.view(simulation.now()).raft();
             RaftPeer peer = raft.peer().orElseThrow();
             if (voters.contains(node.id)) {
-                assertThat(raft.message()).as(node.id).isEmpty();
+                assertThat(raft.message())
+                        .as("%s of %s", node.id, simulation.raft)
+                        .isEmpty();
                 assertThat(peer.group()).as("%s", simulation.raft).contains(group);
                 assertThat(peer.voters()).as("%s", simulation.raft).containsExactlyInAnyOrderElementsOf(voters);
             } else {

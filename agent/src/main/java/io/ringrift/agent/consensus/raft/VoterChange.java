@@ -2,6 +2,7 @@ package io.ringrift.agent.consensus.raft;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +56,8 @@ public final class VoterChange {
         Optional<PeerId> surplus = voters.stream()
                 .filter(voter -> !wanted.contains(voter.nodeId()))
                 .filter(voter -> !voter.equals(self))
-                .findFirst();
+                // The silent ones first: those that answer may be needed for a majority until then.
+                .min(Comparator.comparing(voter -> isHealthy(report, voter)));
         boolean healthy = voters.stream()
                 .filter(voter -> !voter.equals(self) && wanted.contains(voter.nodeId()))
                 .allMatch(voter -> isHealthy(report, voter));
@@ -90,7 +92,7 @@ public final class VoterChange {
     public static Optional<String> bestFollower(PeerId self, RaftReport report, Predicate<String> eligible) {
         return report.voters().stream()
                 .filter(voter -> !voter.equals(self) && isHealthy(report, voter) && eligible.test(voter.nodeId()))
-                .min(java.util.Comparator.comparingLong(
+                .min(Comparator.comparingLong(
                         (PeerId voter) -> report.followers().get(voter).behind()))
                 .map(PeerId::nodeId);
     }

@@ -49,6 +49,13 @@ class VoterChangeTest {
                 .isEmpty();
     }
 
+    @Test
+    void ofThoseThatAreNotWantedTheSilentOneGoesFirstBecauseTheOtherIsPartOfTheMajority() {
+        RaftReport withoutC = group(A, B, C).withFollowers(group(A, B).followers());
+
+        assertThat(next(withoutC, List.of("a"), A, B)).contains(change(List.of(A, B, C), A, B));
+    }
+
     /** A group that an earlier version left in the middle of a change. */
     @Test
     void aListenerGoesBeforeAnythingElseAndComesBackAsAVoter() {
