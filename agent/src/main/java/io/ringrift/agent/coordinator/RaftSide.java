@@ -1,5 +1,7 @@
 package io.ringrift.agent.coordinator;
 
+import static io.ringrift.agent.time.Durations.min;
+
 import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.consensus.Leadership;
@@ -28,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** This node's part in Raft: whom it tells of its peer, and what follows when that one leads; {@link PeerChoice} says which it is. */
 final class RaftSide {
@@ -60,6 +61,7 @@ final class RaftSide {
     private final Retirement retirement;
     private final PeerChoice choice;
     private final Map<String, VoterStatus> heard = new HashMap<>();
+    private final Greetings greetings = new Greetings();
     private AgentConfig config;
     private RaftReport report = RaftReport.off();
     private Duration reportedAt = Duration.ZERO;
@@ -67,6 +69,7 @@ final class RaftSide {
     private Map<PeerId, Address> addresses = Map.of();
     private DiskUse.Room room = DiskUse.Room.ENOUGH;
     private Duration nextAsk = Duration.ZERO;
+    private Duration nextAskOfAll = Duration.ZERO;
     private Duration nextChange = Duration.ZERO;
     private final Map<PeerId, Duration> ending = new HashMap<>();
     private Duration nextLetGo = Duration.ZERO;
@@ -85,6 +88,8 @@ final class RaftSide {
         this.retirement = new Retirement(self);
         this.authority =
                 new RaftAuthority(self, bully, RaftTimes.of(config.raft().profile()));
+        // The first polls go out before anything is settled. If they told of no group, others could found a second one.
+        this.status = describe();
     }
 
     void configure(AgentConfig changed) {
@@ -109,9 +114,9 @@ final class RaftSide {
         if (said.disk() == VoterStatus.Disk.ENDING) {
             said.peer().ifPresent(peer -> ending.put(peer, now.plus(GONE)));
         }
-        VoterStatus before = heard.put(nodeId, said);
-        if (!said.equals(before)) {
-            nextAsk = before == null ? Duration.ZERO : nextAsk;
+        greetings.heard(nodeId);
+        if (heard.put(nodeId, said) == null && config.raft().voters().contains(nodeId)) {
+            nextAsk = Duration.ZERO;
         }
     }
 
@@ -141,7 +146,9 @@ final class RaftSide {
             change(now);
         }
         ask(now);
-        Duration idle = asks() ? nextAsk : now.plus(IDLE);
+        greetings.take(now).forEach(nodeId -> outbox.send(nodeId, new Body.Hello()));
+        Duration round = asks() ? nextAsk : now.plus(IDLE);
+        Duration idle = min(round, greetings.nextDeadline().orElse(round));
         deadline = authority
                 .nextDeadline(aged, now)
                 .filter(due -> due.compareTo(idle) < 0)
@@ -337,18 +344,18 @@ final class RaftSide {
         return Collections.unmodifiableMap(ports);
     }
 
-    /** Voters tell each other of themselves; before a group is founded, everybody is asked. */
+    /** Voters tell each other of themselves; before a group is founded, everybody is asked, but not anew for each piece of news. */
     private void ask(Duration now) {
         if (!asks() || now.compareTo(nextAsk) < 0) {
             return;
         }
         boolean settled = report.leader().isPresent() && report.state() == RaftReport.State.RUNNING;
         nextAsk = now.plus(settled ? ASK : ASK_SOON);
-        TreeSet<String> asked = new TreeSet<>(choice.others(config.raft().voters()));
-        if (!settled) {
-            asked.addAll(choice.others(directory.nodeIds()));
+        greetings.owe(choice.others(config.raft().voters()));
+        if (!settled && now.compareTo(nextAskOfAll) >= 0) {
+            nextAskOfAll = now.plus(ASK_SOON);
+            greetings.owe(choice.others(directory.nodeIds()));
         }
-        asked.forEach(nodeId -> outbox.send(nodeId, new Body.Hello()));
     }
 
     private boolean asks() {

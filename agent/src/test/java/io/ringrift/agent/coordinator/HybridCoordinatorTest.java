@@ -11,6 +11,8 @@ import io.ringrift.agent.consensus.Leadership.Source;
 import io.ringrift.agent.consensus.bully.BullyMessage;
 import io.ringrift.agent.consensus.bully.BullyStatus;
 import io.ringrift.agent.consensus.bully.Remembered;
+import io.ringrift.agent.consensus.raft.PeerDisk;
+import io.ringrift.agent.consensus.raft.PeerId;
 import io.ringrift.agent.consensus.raft.VoterStatus;
 import io.ringrift.agent.coordinator.Message.Body;
 import io.ringrift.agent.membership.Address;
@@ -65,6 +67,19 @@ class HybridCoordinatorTest {
             assertThat(event.state().byMode()).isFalse();
             assertThat(event.state().activations()).isEqualTo(1);
         });
+    }
+
+    /** New voters found a group as soon as every member has said that it knows none. */
+    @Test
+    void theVeryFirstMessageTellsOfTheGroupOnTheDisk() {
+        PeerId peer = new PeerId("a", "1");
+        Boot boot = new Boot(1, 100, Remembered.NOTHING, false, Optional.of(new PeerDisk(peer, 1, List.of(peer))));
+        core = new HybridCoordinator(boot, config.build(), STATUS, swim, new SplittableRandom(1), at(0));
+
+        assertThat(core.tick(at(0)))
+                .filteredOn(Effect.Send.class::isInstance)
+                .isNotEmpty()
+                .allMatch(sent -> ((Effect.Send) sent).message().from().raft().incarnation() == 1);
     }
 
     @Test
