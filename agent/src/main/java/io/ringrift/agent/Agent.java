@@ -18,6 +18,7 @@ import io.ringrift.agent.runtime.AdvertisedHost;
 import io.ringrift.agent.runtime.CoreLoop;
 import io.ringrift.agent.runtime.EpochStore;
 import io.ringrift.agent.runtime.EventLog;
+import io.ringrift.agent.runtime.EventLoops;
 import io.ringrift.agent.runtime.KnownPeers;
 import io.ringrift.agent.runtime.MessageDropped;
 import io.ringrift.agent.runtime.PeerTransport;
@@ -34,8 +35,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -154,7 +153,7 @@ final class Agent {
      */
     private static VertxOptions lean() {
         return new VertxOptions()
-                .setEventLoopPoolSize(3)
+                .setEventLoopPoolSize(EventLoops.COUNT)
                 .setWorkerPoolSize(2)
                 .setInternalBlockingPoolSize(2)
                 .setFileSystemOptions(
@@ -187,12 +186,13 @@ final class Agent {
     private void build(AgentConfig config, Boot boot, EpochStore store, Metrics metrics) {
         transport = transport(PeerTransport.Limits.MESSAGES);
         forwards = transport(StateGateway.LIMITS);
+        EventLoops loops = EventLoops.of(vertx);
         swim = new SwimLoop(
-                ((VertxInternal) vertx).createEventLoopContext(),
+                loops.swim(),
                 config,
                 boot,
                 configuration.gossipKeys(),
-                new SwimTcp(transport, (ContextInternal) vertx.getOrCreateContext()),
+                new SwimTcp(transport, loops.cores()),
                 () -> loop.now(),
                 secure);
         loop = new CoreLoop(
@@ -213,7 +213,7 @@ final class Agent {
         String run = Long.toUnsignedString(instance, Character.MAX_RADIX);
         StateGateway state = new StateGateway(vertx, view, loop::now, raft.localLog(), forwards, run);
         server = new RestServer(
-                vertx,
+                loops.rest(),
                 new RestServer.Dependencies(
                         view,
                         loop::now,

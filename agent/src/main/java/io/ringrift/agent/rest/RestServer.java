@@ -5,11 +5,13 @@ import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsWatch;
 import io.ringrift.agent.telemetry.Metrics;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
+import io.vertx.core.Promise;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -48,19 +50,20 @@ public final class RestServer {
             RaftApi raft,
             Metrics metrics) {}
 
-    private final Vertx vertx;
+    private final Context context;
     private final ServerVerticle verticle;
-    private volatile String deployment;
+    private volatile boolean started;
 
-    public RestServer(Vertx vertx, Dependencies dependencies) {
-        this.vertx = vertx;
+    /** A server that does everything on the event loop of this context. */
+    public RestServer(Context context, Dependencies dependencies) {
+        this.context = context;
         this.verticle = new ServerVerticle(dependencies);
     }
 
     /** Listens as the view's configuration says. Fails with {@link ListenException} where an address or port cannot be had; nothing listens then. */
     public Future<RestServer> start() {
-        return vertx.deployVerticle(verticle).map(id -> {
-            deployment = id;
+        return onLoop(() -> verticle.deploy(context)).map(listening -> {
+            started = true;
             return this;
         });
     }
@@ -87,6 +90,18 @@ public final class RestServer {
 
     /** Takes no more requests, ends the streams, lets the requests in flight be answered within five seconds. */
     public Future<Void> close() {
-        return deployment == null ? Future.succeededFuture() : vertx.undeploy(deployment);
+        return started ? onLoop(() -> verticle.undeploy(context)) : Future.succeededFuture();
+    }
+
+    private Future<Void> onLoop(Callable<Future<?>> step) {
+        Promise<Void> done = Promise.promise();
+        context.runOnContext(here -> {
+            try {
+                step.call().<Void>mapEmpty().onComplete(done);
+            } catch (Exception failed) {
+                done.fail(failed);
+            }
+        });
+        return done.future();
     }
 }

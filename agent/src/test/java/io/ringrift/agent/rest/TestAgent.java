@@ -20,6 +20,7 @@ import io.ringrift.agent.telemetry.Metrics;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
@@ -118,7 +119,7 @@ final class TestAgent implements AutoCloseable {
                 state,
                 new RaftOperations(vertx, view::get, raft.localLog(), state, peers()),
                 metrics);
-        server = new RestServer(vertx, dependencies);
+        server = new RestServer(((VertxInternal) vertx).createEventLoopContext(), dependencies);
         orClose(server.start());
     }
 
