@@ -375,7 +375,7 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
 
     /** It is tried again with the next heartbeat. */
     private void unheard(Throwable why) {
-        if (!silent && isRunning()) {
+        if (!silent && isRunning() && !rpc.isClosed()) {
             silent = true;
             log.log(
                     Level.INFO,

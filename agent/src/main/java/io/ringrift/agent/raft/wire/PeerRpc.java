@@ -128,6 +128,10 @@ final class PeerRpc implements RaftServerRpc, PeerVersions {
         return ask(Frame.Kind.BEAT, heartbeat.getServerRequest(), heartbeat, AppendEntriesReplyProto.parser());
     }
 
+    boolean isClosed() {
+        return closed;
+    }
+
     Lateness lateness() {
         return settings.lateness();
     }
