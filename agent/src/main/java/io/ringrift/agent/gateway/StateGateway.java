@@ -168,6 +168,11 @@ public final class StateGateway implements StateApi {
         }
     }
 
+    @Override
+    public boolean isHolding() {
+        return !held.isEmpty();
+    }
+
     /** A read changes nothing, so whoever tries it again needs no key. */
     private static StateRequest withKey(StateRequest request, Attempts numbers) {
         return request.once().isPresent() || request.command() instanceof Command.Read

@@ -16,6 +16,9 @@ final class LastCallers {
     /** Others may know this address from elsewhere, and would come for ever. */
     private static final Duration MOST = Duration.ofSeconds(5);
 
+    /** The eight seconds for which a request is held, and one in which it may still have come. */
+    private static final Duration MOST_WHILE_HOLDING = Duration.ofSeconds(9);
+
     private final Duration toldToEnd;
     private final Streak succeeded = new Streak();
 
@@ -45,5 +48,10 @@ final class LastCallers {
         succeeded.look(hasSuccessor, now);
         boolean quiet = succeeded.hasLasted(QUIET, now) && now.minus(lastCame).compareTo(QUIET) >= 0;
         return now.minus(toldToEnd).compareTo(MOST) < 0 && !quiet;
+    }
+
+    /** Whether to stay for requests that are held until somebody leads: an agent that has said goodbye is not told of the next leader. */
+    boolean staysForHeld(Duration now) {
+        return now.minus(toldToEnd).compareTo(MOST_WHILE_HOLDING) < 0;
     }
 }

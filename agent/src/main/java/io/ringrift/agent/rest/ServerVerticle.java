@@ -9,8 +9,10 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.ext.web.Router;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.List;
 
 /** Puts the server together and runs it on one event loop. */
@@ -79,10 +81,12 @@ final class ServerVerticle extends VerticleBase {
     Future<Void> awaitQuiet() {
         Promise<Void> quiet = Promise.promise();
         LastCallers callers = new LastCallers(dependencies.clock().get());
-        vertx.setPeriodic(LAST_CALLERS_MILLIS, timer -> {
+        // On this server's loop, whoever asks: the gateway is not thread-safe.
+        ((ContextInternal) context).setPeriodic(LAST_CALLERS_MILLIS, timer -> {
             boolean hasSuccessor = LastCallers.hasSuccessor(dependencies.view().get());
-            if (!callers.mayCome(
-                    hasSuccessor, guard.lastOpened(), dependencies.clock().get())) {
+            Duration now = dependencies.clock().get();
+            boolean holds = dependencies.state().isHolding() && callers.staysForHeld(now);
+            if (!callers.mayCome(hasSuccessor, guard.lastOpened(), now) && !holds) {
                 vertx.cancelTimer(timer);
                 quiet.complete();
             }

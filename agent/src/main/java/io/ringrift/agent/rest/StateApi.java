@@ -41,4 +41,7 @@ public interface StateApi {
      * @param agent ends when it goes away
      */
     Future<byte[]> awaited(byte[] message, Future<Void> agent);
+
+    /** Whether requests are held until somebody leads. */
+    boolean isHolding();
 }
