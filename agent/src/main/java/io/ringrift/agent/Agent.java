@@ -49,7 +49,7 @@ import java.util.random.RandomGenerator;
 final class Agent {
     private static final Duration LOOK_FOR_LEFTOVERS = Duration.ofSeconds(5);
 
-    /** As long as an agent may take to end. */
+    /** As long as an agent usually takes to end. */
     private static final Duration PORT_OF_ANOTHER = Duration.ofSeconds(10);
 
     private final System.Logger log = System.getLogger(Agent.class.getName());

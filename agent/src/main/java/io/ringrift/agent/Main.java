@@ -14,7 +14,7 @@ public final class Main {
     private static final int EXIT_CANNOT_START = 1;
 
     /** How long the goodbye and the requests in flight may take; Kubernetes waits 30 seconds by default. */
-    private static final long STOP_SECONDS = 15;
+    private static final long STOP_SECONDS = 25;
 
     /** Set in every pod. */
     private static final String IN_A_POD = "KUBERNETES_SERVICE_HOST";

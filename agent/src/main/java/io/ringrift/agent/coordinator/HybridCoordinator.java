@@ -165,9 +165,9 @@ public final class HybridCoordinator {
         return settle(now);
     }
 
-    /** Whether Raft's other voters may still count on this node's disk. */
-    public boolean isCountedOn() {
-        return raft.isCountedOn();
+    /** Whether a node whose disk is about to be deleted is to wait on for Raft's other voters to let it go, when it has waited so long. */
+    public boolean awaitsLetGo(Duration waited) {
+        return raft.awaitsLetGo(waited);
     }
 
     /** To whom this node would hand leadership over; empty where it does not lead, or nobody could take over. */

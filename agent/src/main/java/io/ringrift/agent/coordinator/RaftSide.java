@@ -178,10 +178,8 @@ final class RaftSide {
         diskEnds = true;
     }
 
-    /** Whether others may still count on this node's disk. */
-    boolean isCountedOn() {
-        return report.voters().size() > 1
-                && report.voters().stream().anyMatch(peer -> peer.nodeId().equals(self));
+    boolean awaitsLetGo(Duration waited) {
+        return retirement.awaitsLetGo(report, waited);
     }
 
     /** To whom this leader could hand over; empty where it does not lead. */
@@ -404,7 +402,10 @@ final class RaftSide {
             nextLetGo = now.plus(LET_GO_AGAIN);
             return;
         }
-        if (now.compareTo(nextChange) < 0) {
+        // A change would give this log an entry that the successor lacks: that one could not win, and this one does not
+        // stand.
+        boolean handsOver = (diskEnds || retirement.abstains()) && successor().isPresent();
+        if (handsOver || now.compareTo(nextChange) < 0) {
             return;
         }
         Map<String, PeerId> present = new HashMap<>(Map.of(self, own));

@@ -45,9 +45,6 @@ public final class CoreLoop {
     private static final Duration HAND_OVER = Duration.ofSeconds(2);
     private static final long LOOK_MILLIS = 10;
 
-    /** A change of Raft's voters for which nobody has to be brought up to date takes two entries. */
-    private static final Duration LET_GO = Duration.ofMillis(1_500);
-
     private final Vertx vertx;
     private final Context context;
     private final PeerTransport transport;
@@ -115,7 +112,8 @@ public final class CoreLoop {
         context.runOnContext(run -> {
             boolean handsOver = core.successor().isPresent();
             input(core::retire);
-            await(done, this::isHandedOver, handsOver ? now().plus(HAND_OVER) : Duration.ZERO);
+            Duration latest = handsOver ? now().plus(HAND_OVER) : Duration.ZERO;
+            await(done, () -> isHandedOver() || now().compareTo(latest) >= 0);
         });
         return done.future();
     }
@@ -134,16 +132,17 @@ public final class CoreLoop {
         context.runOnContext(run -> input(core::endDisk));
         return retire().compose(handedOver -> {
             Promise<Void> done = Promise.promise();
-            context.runOnContext(run -> await(done, () -> !core.isCountedOn(), now().plus(LET_GO)));
+            Duration begun = now();
+            context.runOnContext(run -> await(done, () -> !core.awaitsLetGo(now().minus(begun))));
             return done.future();
         });
     }
 
-    private void await(Promise<Void> done, BooleanSupplier over, Duration latest) {
-        if (over.getAsBoolean() || now().compareTo(latest) >= 0) {
+    private void await(Promise<Void> done, BooleanSupplier over) {
+        if (over.getAsBoolean()) {
             done.complete();
         } else {
-            vertx.setTimer(LOOK_MILLIS, fired -> context.runOnContext(run -> await(done, over, latest)));
+            vertx.setTimer(LOOK_MILLIS, fired -> context.runOnContext(run -> await(done, over)));
         }
     }
 

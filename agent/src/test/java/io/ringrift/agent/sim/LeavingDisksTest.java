@@ -17,13 +17,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("simulation")
 class LeavingDisksTest {
     private static final List<String> VOTERS = List.of("node-0", "node-1", "node-2");
-    /** With the time for a hand-over. */
-    private static final Duration LET_GO = Duration.ofMillis(3_500);
-
+    private static final Duration HAND_OVER = Duration.ofSeconds(2);
     private static final Duration LOOK = Duration.ofMillis(10);
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 105, 199})
     void whoeverStaysHasEverything(long seed) {
         Simulation simulation = new Simulation(seed, 5);
         Random random = new Random(seed);
@@ -39,8 +37,9 @@ class LeavingDisksTest {
         for (Simulation.Node leaving : voters.subList(0, 2)) {
             simulation.endDisk(leaving);
             simulation.drain(leaving);
-            awaitLetGo(simulation, leaving, simulation.now().plus(LET_GO), Duration.ofMillis(random.nextInt(12_000)));
-            simulation.runFor(LET_GO.plusMillis(random.nextInt(2_000)));
+            awaitLetGo(
+                    simulation, leaving, simulation.now().plus(HAND_OVER), Duration.ofMillis(random.nextInt(12_000)));
+            simulation.runFor(Duration.ofMillis(3_500 + random.nextInt(2_000)));
         }
         simulation.runFor(Duration.ofSeconds(60));
 
@@ -56,10 +55,10 @@ class LeavingDisksTest {
     }
 
     /** As the agent does: its process ends when the others have let it go, or when it has waited for that. */
-    private static void awaitLetGo(Simulation simulation, Simulation.Node leaving, Duration latest, Duration away) {
+    private static void awaitLetGo(Simulation simulation, Simulation.Node leaving, Duration handedOver, Duration away) {
         simulation.after(LOOK, () -> {
-            if (leaving.core.isCountedOn() && simulation.now().compareTo(latest) < 0) {
-                awaitLetGo(simulation, leaving, latest, away);
+            if (leaving.core.awaitsLetGo(simulation.now().minus(handedOver))) {
+                awaitLetGo(simulation, leaving, handedOver, away);
                 return;
             }
             simulation.crash(leaving);

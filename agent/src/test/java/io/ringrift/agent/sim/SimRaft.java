@@ -153,6 +153,10 @@ final class SimRaft {
             case RaftOrder.Transfer(String nodeId) ->
                 simulation.nodes.stream()
                         .filter(node -> node.id.equals(nodeId) && host.leads())
+                        // Ratis refuses until a change of voters is committed.
+                        .filter(node -> host.log.entries().stream()
+                                .skip(host.commit)
+                                .noneMatch(RaftLog.Change.class::isInstance))
                         .filter(node -> simulation.connected(host.node, node))
                         .forEach(node -> simulation.input(node, millis(1, 20), () -> stand(node)));
         }

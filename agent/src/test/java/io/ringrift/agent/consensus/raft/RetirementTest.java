@@ -71,6 +71,33 @@ class RetirementTest {
                 .containsExactly(new RaftOrder.Transfer("b"));
     }
 
+    @Test
+    void itStandsAgainIfTheOthersElectNobodyAndThenHandsOver() {
+        retirement.begin(NOW);
+        orders(RaftRole.CANDIDATE, Set.of("b"), NOW);
+
+        assertThat(orders(RaftRole.CANDIDATE, Set.of("b"), NOW.plusSeconds(3))).isEmpty();
+        assertThat(orders(RaftRole.CANDIDATE, Set.of("b"), NOW.plusSeconds(4)))
+                .containsExactly(new RaftOrder.Abstain(false));
+        assertThat(orders(RaftRole.LEADER, Set.of("b"), NOW.plusSeconds(5)))
+                .containsExactly(new RaftOrder.Abstain(true), new RaftOrder.Transfer("b"));
+    }
+
+    @Test
+    void oneOfTwoVotersWaitsLongToBeLetGoUnlessTheOtherLeavesToo() {
+        RaftReport ofThree = report(RaftRole.FOLLOWER);
+        RaftReport ofTwo = ofThree.withVoters(List.of(A, B));
+        retirement.begin(NOW);
+        orders(RaftRole.FOLLOWER, Set.of("b"), NOW);
+
+        assertThat(retirement.awaitsLetGo(ofThree, Duration.ofSeconds(2))).isFalse();
+        assertThat(retirement.awaitsLetGo(ofTwo, Duration.ofSeconds(9))).isTrue();
+        assertThat(retirement.awaitsLetGo(ofTwo, Duration.ofSeconds(10))).isFalse();
+
+        orders(RaftRole.FOLLOWER, Set.of(), NOW);
+        assertThat(retirement.awaitsLetGo(ofTwo, Duration.ofSeconds(2))).isFalse();
+    }
+
     private List<RaftOrder> orders(RaftRole role, Set<String> couldTakeOver, Duration now) {
         return retirement.orders(report(role), couldTakeOver::contains, now);
     }
@@ -86,6 +113,7 @@ class RetirementTest {
                 .with()
                 .disk(Optional.of(new PeerDisk(A, 1, List.of(A, B, C))))
                 .role(role)
+                .leader(role == RaftRole.CANDIDATE ? Optional.empty() : Optional.of(leads ? "a" : "b"))
                 .ready(leads)
                 .voters(List.of(A, B, C))
                 .followers(followers)
