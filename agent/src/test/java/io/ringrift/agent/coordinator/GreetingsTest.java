@@ -1,6 +1,7 @@
 package io.ringrift.agent.coordinator;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -33,7 +34,7 @@ class GreetingsTest {
         assertThat(greetings.nextDeadline()).isEmpty();
         greetings.owe(List.of("b"));
         assertThat(greetings.take(ofMillis(999))).isEmpty();
-        assertThat(greetings.nextDeadline()).contains(ofMillis(1_000));
-        assertThat(greetings.take(ofMillis(1_000))).containsExactly("b");
+        assertThat(greetings.nextDeadline()).contains(ofSeconds(1));
+        assertThat(greetings.take(ofSeconds(1))).containsExactly("b");
     }
 }
