@@ -1,7 +1,7 @@
 package io.ringrift.agent.raft;
 
 import static io.ringrift.agent.time.Durations.min;
-import static io.ringrift.agent.time.Durations.part;
+import static io.ringrift.agent.time.Durations.times;
 
 import java.time.Duration;
 
@@ -11,27 +11,29 @@ import java.time.Duration;
  * tried again for a while, so that requests which come at their own pace are hardly held up. Pure.
  */
 final class Gathering {
-    /** Of the time that the last entry took: where entries are cheap waiting is not worth it. */
-    private static final int PART = 2;
+    /** Times as long as the last entry took. Answering a client and reading its next request takes a tenth of that, one client after the other. */
+    private static final int FACTOR = 2;
 
-    private static final Duration MOST = Duration.ofMillis(2);
+    private static final Duration MOST = Duration.ofMillis(5);
 
-    /** Entries after one that waited in vain. */
-    private static final int WITHOUT = 16;
+    /** The most entries that go without waiting, after several that waited in vain. */
+    private static final int MOST_WITHOUT = 64;
 
     private int expected;
     private int worthIt;
     private int without;
+    /** Doubles with each wait in vain: a single one may have been a pause of this process. */
+    private int backoff;
 
     /**
      * An entry has ended. How long the next one waits; zero: not at all.
      *
      * @param answered how many requests it had
-     * @param waiting how many have come meanwhile; none: the next one comes alone, and waits for nobody
+     * @param waiting how many have come meanwhile
      * @param took from its proposal to its end
      */
     Duration begin(int answered, int waiting, Duration took) {
-        if (waiting == 0) {
+        if (answered + waiting <= 1) {
             return Duration.ZERO;
         }
         if (without > 0) {
@@ -39,8 +41,8 @@ final class Gathering {
             return Duration.ZERO;
         }
         expected = waiting + answered;
-        worthIt = waiting + (answered + 1) / 2;
-        return min(part(took, PART), MOST);
+        worthIt = waiting + answered / 2 + 1;
+        return min(times(took, FACTOR), MOST);
     }
 
     /** Whether the next entry is to wait on, where so many wait to go into it. */
@@ -51,7 +53,10 @@ final class Gathering {
     /** The next entry goes. */
     void end(int waiting) {
         if (waiting < worthIt) {
-            without = WITHOUT;
+            without = backoff;
+            backoff = Math.clamp(2L * backoff, 1, MOST_WITHOUT);
+        } else if (expected > 0) {
+            backoff /= 2;
         }
         expected = 0;
         worthIt = 0;

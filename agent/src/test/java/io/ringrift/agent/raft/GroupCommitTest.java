@@ -182,6 +182,7 @@ class GroupCommitTest {
         apply(1);
         apply(1);
         assertThat(together.toCompletableFuture()).isNotDone();
+        delayed.forEach(Runnable::run);
         apply(1);
         assertThat(outcomes(together)).hasSize(4);
         assertThat(kind(outcomes(together).get(2))).isEqualTo(Kind.TOO_LARGE);
