@@ -47,8 +47,6 @@ import java.util.random.RandomGenerator;
 
 /** Puts the parts of one agent together. Start it once, then stop it once. */
 final class Agent {
-    private static final Duration LOOK_FOR_LEFTOVERS = Duration.ofSeconds(5);
-
     /** As long as an agent usually takes to end. */
     private static final Duration PORT_OF_ANOTHER = Duration.ofSeconds(10);
 
@@ -236,14 +234,21 @@ final class Agent {
         loop.subscribe(state::note);
         state.observe(metrics);
         new Housekeeper(view, raft.localLog()).follow(raft);
-        Leftovers leftovers = new Leftovers();
-        vertx.setPeriodic(LOOK_FOR_LEFTOVERS.toMillis(), due -> tidy(leftovers));
+        sizeHeap(state);
     }
 
-    private void tidy(Leftovers leftovers) {
-        if (leftovers.worthCollecting(loop.view().raft().peer().isPresent(), loop.now())) {
-            System.gc();
-        }
+    private void sizeHeap(StateGateway state) {
+        HeapSizing sizing = new HeapSizing();
+        Heap heap = new Heap();
+        vertx.setPeriodic(HeapSizing.INTERVAL.toMillis(), due -> {
+            long requests = raft.localLog().appliedRequests() + state.forwardedRequests();
+            switch (sizing.look(loop.view().raft().peer().isPresent(), requests, loop.now())) {
+                case NONE -> {}
+                // Beside the event loop: it loads classes first.
+                case GROW -> Thread.ofPlatform().daemon().name("ringrift-heap").start(heap::grow);
+                case SHRINK -> heap.shrink();
+            }
+        });
     }
 
     private PeerTransport transport(PeerTransport.Limits limits) {

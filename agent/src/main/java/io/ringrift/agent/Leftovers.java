@@ -22,11 +22,11 @@ final class Leftovers {
     /**
      * Whether to collect now.
      *
-     * @param raft whether this node has Raft on
+     * @param inUse whether this node has Raft on, or is busy
      * @param now time since this process started
      */
-    boolean worthCollecting(boolean raft, Duration now) {
-        if (raft) {
+    boolean worthCollecting(boolean inUse, Duration now) {
+        if (inUse) {
             quietSince = now;
             collections = 0;
             return false;

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
@@ -45,6 +46,7 @@ final class PeerStateMachine extends BaseStateMachine {
     private final ReplicatedState state = new ReplicatedState();
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private final Map<Long, Pending> proposed = new ConcurrentHashMap<>();
+    private final AtomicLong requests = new AtomicLong();
     private final Runnable changed;
     private final java.util.function.Consumer<String> failed;
     private final EntryClock clock;
@@ -106,6 +108,10 @@ final class PeerStateMachine extends BaseStateMachine {
     /** The kind of entry in which requests come to most now; waits for nobody. */
     int preferredEntry() {
         return preferredEntry;
+    }
+
+    long appliedRequests() {
+        return requests.get();
     }
 
     // ---- Ratis
@@ -196,6 +202,7 @@ final class PeerStateMachine extends BaseStateMachine {
         } finally {
             lock.writeLock().unlock();
         }
+        requests.addAndGet(applied.results().size());
         if (snapshots.applied(data.length)) {
             snapshot();
         }
