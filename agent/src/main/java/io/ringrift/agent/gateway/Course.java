@@ -38,15 +38,17 @@ sealed interface Course {
                 .orElseGet(() -> new Nowhere(view.raft().message().orElse("no leader that may act is known")));
     }
 
-    /** A voter hears from Raft itself who leads, sooner than others are told. */
+    /**
+     * A voter hears from Raft itself who leads, sooner than others are told. But the group lets a leaving voter go, and its peer then names the last leader
+     * that it heard of for ever.
+     */
     private static Optional<String> leader(AgentView view) {
-        return view.raft()
-                .peer()
-                .flatMap(AgentView.RaftPeer::leader)
-                .or(() -> view.leadership()
-                        .source()
-                        .filter(Leadership.Source.RAFT::equals)
-                        .flatMap(raft -> view.leadership().leader()));
+        Optional<String> byPeer = view.raft().peer().flatMap(AgentView.RaftPeer::leader);
+        Optional<String> announced = view.leadership()
+                .source()
+                .filter(Leadership.Source.RAFT::equals)
+                .flatMap(raft -> view.leadership().leader());
+        return view.draining() ? announced.or(() -> byPeer) : byPeer.or(() -> announced);
     }
 
     /** Where a node's REST API is. */

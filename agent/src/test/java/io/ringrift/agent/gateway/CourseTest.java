@@ -51,6 +51,17 @@ class CourseTest {
     }
 
     @Test
+    void aVoterThatLeavesBelievesWhatWasAnnouncedBeforeItsPeer() {
+        AgentView leaving =
+                view(ConsensusMode.RAFT, raft(true, Optional.of("c"))).withDraining(true);
+        assertThat(Course.of(leaving.withLeadership(led("b", Leadership.Source.RAFT)), false))
+                .isEqualTo(TO_B);
+        assertThat(Course.of(leaving.withRaft(raft(true, Optional.of("b"))), false))
+                .as("nothing is announced")
+                .isEqualTo(TO_B);
+    }
+
+    @Test
     void whoHasNoPeerBelievesWhatWasAnnounced() {
         AgentView announced =
                 view(ConsensusMode.RAFT, raft(true, Optional.empty())).withLeadership(led("b", Leadership.Source.RAFT));
