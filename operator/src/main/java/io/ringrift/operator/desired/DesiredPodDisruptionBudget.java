@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Keeps drains and other voluntary evictions from taking the majority of agents that the cluster needs for a leader, and keeps nothing
@@ -35,21 +36,33 @@ final class DesiredPodDisruptionBudget {
         if (electorate.electors().size() < 3 || nothingToKeep) {
             return Optional.empty();
         }
-        // Pods that are not ready are no part of what the budget counts. While somebody can be spared they may go, and
-        // this is decided anew
-        // as soon as one does; afterwards none may, for their agents are part of the majority.
+        // Kubernetes counts no pod that is not ready. While somebody can be spared they may go, and this is decided
+        // anew as soon as one does; afterwards none may, for their agents are part of the majority.
         boolean closed = electorate.spare() <= 0 && !electorate.unready().isEmpty();
-        int stay = closed
-                ? electorate.majority()
-                : Math.max(0, electorate.majority() - electorate.unready().size());
+        Set<String> credited = closed ? Set.of() : electorate.unready();
+        int stay = Math.max(0, electorate.majority() - credited.size());
+        LabelSelector electors = electorate.everybody() ? members(model) : voters(model, electorate);
         return Optional.of(new PodDisruptionBudgetBuilder()
                 .withMetadata(model.metadata(model.name()))
                 .withNewSpec()
                 .withMinAvailable(new IntOrString(stay))
                 .withUnhealthyPodEvictionPolicy(closed ? "IfHealthyBudget" : "AlwaysAllow")
-                .withSelector(electorate.everybody() ? members(model) : voters(model, electorate))
+                .withSelector(without(electors, credited))
                 .endSpec()
                 .build());
+    }
+
+    /** Whoever is taken off the number must not be selected: once ready, it would count twice until the operator has seen that. */
+    private static LabelSelector without(LabelSelector electors, Set<String> pods) {
+        return pods.isEmpty()
+                ? electors
+                : new LabelSelectorBuilder(electors)
+                        .addNewMatchExpression()
+                        .withKey(POD_NAME)
+                        .withOperator("NotIn")
+                        .withValues(pods.stream().sorted().toList())
+                        .endMatchExpression()
+                        .build();
     }
 
     private static LabelSelector members(ClusterModel model) {

@@ -7,7 +7,7 @@ import java.util.Set;
  * Those whose majority makes a leader, and how they stand: what a disruption budget has to protect.
  *
  * @param electors by pod name: Raft's voters where Raft decides, else all members
- * @param absent electors that count for nothing now: without a pod, down, or without the log yet
+ * @param absent electors that count for nothing now: without a pod, down, or not yet in Raft's group
  * @param unready electors whose agent takes part though their pod is not ready, because of the workload beside it
  * @param worked some elector's pod is ready, or was: before that there is no leader whom anybody followed
  * @param everybody the electors are all members

@@ -54,10 +54,13 @@ public final class Electorates {
         }
         Optional<AgentReport> report = seen.report(elector);
         // An agent that only the operator cannot reach works all the same: its kubelet says so.
-        return report.isEmpty() ? !pod.ready() : raft && lacksTheLog(report.get());
+        return report.isEmpty() ? !pod.ready() : raft && isOutsideTheGroup(elector, report.get());
     }
 
-    private static boolean lacksTheLog(AgentReport report) {
-        return report.raft().filter(peer -> peer.appliedIndex().isEmpty()).isPresent();
+    /** A newcomer has the log before it votes, and until then its leader cannot hand over. */
+    private static boolean isOutsideTheGroup(String elector, AgentReport report) {
+        return report.raft()
+                .filter(peer -> peer.appliedIndex().isEmpty() || !peer.voters().contains(elector))
+                .isPresent();
     }
 }

@@ -11,6 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DesiredPodDisruptionBudgetTest {
     private static final List<String> FIVE = List.of("demo-0", "demo-1", "demo-2", "demo-3", "demo-4");
@@ -91,6 +92,17 @@ class DesiredPodDisruptionBudgetTest {
                 .orElseThrow();
         assertThat(closed.getMinAvailable().getIntVal()).isEqualTo(3);
         assertThat(closed.getUnhealthyPodEvictionPolicy()).as("none may").isEqualTo("IfHealthyBudget");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anElectorThatBecomesReadyIsNotCountedTwice(boolean raft) {
+        PodDisruptionBudgetSpec budget =
+                find(of(FIVE, Set.of(), Set.of("demo-3", "demo-1"), raft)).orElseThrow();
+        assertThat(budget.getMinAvailable().getIntVal()).isEqualTo(1);
+        var left = budget.getSelector().getMatchExpressions().getLast();
+        assertThat(left.getOperator()).isEqualTo("NotIn");
+        assertThat(left.getValues()).containsExactly("demo-1", "demo-3");
     }
 
     private static Electorate of(List<String> electors, Set<String> absent, Set<String> unready, boolean raft) {

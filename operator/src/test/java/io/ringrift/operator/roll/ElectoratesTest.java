@@ -10,6 +10,7 @@ import io.ringrift.operator.observe.AgentReport;
 import io.ringrift.operator.observe.ClusterObservation;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** A group that has let demo-0 go, whose disk went with its pod. */
@@ -20,12 +21,18 @@ class ElectoratesTest {
         assertThat(electors("{stage: 4, replicas: 3, storage: {size: 1Gi}}")).containsExactly("demo-1", "demo-2");
     }
 
+    @Test
+    void aVoterThatHasTheLogButNoVoteYetIsAbsent() {
+        var electorate = Electorates.of(Clusters.model("{stage: 4, replicas: 3}"), 4, seen());
+        assertThat(electorate.absent()).containsExactly("demo-0");
+    }
+
     private static List<String> electors(String spec) {
         return Electorates.of(Clusters.model(spec), 4, seen()).electors();
     }
 
     private static ClusterObservation seen() {
-        var peer = peer("demo-1", 3, "demo-1", "demo-2");
+        var peer = peer("demo-1", 3, "demo-1", "demo-2").withAppliedIndex(OptionalLong.of(7));
         return three(List.of("demo-0", "demo-1", "demo-2").stream()
                 .map(node -> healthy(node, 1, "demo-1", 4)
                         .with()
