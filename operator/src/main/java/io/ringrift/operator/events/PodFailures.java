@@ -109,7 +109,7 @@ public final class PodFailures {
                 () -> pods.claims(namespace, pod).stream()
                         .flatMap(claim -> events(namespace, "PersistentVolumeClaim", claim, OF_CLAIMS)
                                 .map(words -> "not scheduled: claim " + claim + " gets no volume: " + words
-                                        + ". Make what is missing; or, where spec.storage is right by now, delete the claim, which holds nothing yet: kubectl delete pvc -n "
+                                        + ". Make what is missing. If spec.storage is wrong, delete this resource, apply it corrected, and then delete the claim, which holds nothing yet: kubectl delete pvc -n "
                                         + namespace + " " + claim)
                                 .stream())
                         .findFirst());

@@ -58,7 +58,7 @@ final class PodTrouble {
     /** What follows says of each node once more that evicting others would not help. */
     private static String withoutPreemption(String message) {
         int preemption = message == null ? -1 : message.indexOf(" preemption:");
-        return preemption < 0 ? message : message.substring(0, preemption);
+        return preemption < 0 ? message : message.substring(0, preemption).replaceFirst(",$", "");
     }
 
     private static Optional<String> of(ContainerStatus container) {
