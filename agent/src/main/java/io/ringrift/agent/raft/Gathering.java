@@ -11,7 +11,7 @@ import java.time.Duration;
  * tried again for a while, so that requests which come at their own pace are hardly held up. Pure.
  */
 final class Gathering {
-    /** Times as long as the last entry took. Answering a client and reading its next request takes a tenth of that, one client after the other. */
+    /** The wait, in multiples of what the last entry took: one event loop answers the clients in turn, which takes longer than an entry. */
     private static final int FACTOR = 2;
 
     private static final Duration MOST = Duration.ofMillis(5);
