@@ -242,7 +242,13 @@ final class Agent {
         Heap heap = new Heap();
         vertx.setPeriodic(HeapSizing.INTERVAL.toMillis(), due -> {
             long requests = raft.localLog().appliedRequests() + state.forwardedRequests();
-            switch (sizing.look(loop.view().raft().peer().isPresent(), requests, loop.now())) {
+            // With Raft on, every agent shows a peer; only a voter's has a log.
+            boolean votes = loop.view()
+                    .raft()
+                    .peer()
+                    .filter(peer -> peer.appliedIndex().isPresent())
+                    .isPresent();
+            switch (sizing.look(votes, requests, loop.now())) {
                 case NONE -> {}
                 // Beside the event loop: it loads classes first.
                 case GROW -> Thread.ofPlatform().daemon().name("ringrift-heap").start(heap::grow);

@@ -22,7 +22,7 @@ final class Leftovers {
     /**
      * Whether to collect now.
      *
-     * @param inUse whether this node has Raft on, or is busy
+     * @param inUse whether this node runs a Raft peer, or is busy
      * @param now time since this process started
      */
     boolean worthCollecting(boolean inUse, Duration now) {
