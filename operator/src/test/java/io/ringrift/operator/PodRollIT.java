@@ -3,13 +3,16 @@ package io.ringrift.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.ringrift.operator.kube.KubeApi;
 import io.ringrift.operator.kube.SharedKubeApi;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -97,6 +100,41 @@ class PodRollIT {
                     .as("who has no vote may go at any time")
                     .isTrue();
         }
+    }
+
+    /** Dry runs show what a drain would be granted, which asks for all pods of a node before the operator has seen one go. */
+    @Test
+    void ofANodeWithAWorkloadThatIsNotReadyOneElectorMayGoAndARollGetsThrough() {
+        try (var cluster = new TestCluster(client, namespace, "crowded")
+                .create("{stage: 0, replicas: 3, consensus: {mode: raft}}")
+                .run(3)) {
+            cluster.awaitCondition("Ready", "True");
+            cluster.nodes.ready(0, false);
+            cluster.nodes.ready(1, false);
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(List.of("crowded-0", "crowded-1", "crowded-2"))
+                            .filteredOn(PodRollIT::mayGo)
+                            .containsExactly("crowded-1"));
+
+            cluster.nodes.control(cluster.port);
+            cluster.edit(MORE_MEMORY);
+            awaitRolled(cluster);
+            assertThat(cluster.nodes.replaced()).containsExactly("crowded-1", "crowded-0", "crowded-2");
+        }
+    }
+
+    private static boolean mayGo(String pod) {
+        return client.pods()
+                .inNamespace(namespace)
+                .withName(pod)
+                .evict(new EvictionBuilder()
+                        .withNewMetadata()
+                        .withNamespace(namespace)
+                        .withName(pod)
+                        .endMetadata()
+                        .withDeleteOptions(
+                                new DeleteOptionsBuilder().withDryRun("All").build())
+                        .build());
     }
 
     private static int allowed(String name) {

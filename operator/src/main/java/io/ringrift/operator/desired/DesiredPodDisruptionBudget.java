@@ -5,6 +5,10 @@ import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetSpec;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetSpecBuilder;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -24,6 +28,11 @@ final class DesiredPodDisruptionBudget {
     /** Kubernetes puts it on every pod of a StatefulSet: the only label that tells members apart. */
     private static final String POD_NAME = "statefulset.kubernetes.io/pod-name";
 
+    private static final String UNREADY_MAY_GO = "AlwaysAllow";
+
+    /** Only while fewer pods are ready than the budget asks for, which is so where it asks for all that it selects. */
+    private static final String UNREADY_STAY = "IfHealthyBudget";
+
     private DesiredPodDisruptionBudget() {}
 
     /**
@@ -36,47 +45,58 @@ final class DesiredPodDisruptionBudget {
         if (electorate.electors().size() < 3 || nothingToKeep) {
             return Optional.empty();
         }
-        // Kubernetes counts no pod that is not ready. While somebody can be spared they may go, and this is decided
-        // anew as soon as one does; afterwards none may, for their agents are part of the majority.
-        boolean closed = electorate.spare() <= 0 && !electorate.unready().isEmpty();
-        Set<String> credited = closed ? Set.of() : electorate.unready();
-        int stay = Math.max(0, electorate.majority() - credited.size());
-        LabelSelector electors = electorate.everybody() ? members(model) : voters(model, electorate);
         return Optional.of(new PodDisruptionBudgetBuilder()
                 .withMetadata(model.metadata(model.name()))
-                .withNewSpec()
-                .withMinAvailable(new IntOrString(stay))
-                .withUnhealthyPodEvictionPolicy(closed ? "IfHealthyBudget" : "AlwaysAllow")
-                .withSelector(without(electors, credited))
-                .endSpec()
+                .withSpec(spec(model, electorate))
                 .build());
     }
 
-    /** Whoever is taken off the number must not be selected: once ready, it would count twice until the operator has seen that. */
-    private static LabelSelector without(LabelSelector electors, Set<String> pods) {
-        return pods.isEmpty()
-                ? electors
-                : new LabelSelectorBuilder(electors)
-                        .addNewMatchExpression()
-                        .withKey(POD_NAME)
-                        .withOperator("NotIn")
-                        .withValues(pods.stream().sorted().toList())
-                        .endMatchExpression()
-                        .build();
+    /** Kubernetes counts neither a pod that is not ready nor its eviction, though its agent may be part of the majority. */
+    private static PodDisruptionBudgetSpec spec(ClusterModel model, Electorate electorate) {
+        Set<String> unready = electorate.unready();
+        LabelSelector electors = electors(model, electorate);
+        if (unready.isEmpty() || unready.size() < electorate.spare()) {
+            // The ready ones are a majority by themselves, and one of them can still go.
+            return budget(electors, electorate.majority(), UNREADY_MAY_GO);
+        }
+        List<String> kept = electorate.beyondOneDrain();
+        if (!kept.isEmpty()) {
+            // A drain evicts all pods of a node at once, sooner than this could be decided anew.
+            return budget(byName(members(model), "In", kept), kept.size(), UNREADY_STAY);
+        }
+        // No node holds more than can be spared, and this is decided anew as soon as one goes. Whoever is taken off the
+        // number must not be selected: once ready, it would count twice until the operator has seen that.
+        return budget(
+                byName(electors, "NotIn", unready),
+                Math.max(0, electorate.majority() - unready.size()),
+                UNREADY_MAY_GO);
+    }
+
+    private static PodDisruptionBudgetSpec budget(LabelSelector pods, int stay, String unreadyPolicy) {
+        return new PodDisruptionBudgetSpecBuilder()
+                .withMinAvailable(new IntOrString(stay))
+                .withUnhealthyPodEvictionPolicy(unreadyPolicy)
+                .withSelector(pods)
+                .build();
+    }
+
+    /** Whoever comes back without the log is ready before it has it again, and must not be counted until then. */
+    private static LabelSelector electors(ClusterModel model, Electorate electorate) {
+        return electorate.everybody()
+                ? members(model)
+                : byName(members(model), "In", electorate.onlyCopy() ? electorate.present() : electorate.electors());
     }
 
     private static LabelSelector members(ClusterModel model) {
         return new LabelSelectorBuilder().withMatchLabels(model.selector()).build();
     }
 
-    /** Whoever comes back without the log is ready before it has it again, and must not be counted until then. */
-    private static LabelSelector voters(ClusterModel model, Electorate electorate) {
-        return new LabelSelectorBuilder()
-                .withMatchLabels(model.selector())
+    private static LabelSelector byName(LabelSelector among, String operator, Collection<String> pods) {
+        return new LabelSelectorBuilder(among)
                 .addNewMatchExpression()
                 .withKey(POD_NAME)
-                .withOperator("In")
-                .withValues(electorate.onlyCopy() ? electorate.present() : electorate.electors())
+                .withOperator(operator)
+                .withValues(pods.stream().sorted().toList())
                 .endMatchExpression()
                 .build();
     }

@@ -9,6 +9,7 @@ import java.util.Set;
  * @param electors by pod name: Raft's voters where Raft decides, else all members
  * @param absent electors that count for nothing now: without a pod, down, or not yet in Raft's group
  * @param unready electors whose agent takes part though their pod is not ready, because of the workload beside it
+ * @param byNode the electors that take part, a list for each node, each in the order in which they should go
  * @param worked some elector's pod is ready, or was: before that there is no leader whom anybody followed
  * @param everybody the electors are all members
  * @param onlyCopy what they agreed on lies in volumes that go with their pods
@@ -17,6 +18,7 @@ public record Electorate(
         List<String> electors,
         Set<String> absent,
         Set<String> unready,
+        List<List<String>> byNode,
         boolean worked,
         boolean everybody,
         boolean onlyCopy) {
@@ -24,6 +26,7 @@ public record Electorate(
         electors = List.copyOf(electors);
         absent = Set.copyOf(absent);
         unready = Set.copyOf(unready);
+        byNode = byNode.stream().map(List::copyOf).toList();
     }
 
     /** So many have to be there for a leader. */
@@ -39,5 +42,11 @@ public record Electorate(
     /** How many of those that take part may go. */
     int spare() {
         return present().size() - majority();
+    }
+
+    /** Those that have to wait if their node is drained, because others on it use up what can be spared. */
+    List<String> beyondOneDrain() {
+        int spare = Math.max(0, spare());
+        return byNode.stream().flatMap(node -> node.stream().skip(spare)).toList();
     }
 }

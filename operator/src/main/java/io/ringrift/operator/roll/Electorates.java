@@ -6,6 +6,7 @@ import io.ringrift.operator.desired.Electorate;
 import io.ringrift.operator.observe.AgentReport;
 import io.ringrift.operator.observe.ClusterObservation;
 import io.ringrift.operator.observe.PodObservation;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,13 +27,33 @@ public final class Electorates {
         Set<String> absent = electors.stream()
                 .filter(elector -> isAbsent(elector, raft, seen))
                 .collect(Collectors.toUnmodifiableSet());
-        Set<String> unready = electors.stream()
+        List<PodObservation> present = electors.stream()
                 .filter(elector -> !absent.contains(elector))
-                .filter(elector -> !seen.pods().get(elector).ready())
+                .map(seen.pods()::get)
+                .toList();
+        Set<String> unready = present.stream()
+                .filter(pod -> !pod.ready())
+                .map(PodObservation::name)
                 .collect(Collectors.toUnmodifiableSet());
         boolean worked = seen.pods().values().stream().anyMatch(PodObservation::everReady);
         return new Electorate(
-                electors, absent, unready, worked, !raft, raft && model.spec().storage() == null);
+                electors,
+                absent,
+                unready,
+                byNode(present, seen),
+                worked,
+                !raft,
+                raft && model.spec().storage() == null);
+    }
+
+    /** In the order of a roll, so that the budget does not keep the very pod that is to make way next. */
+    private static List<List<String>> byNode(List<PodObservation> electors, ClusterObservation seen) {
+        Comparator<String> order = RollPlanner.order(
+                seen.members(), member -> seen.pods().get(member).ready(), member -> true, seen.leader());
+        return electors.stream().collect(Collectors.groupingBy(PodObservation::node)).values().stream()
+                .map(node ->
+                        node.stream().map(PodObservation::name).sorted(order).toList())
+                .toList();
     }
 
     /** While voters are exchanged both the old and the new ones count: Raft itself knows who does. */

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -74,10 +75,22 @@ public final class RollPlanner {
     }
 
     private static Comparator<RollPod> order(RollView view) {
-        return Comparator.<RollPod, Boolean>comparing(pod -> pod.readySince().isPresent())
-                .thenComparing(pod -> view.electors().contains(pod.name()))
-                .thenComparing(pod -> view.leader().filter(pod.name()::equals).isPresent())
-                .thenComparing(pod -> view.members().indexOf(pod.name()), Comparator.reverseOrder());
+        return Comparator.comparing(
+                RollPod::name,
+                order(
+                        view.members(),
+                        member -> view.pods().get(member).readySince().isPresent(),
+                        view.electors()::contains,
+                        view.leader()));
+    }
+
+    /** Members in the order in which they are missed least. */
+    static Comparator<String> order(
+            List<String> members, Predicate<String> ready, Predicate<String> elects, Optional<String> leader) {
+        return Comparator.<String, Boolean>comparing(ready::test)
+                .thenComparing(elects::test)
+                .thenComparing(member -> leader.filter(member::equals).isPresent())
+                .thenComparing(members::indexOf, Comparator.reverseOrder());
     }
 
     /** Why no other pod may go yet: one that has gone has not come back for good. */

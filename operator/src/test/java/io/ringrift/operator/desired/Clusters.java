@@ -32,7 +32,7 @@ public final class Clusters {
     private Clusters() {}
 
     /** A cluster named demo in namespace games with that YAML as its spec; nothing but {@code stage: 0} where blank. */
-    static RingRiftCluster cluster(String spec) {
+    public static RingRiftCluster cluster(String spec) {
         var cluster = new RingRiftCluster();
         cluster.getMetadata().setName("demo");
         cluster.getMetadata().setNamespace("games");
@@ -63,6 +63,7 @@ public final class Clusters {
                 model.electors(stage),
                 Set.of(),
                 Set.of(),
+                model.electors(stage).stream().map(List::of).toList(),
                 true,
                 everybody,
                 !everybody && model.spec().storage() == null);

@@ -57,7 +57,7 @@ class DesiredPodDisruptionBudgetTest {
         assertThat(find(of(FIVE, Set.of("demo-0", "demo-1", "demo-2"), Set.of(), false)))
                 .as("the majority is gone already")
                 .isEmpty();
-        assertThat(find(new Electorate(FIVE, Set.of(), Set.copyOf(FIVE), false, true, false)))
+        assertThat(find(new Electorate(FIVE, Set.of(), Set.copyOf(FIVE), List.of(FIVE), false, true, false)))
                 .as("no workload ever worked")
                 .isEmpty();
     }
@@ -92,6 +92,30 @@ class DesiredPodDisruptionBudgetTest {
                 .orElseThrow();
         assertThat(closed.getMinAvailable().getIntVal()).isEqualTo(3);
         assertThat(closed.getUnhealthyPodEvictionPolicy()).as("none may").isEqualTo("IfHealthyBudget");
+        assertThat(closed.getSelector().getMatchExpressions().getFirst().getValues())
+                .as("but those that do not work")
+                .containsExactly("demo-2", "demo-3", "demo-4");
+    }
+
+    @Test
+    void theReadyOnesKeepTheMajorityAloneWhileOneOfThemCanStillGo() {
+        PodDisruptionBudgetSpec budget = find(new Electorate(
+                        FIVE, Set.of(), Set.of("demo-4"), List.of(FIVE), true, true, false))
+                .orElseThrow();
+        assertThat(budget.getMinAvailable().getIntVal()).isEqualTo(3);
+        assertThat(budget.getSelector().getMatchExpressions()).isEmpty();
+    }
+
+    @Test
+    void ofOneNodeNoMoreMayGoThanCanBeSpared() {
+        var byNode = List.of(List.of("demo-3", "demo-1", "demo-2", "demo-0"), List.of("demo-4"));
+        PodDisruptionBudgetSpec budget = find(new Electorate(
+                        FIVE, Set.of(), Set.of("demo-1", "demo-2", "demo-3"), byNode, true, false, true))
+                .orElseThrow();
+        assertThat(budget.getSelector().getMatchExpressions().getFirst().getValues())
+                .containsExactly("demo-0", "demo-2");
+        assertThat(budget.getMinAvailable().getIntVal()).isEqualTo(2);
+        assertThat(budget.getUnhealthyPodEvictionPolicy()).isEqualTo("IfHealthyBudget");
     }
 
     @ParameterizedTest
@@ -106,7 +130,11 @@ class DesiredPodDisruptionBudgetTest {
     }
 
     private static Electorate of(List<String> electors, Set<String> absent, Set<String> unready, boolean raft) {
-        return new Electorate(electors, absent, unready, true, !raft, raft);
+        List<List<String>> apart = electors.stream()
+                .filter(elector -> !absent.contains(elector))
+                .map(List::of)
+                .toList();
+        return new Electorate(electors, absent, unready, apart, true, !raft, raft);
     }
 
     private static PodDisruptionBudgetSpec budget(String spec, int stage) {
