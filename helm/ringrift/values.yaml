@@ -58,6 +58,9 @@ rbac:
   aggregateRoles: true
   # Lets the operator make a PodMonitor for every cluster where the Prometheus operator is installed.
   podMonitors: true
+  # Lets the operator delete StatefulSets and volume claims. It does so only after a correction of spec.storage, only with its own, and never with a claim
+  # that has a volume. Without this right, the resource tells you what to delete.
+  correctStorage: true
 
 logging:
   level: INFO                       # TRACE, DEBUG, INFO, WARN, ERROR

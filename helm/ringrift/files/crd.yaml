@@ -441,7 +441,8 @@ spec:
                   http: 8770
                   raft: 4321
                   swim: 7947
-                description: "The agents' ports. Fixed at creation."
+                description: "The agents' ports. Fixed, unless status.correctable\
+                  \ lists them."
                 properties:
                   http:
                     default: 8770
@@ -468,9 +469,6 @@ spec:
                     \ they are 8770, 7947 and 4321"
                   rule: "self.http != self.swim && self.http != self.raft && self.swim\
                     \ != self.raft"
-                - message: "ports cannot be changed: agents on other ports would not\
-                    \ find each other; make another cluster"
-                  rule: "self == oldSelf"
               replicas:
                 default: 3
                 description: "Number of members (pods), 1 to 1000. With workloadRef\
@@ -625,7 +623,8 @@ spec:
                 type: "integer"
               storage:
                 description: "A volume for each agent's Raft log. Unset: an emptyDir,\
-                  \ and what Raft acknowledged is lost with the pods. Fixed at creation."
+                  \ and what Raft acknowledged is lost with the pods. Fixed, unless\
+                  \ status.correctable lists it."
                 properties:
                   size:
                     anyOf:
@@ -3875,14 +3874,6 @@ spec:
             - message: "set storage or workloadRef, not both: the claims of a StatefulSet\
                 \ that exists cannot be changed"
               rule: "!(has(self.storage) && has(self.workloadRef))"
-            - message: "storage can neither be added nor changed nor removed: make\
-                \ another cluster"
-              rule: "has(self.storage) == has(oldSelf.storage) && (!has(self.storage)\
-                \ || self.storage == oldSelf.storage)"
-            - message: "workloadRef can neither be added nor changed nor removed:\
-                \ make another cluster"
-              rule: "has(self.workloadRef) == has(oldSelf.workloadRef) && (!has(self.workloadRef)\
-                \ || self.workloadRef == oldSelf.workloadRef)"
           status:
             description: "What is so, and what the operator is about to do."
             properties:
@@ -3947,6 +3938,14 @@ spec:
                       type: "string"
                     type: "array"
                 type: "object"
+              correctable:
+                description: "Fields of the spec that are otherwise fixed and may\
+                  \ be corrected now, because nothing rests on them yet."
+                items:
+                  maxLength: 64
+                  type: "string"
+                maxItems: 32
+                type: "array"
               history:
                 description: "The last changes of stage, newest first."
                 items:
@@ -4195,6 +4194,28 @@ spec:
             \ || self.spec.consensus.voterNames.all(voter, voter.startsWith(self.metadata.name\
             \ + '-') && voter.substring(self.metadata.name.size() + 1).matches('^(0|[1-9][0-9]{0,3})$')\
             \ && int(voter.substring(self.metadata.name.size() + 1)) < self.spec.replicas)"
+        - fieldPath: ".spec.storage"
+          message: "storage can neither be added nor changed nor removed, unless status.correctable\
+            \ lists it because members wait for their volumes: make another cluster"
+          rule: "!has(oldSelf.spec.storage) ? !has(self.spec.storage) : !has(self.spec.storage)\
+            \ ? 'storage' in (has(oldSelf.status) && has(oldSelf.status.correctable)\
+            \ ? oldSelf.status.correctable : []) : self.spec.storage == oldSelf.spec.storage\
+            \ || 'storage.size' in (has(oldSelf.status) && has(oldSelf.status.correctable)\
+            \ ? oldSelf.status.correctable : [])"
+        - fieldPath: ".spec.workloadRef"
+          message: "workloadRef can neither be added nor changed nor removed, unless\
+            \ status.correctable lists its name because no workload got the agent:\
+            \ make another cluster"
+          rule: "has(self.spec.workloadRef) == has(oldSelf.spec.workloadRef) && (!has(self.spec.workloadRef)\
+            \ || self.spec.workloadRef == oldSelf.spec.workloadRef || 'workloadRef.name'\
+            \ in (has(oldSelf.status) && has(oldSelf.status.correctable) ? oldSelf.status.correctable\
+            \ : []))"
+        - fieldPath: ".spec.ports"
+          message: "ports cannot be changed, unless status.correctable lists them\
+            \ because no pod is ready: agents on other ports would not find each other;\
+            \ make another cluster"
+          rule: "self.spec.ports == oldSelf.spec.ports || 'ports' in (has(oldSelf.status)\
+            \ && has(oldSelf.status.correctable) ? oldSelf.status.correctable : [])"
     served: true
     storage: true
     subresources:

@@ -214,6 +214,15 @@ Where nobody can be asked (`helm template`, GitOps tools, which may well say wha
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get, list, watch, create, patch]
+{{- if dig "correctStorage" true .Values.rbac }}
+# Neither can be changed. After a correction of spec.storage it deletes its own StatefulSet without the pods, and its own claims that have no volume.
+- apiGroups: [apps]
+  resources: [statefulsets]
+  verbs: [delete]
+- apiGroups: [""]
+  resources: [persistentvolumeclaims]
+  verbs: [delete]
+{{- end }}
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [get, list, watch, create, patch, delete]

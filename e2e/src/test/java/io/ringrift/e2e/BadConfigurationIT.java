@@ -3,12 +3,16 @@ package io.ringrift.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A change of the mounted configuration that makes no sense, made by hand while no operator is there to undo it. */
 @OnKubernetes
@@ -43,9 +47,56 @@ class BadConfigurationIT {
         assertThat(first.condition("Degraded").path("status").asText()).isEqualTo("False");
     }
 
+    /** The workload is ready for a moment with each start, and a pod on other ports finds nobody until the others follow. */
+    @Tag("long")
+    @Test
+    void aPortThatTheWorkloadNeedsIsGivenUp() {
+        String spec = "{stage: 0, template: {spec: {containers: [{name: w, image: '" + Release.image("helper")
+                + "', command: [sh, -c, 'sleep 8; exec httpd -f -p 8770']}]}}";
+        RingRift taken = cluster.beside("taken", spec + "}");
+        awaitMessage(taken, "container w ends with exit code 1");
+
+        await().atMost(Duration.ofMinutes(3))
+                .ignoreExceptions()
+                .untilAsserted(
+                        () -> taken.apply(spec + ", ports: {http: 8000}}").ok());
+        await().atMost(Duration.ofMinutes(3))
+                .untilAsserted(() -> assertThat(taken.pods())
+                        .hasSize(3)
+                        .allMatch(pod -> pod.getSpec()
+                                        .getInitContainers()
+                                        .getFirst()
+                                        .getPorts()
+                                        .getFirst()
+                                        .getContainerPort()
+                                == 8000));
+        taken.awaitReadyWith(3);
+    }
+
+    /** As on a cloud whose driver for volumes is not installed: the scheduler waits for the volume, and says nothing. */
+    @Tag("long")
+    @Test
+    void aProvisionerThatIsNotInstalledIsNamed(@TempDir Path directory) throws IOException {
+        String file = Files.writeString(directory.resolve("class.yaml"), """
+                        {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: ringrift-without-driver},
+                         provisioner: example.com/none, volumeBindingMode: WaitForFirstConsumer}""").toString();
+        cluster.kubectl("apply", "-f", file).ok();
+        try {
+            RingRift waiting = cluster.beside(
+                    "waiting",
+                    "{stage: 0, replicas: 1, storage: {size: 10Mi, storageClassName: ringrift-without-driver}}");
+            awaitMessage(waiting, "'example.com/none'");
+
+            waiting.apply("{stage: 0, replicas: 1, storage: {size: 10Mi}}").ok();
+            waiting.awaitReadyWith(1);
+        } finally {
+            cluster.kubectl("delete", "-f", file);
+        }
+    }
+
     /** Nobody says it of the pod: the scheduler knows only that a claim is unbound, and of a pod that is not its own nothing. */
     @Test
-    void aStorageClassAndASchedulerThatDoNotExistAreNamed() {
+    void aStorageClassAndASchedulerThatDoNotExistAreNamedAndTheClassIsCorrected() {
         RingRift disk =
                 cluster.beside("disk", "{stage: 0, replicas: 1, storage: {size: 10Mi, storageClassName: standrad}}");
         RingRift placed = cluster.beside(
@@ -54,10 +105,13 @@ class BadConfigurationIT {
         awaitMessage(
                 disk, "claim ringrift-data-disk-0 gets no volume: storageclass.storage.k8s.io \"standrad\" not found");
         awaitMessage(placed, "its spec.schedulerName is nobody");
+
+        disk.apply("{stage: 0, replicas: 1, storage: {size: 10Mi}}").ok();
+        disk.awaitReadyWith(1);
     }
 
     private static void awaitMessage(RingRift of, String words) {
-        await().atMost(Duration.ofSeconds(60))
+        await().atMost(Duration.ofSeconds(90))
                 .untilAsserted(() -> assertThat(
                                 of.condition("Degraded").path("message").asText())
                         .contains(words));

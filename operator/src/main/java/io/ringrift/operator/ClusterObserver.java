@@ -55,7 +55,9 @@ final class ClusterObserver {
         Map<String, PodObservation> pods = new HashMap<>();
         context.getSecondaryResourcesAsStream(Pod.class)
                 .filter(pod -> members.contains(pod.getMetadata().getName()))
-                .forEach(pod -> pods.put(pod.getMetadata().getName(), PodObservation.of(pod)));
+                .forEach(pod -> pods.put(
+                        pod.getMetadata().getName(),
+                        PodObservation.of(pod, model.spec().ports())));
         Map<String, AgentReply> ofMembers = new HashMap<>(replies);
         ofMembers.keySet().retainAll(pods.keySet());
         return new ClusterObservation(model.members(), pods, ofMembers);

@@ -1,6 +1,7 @@
 package io.ringrift.operator;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -21,6 +22,7 @@ import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.apply.ClusterObjects;
+import io.ringrift.operator.desired.AgentContainer;
 import io.ringrift.operator.desired.Labels;
 import io.ringrift.operator.observe.PodObservation;
 import java.util.ArrayList;
@@ -161,10 +163,15 @@ final class ClusterSources {
                 : configuration;
     }
 
-    /** Without what its template says as well: of a pod's spec only the node is kept. */
+    /** Without what its template says as well: of a pod's spec only the node and the agent's ports are kept. */
     private static Pod withoutTemplate(Pod pod) {
         PodSpec spec = new PodSpec();
         spec.setNodeName(pod.getSpec().getNodeName());
+        AgentContainer.in(pod.getSpec())
+                .ifPresent(agent -> spec.setContainers(List.of(new ContainerBuilder()
+                        .withName(agent.getName())
+                        .withPorts(agent.getPorts())
+                        .build())));
         Pod kept = new Pod();
         kept.setMetadata(pod.getMetadata());
         kept.setSpec(spec);

@@ -15,6 +15,7 @@ import io.ringrift.operator.apply.PodPatch;
 import io.ringrift.operator.apply.PodRoller;
 import io.ringrift.operator.apply.SidecarInjector;
 import io.ringrift.operator.apply.StatusWriter.StaleException;
+import io.ringrift.operator.apply.StorageCorrector.Volumes;
 import io.ringrift.operator.desired.ClusterModel;
 import io.ringrift.operator.desired.ClusterSecrets;
 import io.ringrift.operator.desired.DesiredObjects;
@@ -35,6 +36,7 @@ import io.ringrift.operator.rollout.Consent;
 import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.rollout.Gate;
 import io.ringrift.operator.rollout.RolloutRecord;
+import io.ringrift.operator.status.Correctable;
 import io.ringrift.operator.status.Facts;
 import io.ringrift.operator.status.StateMemory;
 import io.ringrift.operator.status.StatusReport;
@@ -119,7 +121,7 @@ final class Reconciliation {
     }
 
     /** What came of acting on it. */
-    private record Acted(ClusterSecrets secrets, List<Obstacle> obstacles) {}
+    private record Acted(ClusterSecrets secrets, Volumes volumes, List<Obstacle> obstacles) {}
 
     /** Returns when to look again though nothing has happened. */
     Optional<Duration> run() throws StaleException {
@@ -227,7 +229,9 @@ final class Reconciliation {
         if (!known) {
             tell(plan.documents(), secrets);
         }
-        return new Acted(secrets, obstacles);
+        Volumes volumes = tools.storage().read(model, seen);
+        obstacles.addAll(tools.storage().correct(model, volumes, this::publish));
+        return new Acted(secrets, volumes, obstacles);
     }
 
     /** Has every agent that runs another configuration told at once; the ConfigMap reaches those that cannot be. */
@@ -284,7 +288,13 @@ final class Reconciliation {
                 workload,
                 placement,
                 now);
-        RingRiftClusterStatus report = StatusReport.withNewLeader(StatusReport.of(facts), observed());
+        RingRiftClusterStatus report = StatusReport.withNewLeader(StatusReport.of(facts), observed())
+                .withCorrectable(Correctable.fields(
+                        plan.recorded(),
+                        plan.assignment().decidingStage(),
+                        seen,
+                        acted.volumes().lacking(),
+                        workload));
         RingRiftCluster reported = tools.statuses().write(plan.recorded(), report, context);
         tools.metrics().silent(id, seen.silent().size());
         if (plan.decision().directiveDone() || RolloutAnnotation.lingers(tools.client(), reported)) {

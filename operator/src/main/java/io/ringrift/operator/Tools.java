@@ -12,6 +12,7 @@ import io.ringrift.operator.apply.PodRoller;
 import io.ringrift.operator.apply.ResourceWrites;
 import io.ringrift.operator.apply.SidecarInjector;
 import io.ringrift.operator.apply.StatusWriter;
+import io.ringrift.operator.apply.StorageCorrector;
 import io.ringrift.operator.apply.VoterMoves;
 import io.ringrift.operator.desired.ClusterModel;
 import io.ringrift.operator.desired.ClusterSecrets;
@@ -46,6 +47,7 @@ record Tools(
         PodPatcher podPatcher,
         PodRoller podRoller,
         VoterMoves voterMoves,
+        StorageCorrector storage,
         LeaderDrainer drainer,
         SidecarInjector injector,
         ResourceWrites annotationWrites,
@@ -72,6 +74,7 @@ record Tools(
                 new PodPatcher(parts.client(), parts.clock()),
                 new PodRoller(parts.client(), parts.agents(), parts.clock()),
                 new VoterMoves(parts.client(), parts.clock()),
+                new StorageCorrector(parts.client(), parts.clock()),
                 new LeaderDrainer(parts.agents(), parts.clock()),
                 new SidecarInjector(parts.client(), parts.clock()),
                 new ResourceWrites(parts.client(), parts.clock()),

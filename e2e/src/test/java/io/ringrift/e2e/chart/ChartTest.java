@@ -436,6 +436,10 @@ class ChartTest {
                         "PrometheusRule ringrift-system/ringrift-operator",
                         "ServiceMonitor ringrift-system/ringrift-operator");
         assertThat(Rendered.of("rbac: {podMonitors: false}").rules().toString()).doesNotContain("podmonitors");
+        assertThat(Rendered.of("rbac: {correctStorage: false}").rules())
+                .filteredOn(rule -> rule.path("verbs").toString().contains("delete"))
+                .extracting(rule -> rule.path("resources").toString())
+                .noneMatch(kinds -> kinds.contains("statefulsets") || kinds.contains("persistentvolumeclaims"));
     }
 
     @Test

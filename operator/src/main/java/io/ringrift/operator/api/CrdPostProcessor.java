@@ -56,6 +56,7 @@ public final class CrdPostProcessor implements CRDPostProcessor {
                 .getProperties()
                 .get("creationTimestamp")
                 .setNullable(true);
+        boundCorrectable(root.getProperties().get("status").getProperties().get("correctable"));
         conditionsByType(root.getProperties().get("status").getProperties().get("conditions"));
         root.setDescription("A cluster of workers that know who is alive and agree on a leader.");
         root.getProperties().get("spec").setDescription("What the user wants. Everything but stage has a default.");
@@ -75,6 +76,12 @@ public final class CrdPostProcessor implements CRDPostProcessor {
                 .addToProperties("name", name)
                 .build();
         root.getProperties().put("metadata", metadata);
+    }
+
+    /** Likewise those that search this list. */
+    private static void boundCorrectable(JSONSchemaProps fields) {
+        fields.setMaxItems(32L);
+        fields.getItems().getSchema().setMaxLength(64L);
     }
 
     /**

@@ -25,6 +25,12 @@ import java.util.stream.Stream;
 @Categories("all")
 @ValidationRule(value = Rules.NAME, message = Rules.NAME_MESSAGE)
 @ValidationRule(value = Rules.VOTERS_ARE_MEMBERS, message = Rules.VOTERS_ARE_MEMBERS_MESSAGE)
+@ValidationRule(value = Rules.STORAGE_UNCHANGED, message = Rules.STORAGE_UNCHANGED_MESSAGE, fieldPath = ".spec.storage")
+@ValidationRule(
+        value = Rules.WORKLOAD_UNCHANGED,
+        message = Rules.WORKLOAD_UNCHANGED_MESSAGE,
+        fieldPath = ".spec.workloadRef")
+@ValidationRule(value = Rules.PORTS_UNCHANGED, message = Rules.PORTS_UNCHANGED_MESSAGE, fieldPath = ".spec.ports")
 public class RingRiftCluster extends CustomResource<RingRiftClusterSpec, RingRiftClusterStatus> implements Namespaced {
     /** The API group, and the prefix of every label and annotation of ours. */
     public static final String GROUP = "ringrift.io";

@@ -32,8 +32,6 @@ import io.fabric8.kubernetes.model.annotation.SpecReplicas;
 @ValidationRule(value = Rules.RAFT_NEEDS_VOTERS, message = Rules.RAFT_NEEDS_VOTERS_MESSAGE)
 @ValidationRule(value = Rules.TEMPLATE_OR_REFERENCE, message = Rules.TEMPLATE_OR_REFERENCE_MESSAGE)
 @ValidationRule(value = Rules.REFERENCE_WITHOUT_STORAGE, message = Rules.REFERENCE_WITHOUT_STORAGE_MESSAGE)
-@ValidationRule(value = Rules.STORAGE_UNCHANGED, message = Rules.STORAGE_UNCHANGED_MESSAGE)
-@ValidationRule(value = Rules.WORKLOAD_UNCHANGED, message = Rules.WORKLOAD_UNCHANGED_MESSAGE)
 public record RingRiftClusterSpec(
         @JsonPropertyDescription(
                 "Where the cluster should be. 0: HTTP polling and Bully; 1: SWIM with HTTP polling as fallback; 2: SWIM alone; 3: Raft with Bully as fallback; 4: SWIM and Raft alone. The operator walks there one stage at a time; down at once.")
@@ -67,7 +65,7 @@ public record RingRiftClusterSpec(
         ConsensusSpec consensus,
 
         @JsonPropertyDescription(
-                "A volume for each agent's Raft log. Unset: an emptyDir, and what Raft acknowledged is lost with the pods. Fixed at creation.")
+                "A volume for each agent's Raft log. Unset: an emptyDir, and what Raft acknowledged is lost with the pods. Fixed, unless status.correctable lists it.")
         StorageSpec storage,
 
         @JsonPropertyDescription("How the cluster walks from stage to stage.")
@@ -77,9 +75,8 @@ public record RingRiftClusterSpec(
         @JsonPropertyDescription("What protects the agents' traffic.")
         SecuritySpec security,
 
-        @JsonPropertyDescription("The agents' ports. Fixed at creation.")
+        @JsonPropertyDescription("The agents' ports. Fixed, unless status.correctable lists them.")
         @ValidationRule(value = Rules.PORTS_DIFFER, message = Rules.PORTS_DIFFER_MESSAGE)
-        @ValidationRule(value = Rules.PORTS_UNCHANGED, message = Rules.PORTS_UNCHANGED_MESSAGE)
         PortsSpec ports,
 
         @JsonPropertyDescription(

@@ -61,6 +61,10 @@ public record RingRiftClusterStatus(
         @JsonPropertyDescription("The agent's image in use where spec.agent.image is unset.")
         String agentImage,
 
+        @JsonPropertyDescription(
+                "Fields of the spec that are otherwise fixed and may be corrected now, because nothing rests on them yet.")
+        List<String> correctable,
+
         @JsonPropertyDescription("The last changes of stage, newest first.")
         List<HistoryEntry> history,
 
@@ -68,11 +72,12 @@ public record RingRiftClusterStatus(
         List<Condition> conditions)
         implements RingRiftClusterStatusBuilder.With {
     public RingRiftClusterStatus {
+        correctable = correctable == null ? List.of() : List.copyOf(correctable);
         history = history == null ? List.of() : List.copyOf(history);
         conditions = conditions == null ? List.of() : List.copyOf(conditions);
     }
 
     /** What is known of a cluster that was never looked at. */
     public static final RingRiftClusterStatus UNKNOWN = new RingRiftClusterStatus(
-            null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+            null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 }

@@ -80,19 +80,26 @@ final class Rules {
     static final String REFERENCE_WITHOUT_STORAGE_MESSAGE =
             "set storage or workloadRef, not both: the claims of a StatefulSet that exists cannot be changed";
 
-    static final String STORAGE_UNCHANGED =
-            "has(self.storage) == has(oldSelf.storage)" + " && (!has(self.storage) || self.storage == oldSelf.storage)";
-    static final String STORAGE_UNCHANGED_MESSAGE =
-            "storage can neither be added nor changed nor removed: make another cluster";
+    /** Follows a field's path in quotes. Only the operator knows whether anything rests on that field yet. */
+    private static final String IS_CORRECTABLE =
+            " in (has(oldSelf.status) && has(oldSelf.status.correctable) ? oldSelf.status.correctable : [])";
 
-    static final String WORKLOAD_UNCHANGED = "has(self.workloadRef) == has(oldSelf.workloadRef)"
-            + " && (!has(self.workloadRef) || self.workloadRef == oldSelf.workloadRef)";
-    static final String WORKLOAD_UNCHANGED_MESSAGE =
-            "workloadRef can neither be added nor changed nor removed: make another cluster";
+    static final String STORAGE_UNCHANGED = "!has(oldSelf.spec.storage) ? !has(self.spec.storage)"
+            + " : !has(self.spec.storage) ? 'storage'" + IS_CORRECTABLE
+            + " : self.spec.storage == oldSelf.spec.storage || 'storage.size'" + IS_CORRECTABLE;
+    static final String STORAGE_UNCHANGED_MESSAGE = "storage can neither be added nor changed nor removed, unless"
+            + " status.correctable lists it because members wait for their volumes: make another cluster";
 
-    static final String PORTS_UNCHANGED = "self == oldSelf";
+    static final String WORKLOAD_UNCHANGED = "has(self.spec.workloadRef) == has(oldSelf.spec.workloadRef)"
+            + " && (!has(self.spec.workloadRef) || self.spec.workloadRef == oldSelf.spec.workloadRef"
+            + " || 'workloadRef.name'" + IS_CORRECTABLE + ")";
+    static final String WORKLOAD_UNCHANGED_MESSAGE = "workloadRef can neither be added nor changed nor removed, unless"
+            + " status.correctable lists its name because no workload got the agent: make another cluster";
+
+    static final String PORTS_UNCHANGED = "self.spec.ports == oldSelf.spec.ports || 'ports'" + IS_CORRECTABLE;
     static final String PORTS_UNCHANGED_MESSAGE =
-            "ports cannot be changed: agents on other ports would not find each other; make another cluster";
+            "ports cannot be changed, unless status.correctable lists them because"
+                    + " no pod is ready: agents on other ports would not find each other; make another cluster";
 
     static final String NAME = "self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')";
     static final String NAME_MESSAGE =

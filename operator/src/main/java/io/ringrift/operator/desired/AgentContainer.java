@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.ProbeBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -19,6 +20,8 @@ import io.ringrift.operator.api.ImagePullPolicy;
 import io.ringrift.operator.api.PortsSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The agent as a container.
@@ -46,15 +49,11 @@ public final class AgentContainer {
 
     /** @param pod the security context of the pod that it is for; null: it has none */
     static Container of(ClusterModel model, PodSecurityContext pod) {
-        PortsSpec ports = model.spec().ports();
         return new ContainerBuilder()
                 .withName(NAME)
                 .withImage(model.agentImage())
                 .withImagePullPolicy(pullPolicy(model).token())
-                .withPorts(
-                        port(HTTP_PORT_NAME, ports.http(), "TCP"),
-                        port("ringrift-swim", ports.swim(), "UDP"),
-                        port("ringrift-raft", ports.raft(), "TCP"))
+                .withPorts(ports(model.spec().ports()))
                 .withEnv(environment(model))
                 .withVolumeMounts(AgentVolumes.mounts(model))
                 // "The process answers", never "there is a quorum": the workload starts only after it.
@@ -64,6 +63,28 @@ public final class AgentContainer {
                 .withResources(resources(model))
                 .withSecurityContext(securityContext(model, AgentIds.of(model, pod)))
                 .build();
+    }
+
+    /** The agent in a pod; empty if there is none. */
+    public static Optional<Container> in(PodSpec pod) {
+        return Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream())
+                .filter(container -> NAME.equals(container.getName()))
+                .findFirst();
+    }
+
+    /** Whether that agent was made for other ports than these. */
+    public static boolean hasOtherPorts(Container agent, PortsSpec ports) {
+        return ports(ports).stream()
+                .anyMatch(wanted -> agent.getPorts().stream()
+                        .anyMatch(port -> wanted.getName().equals(port.getName())
+                                && !wanted.getContainerPort().equals(port.getContainerPort())));
+    }
+
+    private static List<ContainerPort> ports(PortsSpec ports) {
+        return List.of(
+                port(HTTP_PORT_NAME, ports.http(), "TCP"),
+                port("ringrift-swim", ports.swim(), "UDP"),
+                port("ringrift-raft", ports.raft(), "TCP"));
     }
 
     private static ImagePullPolicy pullPolicy(ClusterModel model) {

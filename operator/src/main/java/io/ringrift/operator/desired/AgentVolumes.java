@@ -32,7 +32,7 @@ final class AgentVolumes {
     private static final String CREDENTIAL = "ringrift-credential";
     private static final String GOSSIP = "ringrift-gossip";
     private static final String TLS = "ringrift-tls";
-    private static final String DATA = "ringrift-data";
+    static final String DATA = "ringrift-data";
     private static final String TMP = "ringrift-tmp";
     private static final String NO_TOKEN = "ringrift-no-token";
 
@@ -111,7 +111,8 @@ final class AgentVolumes {
                 .withNewMetadata()
                 .withName(DATA)
                 .withLabels(Labels.ofClaim(model.name()))
-                .withAnnotations(Map.of("argocd.argoproj.io/sync-options", "Prune=false"))
+                .addToAnnotations("argocd.argoproj.io/sync-options", "Prune=false")
+                .addToAnnotations(StorageOrigin.annotations(model))
                 .endMetadata()
                 .withNewSpec()
                 .withAccessModes("ReadWriteOnce")

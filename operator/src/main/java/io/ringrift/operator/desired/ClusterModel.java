@@ -5,7 +5,6 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
-import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.ReplicatedStateStatus;
@@ -17,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * One cluster as the builders see it: complete, and independent of the object it was read from.
@@ -117,10 +115,7 @@ public record ClusterModel(
     }
 
     static Optional<Container> agentIn(StatefulSet workload) {
-        PodSpec pod = workload.getSpec().getTemplate().getSpec();
-        return Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream())
-                .filter(container -> AgentContainer.NAME.equals(container.getName()))
-                .findFirst();
+        return AgentContainer.in(workload.getSpec().getTemplate().getSpec());
     }
 
     private static String image(RingRiftCluster cluster, String defaultAgentImage) {
@@ -170,6 +165,11 @@ public record ClusterModel(
     /** The Secret with the certificate authority; no pod mounts it. */
     public String authoritySecret() {
         return name + "-ca";
+    }
+
+    /** The claim for the member's volume, as the StatefulSet's controller names it. */
+    public static String claim(String member) {
+        return AgentVolumes.DATA + "-" + member;
     }
 
     /** The member's name in DNS; it resolves whether or not the pod is ready. */

@@ -58,7 +58,8 @@ public record DesiredObjects(
                     .build());
         }
         budget(model, electorate, wanted, unwanted);
-        if (ours) {
+        // An outdated one is on its way out, and would make pods of the new template with the old claims.
+        if (ours && StorageOrigin.outdatedWorkload(model).isEmpty()) {
             wanted.add(DesiredStatefulSet.of(model));
         }
         if (podMonitors) {

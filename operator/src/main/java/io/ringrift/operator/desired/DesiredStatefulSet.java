@@ -10,7 +10,9 @@ final class DesiredStatefulSet {
 
     static StatefulSet of(ClusterModel model) {
         return new StatefulSetBuilder()
-                .withMetadata(model.metadata(model.name()))
+                .withNewMetadataLike(model.metadata(model.name()))
+                .addToAnnotations(StorageOrigin.annotations(model))
+                .endMetadata()
                 .withNewSpec()
                 .withReplicas(model.members().size())
                 .withServiceName(model.peersService())

@@ -3,6 +3,8 @@ package io.ringrift.operator.events;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.ringrift.operator.apply.Answers;
+import io.ringrift.operator.desired.ClusterModel;
 import io.ringrift.operator.observe.ClusterObservation;
 import io.ringrift.operator.observe.PodObservation;
 import java.time.Duration;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Why pods are not made, wait for something or do not end. The first two are told in Events alone, by the StatefulSet's controller (a quota, an
@@ -36,22 +39,28 @@ public final class PodFailures {
     private static final int LONGEST_WORDS = 400;
 
     /** In the scheduler's words. */
-    private static final String UNBOUND = "unbound immediate PersistentVolumeClaims";
+    private static final List<String> UNBOUND = List.of("unbound immediate PersistentVolumeClaims", "binding volumes");
 
     private static final Set<String> OF_CLAIMS = Set.of("ProvisioningFailed", "FailedBinding");
+
+    /** Said of every claim that a provisioner is asked for, whether or not that one is installed. */
+    private static final Set<String> OF_PROVISIONERS = Set.of("ExternalProvisioning");
+
+    /** A cloud has made a volume by then. */
+    private static final Duration PROVISIONING = Duration.ofSeconds(30);
 
     private static final Set<String> OF_PODS = Set.of("FailedMount", "FailedAttachVolume", "FailedCreatePodSandBox");
 
     private final KubernetesClient client;
     private final InstantSource clock;
-    private final Answers answers;
+    private final Answers<String> answers;
     private final PodLookup pods;
 
     /** @param client with the rights to list Events and to get pods; without them nothing is known */
     public PodFailures(KubernetesClient client, InstantSource clock) {
         this.client = client;
         this.clock = clock;
-        this.answers = new Answers(clock);
+        this.answers = new Answers<>(clock);
         this.pods = new PodLookup(client);
     }
 
@@ -91,26 +100,35 @@ public final class PodFailures {
     }
 
     private Optional<String> trouble(String namespace, PodObservation pod) {
-        if (pod.trouble().isPresent()) {
-            return unboundClaim(namespace, pod.name());
+        if (pod.node().isPresent()) {
+            return events(namespace, "Pod", pod.name(), OF_PODS);
         }
-        return events(namespace, "Pod", pod.name(), OF_PODS)
-                .or(() -> pod.node().isPresent()
-                        ? Optional.empty()
-                        : answers.to(
-                                "which scheduler " + namespace + "/" + pod.name() + " waits for",
-                                () -> pods.silentScheduler(namespace, pod.name())));
+        Optional<String> failed = unboundClaim(namespace, pod.name(), OF_CLAIMS);
+        if (failed.isPresent()) {
+            return failed;
+        }
+        // While the scheduler waits for a volume to be made, which may be ten minutes, it says nothing on the pod.
+        Optional<String> awaited = unboundClaim(namespace, pod.name(), OF_PROVISIONERS);
+        if (awaited.isPresent()) {
+            return awaited.filter(words -> pod.created().plus(PROVISIONING).isBefore(clock.instant()));
+        }
+        return pod.trouble()
+                .or(() -> answers.to(
+                        "which scheduler " + namespace + "/" + pod.name() + " waits for",
+                        () -> pods.silentScheduler(namespace, pod.name())));
     }
 
-    /** The scheduler says only that some claim is unbound. What was made from a template with a mistake outlives its correction. */
-    private Optional<String> unboundClaim(String namespace, String pod) {
+    /** The scheduler says only that some claim is unbound. */
+    private Optional<String> unboundClaim(String namespace, String pod, Set<String> reasons) {
         return answers.to(
-                "which claim of " + namespace + "/" + pod + " is unbound",
+                "which claim of " + namespace + "/" + pod + " has " + reasons,
                 () -> pods.claims(namespace, pod).stream()
-                        .flatMap(claim -> events(namespace, "PersistentVolumeClaim", claim, OF_CLAIMS)
-                                .map(words -> "not scheduled: claim " + claim + " gets no volume: " + words
-                                        + ". Make what is missing. If spec.storage is wrong, delete this resource, apply it corrected, and then delete the claim, which holds nothing yet: kubectl delete pvc -n "
-                                        + namespace + " " + claim)
+                        .flatMap(claim -> events(namespace, "PersistentVolumeClaim", claim, reasons)
+                                .map(words -> "not scheduled: claim " + claim + " gets no volume: "
+                                        + words.replaceFirst("\\.$", "")
+                                        + (claim.equals(ClusterModel.claim(pod))
+                                                ? ". Make what is missing, or correct spec.storage"
+                                                : ""))
                                 .stream())
                         .findFirst());
     }
@@ -132,26 +150,36 @@ public final class PodFailures {
         return !pod.ready()
                 && !pod.leaving()
                 && !pod.agentRan()
-                && pod.trouble().map(words -> words.contains(UNBOUND)).orElse(true)
+                && pod.trouble()
+                        .map(words -> UNBOUND.stream().anyMatch(words::contains))
+                        .orElse(true)
                 && pod.created().plus(PATIENCE).isBefore(clock.instant());
     }
 
     private Optional<String> events(String namespace, String kind, String name, Set<String> reasons) {
         return answers.to(
-                "why " + kind + " " + namespace + "/" + name + " does not start",
-                () -> client
-                        .v1()
-                        .events()
-                        .inNamespace(namespace)
-                        .withField("involvedObject.kind", kind)
-                        .withField("involvedObject.name", name)
-                        .list()
-                        .getItems()
-                        .stream()
+                "whether " + kind + " " + namespace + "/" + name + " has " + reasons,
+                () -> ofTheLatest(client.v1()
+                                .events()
+                                .inNamespace(namespace)
+                                .withField("involvedObject.kind", kind)
+                                .withField("involvedObject.name", name)
+                                .list()
+                                .getItems())
                         .filter(event -> reasons.contains(event.getReason()))
                         .filter(event -> when(event).plus(FRESH).isAfter(clock.instant()))
                         .max(Comparator.comparing(PodFailures::when))
                         .map(event -> words(event.getMessage())));
+    }
+
+    /** A correction makes objects anew under the same names, and what failed before says nothing of those. */
+    private static Stream<Event> ofTheLatest(List<Event> events) {
+        Optional<String> uid = events.stream()
+                .max(Comparator.comparing(PodFailures::when))
+                .map(event -> event.getInvolvedObject().getUid());
+        return events.stream()
+                .filter(event ->
+                        uid.equals(Optional.ofNullable(event.getInvolvedObject().getUid())));
     }
 
     private static Instant when(Event event) {

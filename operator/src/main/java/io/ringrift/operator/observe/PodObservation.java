@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.ringrift.operator.api.PortsSpec;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.desired.AgentContainer;
 import io.ringrift.operator.desired.Labels;
@@ -89,6 +90,18 @@ public record PodObservation(
                 leaving || isReady(pod) ? Optional.empty() : PodTrouble.of(pod),
                 leaving || isReady(pod) ? Optional.empty() : waitsFor(pod),
                 Mesh.proxy(annotations));
+    }
+
+    /**
+     * The same in a cluster that is to use these ports. What a pod did on others counts for nothing: a workload that ends because the agent has its port
+     * is ready for a moment with each start, and no pod on the corrected ports becomes ready beside those on the old ones.
+     */
+    public static PodObservation of(Pod pod, PortsSpec ports) {
+        boolean apart = Optional.ofNullable(pod.getSpec())
+                .flatMap(AgentContainer::in)
+                .filter(agent -> AgentContainer.hasOtherPorts(agent, ports))
+                .isPresent();
+        return apart ? of(pod).withEverReady(false) : of(pod);
     }
 
     /** The kubelet names the containers and readiness gates that it waits for. A node that is dead, or mistyped in nodeName, says nothing. */

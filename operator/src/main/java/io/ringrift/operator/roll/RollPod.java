@@ -2,6 +2,7 @@ package io.ringrift.operator.roll;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
+import io.ringrift.operator.api.PortsSpec;
 import io.ringrift.operator.desired.Labels;
 import io.ringrift.operator.observe.PodObservation;
 import java.time.Instant;
@@ -34,9 +35,9 @@ public record RollPod(
     private static final List<String> ORIGIN = List.of(Labels.TEMPLATE, "kubectl.kubernetes.io/restartedAt");
 
     /** @param template annotations of the workload's template as it is stored now */
-    static RollPod of(Pod pod, Map<String, String> template, boolean answers) {
+    static RollPod of(Pod pod, Map<String, String> template, PortsSpec ports, boolean answers) {
         Map<String, String> annotations = orEmpty(pod.getMetadata().getAnnotations());
-        PodObservation seen = PodObservation.of(pod);
+        PodObservation seen = PodObservation.of(pod, ports);
         boolean leaving = seen.leaving();
         return new RollPod(
                 pod.getMetadata().getName(),

@@ -79,6 +79,7 @@ public record RollView(
                         RollPod.of(
                                 pod,
                                 template,
+                                model.spec().ports(),
                                 seen.report(pod.getMetadata().getName()).isPresent())));
         return new RollView(
                 model.members(),

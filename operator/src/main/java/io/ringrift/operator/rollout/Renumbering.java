@@ -17,7 +17,9 @@ final class Renumbering {
     }
 
     RolloutState follow(RolloutState state) {
-        boolean free = state.voters().isEmpty() || !raftRuns(state) && !holdTheLog(state.voters());
+        boolean free = state.voters().isEmpty()
+                || neverWereMembers(state.voters())
+                || !raftRuns(state) && !holdTheLog(state.voters());
         List<String> voters = free ? spec.voters() : state.voters();
         long floor = Epochs.generationAbove(spec.epoch());
         boolean same = state.content().equals(spec.content()) && state.voters().equals(voters);
@@ -35,6 +37,11 @@ final class Renumbering {
         long newest = state.goesUp() ? next + 1 : next;
         return changed.withGeneration(newest)
                 .withMove(Optional.of(move.renumbered(next, newest).withVoters(wanted)));
+    }
+
+    /** They were named after a mistyped {@code workloadRef}. */
+    private boolean neverWereMembers(List<String> voters) {
+        return !spec.raftHasRun() && voters.stream().noneMatch(spec.nodes()::contains);
     }
 
     /**

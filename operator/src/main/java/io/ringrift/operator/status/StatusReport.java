@@ -51,6 +51,7 @@ public final class StatusReport {
                 selector(facts.cluster()),
                 facts.decision().state().lastGoodStage(),
                 facts.agentImage(),
+                previous.correctable(),
                 withFirstStage(facts, previous),
                 conditions);
     }
@@ -63,6 +64,8 @@ public final class StatusReport {
                 .observedGeneration(generation)
                 .phase(Phase.DEGRADED)
                 .selector(selector(cluster))
+                // Pods go on meanwhile, and nobody looks at what comes to rest on these.
+                .correctable(List.of())
                 .conditions(ClusterConditions.refused(previous.conditions(), generation, problems, now))
                 .build();
     }

@@ -42,7 +42,10 @@ class CrdReferenceTest {
             out.append("\n## ").append(part).append("\n\n");
             out.append(text(root)).append("\n\n| field | type | default | |\n|---|---|---|---|\n");
             rows(root, "", out);
-            rules(root, out);
+            if (part.equals("spec")) {
+                // Some are rules of the whole resource, because they read its name or its status too.
+                rules(schema, out);
+            }
         }
         return out.toString();
     }

@@ -52,7 +52,22 @@ class StageNeverRestartsPropertyTest {
         RingRiftCluster cluster = Clusters.cluster(SHAPE);
         cluster.setSpec(tuned);
         cluster.setStatus(new RingRiftClusterStatus(
-                null, null, null, null, null, null, null, null, null, null, null, null, "recorded:1", null, null));
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                "recorded:1",
+                null,
+                null,
+                null));
 
         assertThat(DesiredStatefulSet.of(ClusterModel.of(cluster, "ringrift/agent:9.9.9")))
                 .isEqualTo(DesiredStatefulSet.of(ClusterModel.of(cluster, "ringrift/agent:0.1.0")));

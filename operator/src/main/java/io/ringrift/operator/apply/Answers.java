@@ -1,7 +1,6 @@
-package io.ringrift.operator.events;
+package io.ringrift.operator.apply;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.ringrift.operator.apply.Refusals;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -11,25 +10,25 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** What the API server has said, so that it is not asked the same with every look at a cluster. Thread-safe. */
-final class Answers {
+public final class Answers<T> {
     private static final System.Logger LOG = System.getLogger(Answers.class.getName());
     private static final Duration ASK_AGAIN = Duration.ofSeconds(3);
     private static final Duration WITHOUT_THE_RIGHT = Duration.ofMinutes(10);
     private static final int MOST_REMEMBERED = 1_000;
 
     private final InstantSource clock;
-    private final Map<String, Answer> known = new LinkedHashMap<>() {
+    private final Map<String, Answer<T>> known = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Answer> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, Answer<T>> eldest) {
             return size() > MOST_REMEMBERED;
         }
     };
 
-    private record Answer(Optional<String> words, Instant until) {}
+    private record Answer<T>(Optional<T> value, Instant until) {}
 
-    Answers(InstantSource clock) {
+    public Answers(InstantSource clock) {
         this.clock = clock;
     }
 
@@ -38,24 +37,24 @@ final class Answers {
      *
      * @param question as a clause for the log, such as "why Pod ns/name does not start"
      */
-    Optional<String> to(String question, Supplier<Optional<String>> read) {
+    public Optional<T> to(String question, Supplier<Optional<T>> read) {
         Instant now = clock.instant();
         synchronized (known) {
-            Answer before = known.get(question);
+            Answer<T> before = known.get(question);
             if (before != null && now.isBefore(before.until())) {
-                return before.words();
+                return before.value();
             }
         }
-        Answer answer;
+        Answer<T> answer;
         try {
-            answer = new Answer(read.get(), now.plus(ASK_AGAIN));
+            answer = new Answer<>(read.get(), now.plus(ASK_AGAIN));
         } catch (KubernetesClientException refused) {
             LOG.log(System.Logger.Level.INFO, "Not known {0}: {1}", question, Refusals.words(refused));
-            answer = new Answer(Optional.empty(), now.plus(WITHOUT_THE_RIGHT));
+            answer = new Answer<>(Optional.empty(), now.plus(WITHOUT_THE_RIGHT));
         }
         synchronized (known) {
             known.put(question, answer);
         }
-        return answer.words();
+        return answer.value();
     }
 }

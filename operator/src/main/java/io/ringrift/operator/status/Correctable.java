@@ -1,0 +1,61 @@
+package io.ringrift.operator.status;
+
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftClusterSpec;
+import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.desired.ForeignWorkload;
+import io.ringrift.operator.observe.ClusterObservation;
+import io.ringrift.operator.observe.PodObservation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Which of the fields that a running cluster rests on may still be corrected. The API server's rules find them in {@code status.correctable}, and refuse
+ * a change of any other. Pure.
+ */
+public final class Correctable {
+    private Correctable() {}
+
+    /**
+     * @param cluster with the status as it was recorded last
+     * @param stage the higher of the stages that agents are in
+     * @param withoutVolume members that are known to have none
+     * @param workload the one that the resource refers to, if it does
+     * @return paths below {@code spec}
+     */
+    public static List<String> fields(
+            RingRiftCluster cluster,
+            int stage,
+            ClusterObservation seen,
+            Set<String> withoutVolume,
+            Optional<ForeignWorkload.State> workload) {
+        RingRiftClusterSpec spec = cluster.getSpec();
+        RingRiftClusterStatus status = cluster.knownStatus();
+        boolean neverBegan =
+                status.stage() == null && seen.pods().values().stream().noneMatch(PodObservation::agentRan);
+        // Agents on other ports do not find each other, so all pods have to go at once: not with Raft's log, and not
+        // those of somebody else.
+        boolean mayAllGo = spec.workloadRef() == null
+                && seen.readyPods() == 0
+                && !spec.modesAt(stage).raftEnabled();
+        List<String> fields = new ArrayList<>();
+        if (status.replicatedState() == null && (neverBegan || mayAllGo)) {
+            fields.add("ports");
+        }
+        if (spec.storage() != null && withoutVolume.containsAll(seen.members())) {
+            fields.add("storage");
+        }
+        if (spec.storage() != null && !withoutVolume.isEmpty()) {
+            fields.addAll(List.of("storage.size", "storage.storageClassName"));
+        }
+        // Nobody would take the agent out of a workload that is no longer named.
+        if (neverBegan
+                && workload.filter(ForeignWorkload.State.NotPossible.class::isInstance)
+                        .isPresent()) {
+            fields.add("workloadRef.name");
+        }
+        return List.copyOf(fields);
+    }
+}
