@@ -85,8 +85,12 @@ public record Placement(Map<String, String> nodes, Map<String, String> zones) {
 
     private String shared(String what, Map<String, List<String>> byPlace) {
         return byPlace.entrySet().stream()
-                .map(entry -> String.join(" and ", entry.getValue()) + " share " + what + " " + entry.getKey())
+                .map(entry -> listed(entry.getValue()) + " share " + what + " " + entry.getKey())
                 .collect(Collectors.joining("; ", "Of " + nodes.size() + " voters ", ""));
+    }
+
+    private static String listed(List<String> several) {
+        return String.join(", ", several.subList(0, several.size() - 1)) + " and " + several.getLast();
     }
 
     /** Whether any two share a node or a zone, so that it is worth looking for room. */

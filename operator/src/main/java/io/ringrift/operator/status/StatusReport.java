@@ -297,7 +297,7 @@ public final class StatusReport {
                 facts.rollout().since(),
                 facts.now().toString(),
                 "Succeeded",
-                "AllAgentsAcknowledged",
+                facts.waiting().isEmpty() ? "AllAgentsAcknowledged" : "ReachableAgentsAcknowledged",
                 (facts.waiting().isEmpty()
                                 ? "All " + facts.replicas()
                                 : (facts.replicas() - facts.waiting().size()) + " of " + facts.replicas())
