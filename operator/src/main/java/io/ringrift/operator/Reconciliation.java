@@ -294,7 +294,7 @@ final class Reconciliation {
                         plan.assignment().decidingStage(),
                         seen,
                         acted.volumes().lacking(),
-                        workload));
+                        SidecarInjector.isKept(cluster)));
         RingRiftCluster reported = tools.statuses().write(plan.recorded(), report, context);
         tools.metrics().silent(id, seen.silent().size());
         if (plan.decision().directiveDone() || RolloutAnnotation.lingers(tools.client(), reported)) {

@@ -3,12 +3,10 @@ package io.ringrift.operator.status;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.api.RingRiftClusterStatus;
-import io.ringrift.operator.desired.ForeignWorkload;
 import io.ringrift.operator.observe.ClusterObservation;
 import io.ringrift.operator.observe.PodObservation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -22,15 +20,11 @@ public final class Correctable {
      * @param cluster with the status as it was recorded last
      * @param stage the higher of the stages that agents are in
      * @param withoutVolume members that are known to have none
-     * @param workload the one that the resource refers to, if it does
+     * @param invited the owner of the workload that the resource refers to has agreed, now or before
      * @return paths below {@code spec}
      */
     public static List<String> fields(
-            RingRiftCluster cluster,
-            int stage,
-            ClusterObservation seen,
-            Set<String> withoutVolume,
-            Optional<ForeignWorkload.State> workload) {
+            RingRiftCluster cluster, int stage, ClusterObservation seen, Set<String> withoutVolume, boolean invited) {
         RingRiftClusterSpec spec = cluster.getSpec();
         RingRiftClusterStatus status = cluster.knownStatus();
         boolean neverBegan =
@@ -51,9 +45,7 @@ public final class Correctable {
             fields.addAll(List.of("storage.size", "storage.storageClassName"));
         }
         // Nobody would take the agent out of a workload that is no longer named.
-        if (neverBegan
-                && workload.filter(ForeignWorkload.State.NotPossible.class::isInstance)
-                        .isPresent()) {
+        if (spec.workloadRef() != null && !invited) {
             fields.add("workloadRef.name");
         }
         return List.copyOf(fields);

@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.desired.Clusters;
-import io.ringrift.operator.desired.ForeignWorkload;
 import io.ringrift.operator.observe.ClusterObservation;
 import io.ringrift.operator.observe.PodObservation;
 import io.ringrift.operator.observe.Reports;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -38,15 +36,8 @@ class CorrectableTest {
         assertThat(fields(cluster, 2, NEVER_READY)).isEmpty();
     }
 
-    @Test
-    void notAWorkloadWhoseOwnerHasWithdrawnItsConsent() {
-        RingRiftCluster cluster = Clusters.cluster("{stage: 0, workloadRef: {name: demo}}");
-        cluster.setStatus(cluster.knownStatus().withStage(0));
-        assertThat(fields(cluster, 0, NEVER_READY.withAgentRan(false))).doesNotContain("workloadRef.name");
-    }
-
     private static List<String> fields(RingRiftCluster cluster, int stage, PodObservation pod) {
         var seen = new ClusterObservation(List.of(pod.name()), Map.of(pod.name(), pod), Map.of());
-        return Correctable.fields(cluster, stage, seen, Set.of(), ForeignWorkload.state(cluster, Optional.empty()));
+        return Correctable.fields(cluster, stage, seen, Set.of(), true);
     }
 }
