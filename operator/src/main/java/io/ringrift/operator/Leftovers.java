@@ -7,10 +7,10 @@ package io.ringrift.operator;
  * <p>Told how many bytes are used at a fixed interval. Not safe for use by several threads.
  */
 final class Leftovers {
-    /** Less than this is not worth a pause of some 50 ms; nor is less than a sixteenth of what lives, for the pause grows with that. */
+    /** Less than this is not worth a pause of some 50 ms; nor is less than a thirty-second of what lives, for the pause grows with that. */
     static final long WORTH_BYTES = 2 << 20;
 
-    private static final int WORTH_PART = 16;
+    private static final int WORTH_PART = 32;
 
     /** What an operator at rest adds between two looks is a fraction of this, or with many clusters of a thirty-second of what lives; one at work adds more. */
     static final long QUIET_BYTES = 256 << 10;

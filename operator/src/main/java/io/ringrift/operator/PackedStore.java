@@ -1,6 +1,7 @@
 package io.ringrift.operator;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.client.informers.cache.Cache;
 import io.fabric8.kubernetes.client.informers.cache.ItemStore;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
@@ -58,7 +59,11 @@ final class PackedStore<T extends HasMetadata> implements ItemStore<T> {
 
     @Override
     public T put(String key, T object) {
-        object.getMetadata().setManagedFields(null);
+        ObjectMeta metadata = object.getMetadata();
+        metadata.setManagedFields(null);
+        // The indexes keep these two of every object, and many objects have the same.
+        metadata.setNamespace(metadata.getNamespace().intern());
+        metadata.setName(metadata.getName().intern());
         return unpack(items.put(key, pack(needed.apply(object))));
     }
 

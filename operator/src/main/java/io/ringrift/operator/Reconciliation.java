@@ -45,6 +45,7 @@ import io.ringrift.operator.status.Transitions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -236,11 +237,14 @@ final class Reconciliation {
 
     /** Has every agent that runs another configuration told at once; the ConfigMap reaches those that cannot be. */
     private void tell(RuntimeDocuments documents, ClusterSecrets secrets) {
+        // They are kept for as long as the cluster: members that run the same share one.
+        var shared = new IdentityHashMap<RuntimeConfig, AgentDocument>();
         Map<String, AgentDocument> wanted = model.members().stream()
-                .collect(Collectors.toMap(member -> member, member -> {
-                    RuntimeConfig config = documents.of(member);
-                    return new AgentDocument(secrets.token(), config.generation(), config.keys());
-                }));
+                .collect(Collectors.toMap(
+                        member -> member,
+                        member -> shared.computeIfAbsent(
+                                documents.of(member),
+                                config -> new AgentDocument(secrets.token(), config.generation(), config.keys()))));
         tools.agents()
                 .follow(id, ClusterObserver.endpoints(model, seen, secrets), secrets.authorityCertificate(), wanted);
         RingRiftClusterStatus status = cluster.knownStatus();

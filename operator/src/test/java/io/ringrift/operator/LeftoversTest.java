@@ -52,8 +52,7 @@ class LeftoversTest {
     void withManyClustersTheSameShareIsWorthIt() {
         collectAt(80 * MB, 80 * MB);
         assertThat(leftovers.worthCollecting(82 * MB)).isFalse();
-        assertThat(leftovers.worthCollecting(84 * MB)).isFalse();
-        assertThat(leftovers.worthCollecting(86 * MB)).isTrue();
+        assertThat(leftovers.worthCollecting(83 * MB)).isTrue();
     }
 
     @Test

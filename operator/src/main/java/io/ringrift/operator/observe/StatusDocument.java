@@ -76,7 +76,7 @@ final class StatusDocument {
         JsonObject hybrid = object(swimRaft, "hybrid_status");
         JsonObject leader = object(status, "leader");
         JsonObject config = object(status, "config");
-        String nodeId = status.getString("node_id");
+        String nodeId = shared(status.getString("node_id"));
         if (nodeId == null) {
             throw new IllegalArgumentException("the agent's status names no node_id");
         }
@@ -86,22 +86,23 @@ final class StatusDocument {
                 Optional.ofNullable(config.getJsonObject("refused")).map(StatusDocument::refusal),
                 new AgentModes(
                         swim.getBoolean("enabled", false),
-                        swimRaft.getString("membership_mode", ""),
+                        shared(swimRaft.getString("membership_mode", "")),
                         raft.getBoolean("enabled", false),
-                        swimRaft.getString("consensus_mode", "")),
+                        shared(swimRaft.getString("consensus_mode", ""))),
                 hybrid.getBoolean("swim_fallback_active", false),
                 hybrid.getBoolean("raft_fallback_active", false),
-                Optional.ofNullable(leader.getString("id")),
+                Optional.ofNullable(shared(leader.getString("id"))),
                 leader.getLong("epoch", 0L),
-                Optional.ofNullable(leader.getString("source")),
+                Optional.ofNullable(shared(leader.getString("source"))),
                 raft.getBoolean("enabled", false) ? Optional.of(raft(raft)) : Optional.empty(),
                 fallbacks(status, swimRaft),
-                status.getString("view_hash", ""),
+                shared(status.getString("view_hash", "")),
                 view(nodeId, status),
                 array(status, "reads").stream()
                         .limit(MOST_FEATURES)
                         .map(String::valueOf)
                         .map(StatusDocument::shorten)
+                        .map(StatusDocument::shared)
                         .collect(Collectors.toUnmodifiableSet()));
     }
 
@@ -141,11 +142,12 @@ final class StatusDocument {
         return new RaftPeer(
                 raft.getBoolean("available", false),
                 Optional.ofNullable(raft.getString("message")).map(StatusDocument::shorten),
-                Optional.ofNullable(raft.getString("leader")),
+                Optional.ofNullable(shared(raft.getString("leader"))),
                 raft.getLong("term", 0L),
                 array(raft, "voters").stream()
                         .limit(MOST_VOTERS)
                         .map(String::valueOf)
+                        .map(StatusDocument::shared)
                         .collect(Collectors.toUnmodifiableSet()),
                 coarse(number(raft, "commit_index")),
                 coarse(number(raft, "applied_index")),
@@ -208,6 +210,11 @@ final class StatusDocument {
         return new Refusal(number(refused, "generation"), problems);
     }
 
+    /** Every agent's last report is kept, and thousands of them say the same words. Null stays null. */
+    private static String shared(String word) {
+        return word == null ? null : word.intern();
+    }
+
     private static String shorten(String text) {
         return text.length() <= LONGEST_PROBLEM ? text : text.substring(0, LONGEST_PROBLEM) + "...";
     }
@@ -216,7 +223,7 @@ final class StatusDocument {
         Map<String, String> states = new HashMap<>();
         for (Object peer : array(status, "peers")) {
             if (peer instanceof JsonObject object && object.getString("node_id") != null) {
-                states.put(object.getString("node_id"), object.getString("state", "UNKNOWN"));
+                states.put(shared(object.getString("node_id")), shared(object.getString("state", "UNKNOWN")));
             }
         }
         // Whoever answers lives.
