@@ -56,8 +56,12 @@ class SteadyIT {
                 cluster.awaitCondition("Ready", "True");
                 awaitQuiet(Duration.ofSeconds(2));
             }
+            var before = cluster.status();
             try (var _ = RunningOperator.in(api, namespace)) {
                 assertQuietFor(Duration.ofSeconds(5));
+            } finally {
+                // The audit log says that it wrote, not what.
+                assertThat(cluster.status()).usingRecursiveComparison().isEqualTo(before);
             }
         }
     }

@@ -4,7 +4,6 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.observe.ClusterObservation;
-import io.ringrift.operator.observe.PodObservation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -28,7 +27,7 @@ public final class Correctable {
         RingRiftClusterSpec spec = cluster.getSpec();
         RingRiftClusterStatus status = cluster.knownStatus();
         boolean neverBegan =
-                status.stage() == null && seen.pods().values().stream().noneMatch(PodObservation::agentRan);
+                status.stage() == null && seen.pods().values().stream().noneMatch(pod -> pod.agentRan() || pod.ready());
         // Agents on other ports do not find each other, so all pods have to go at once: not with Raft's log, and not
         // those of somebody else.
         boolean mayAllGo = spec.workloadRef() == null

@@ -24,6 +24,12 @@ class CorrectableTest {
     }
 
     @Test
+    void notPortsInTheLookThatFirstFindsAPodReady() {
+        assertThat(fields(Clusters.cluster("{stage: 0}"), 0, WORKS.withAgentRan(false)))
+                .isEmpty();
+    }
+
+    @Test
     void portsOfOurOwnPodsWhileNoneIsReadyUntilRaftHasRun() {
         RingRiftCluster cluster = Clusters.cluster("{stage: 4}");
         assertThat(fields(cluster, 2, WORKS.withReady(false))).containsExactly("ports");
