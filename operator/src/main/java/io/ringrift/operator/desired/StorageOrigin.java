@@ -36,7 +36,7 @@ public final class StorageOrigin {
     /** Whether the claim was made for another {@code spec.storage}, and nothing is lost with it. */
     public static boolean isDisposable(ClusterModel model, PersistentVolumeClaim claim) {
         boolean outdated =
-                wanted(model).isEmpty() || isReplaced(model) && !of(claim).equals(wanted(model));
+                wanted(model).isEmpty() || (isReplaced(model) && !of(claim).equals(wanted(model)));
         return outdated
                 && isEmpty(claim.getSpec())
                 && claim.getMetadata().getDeletionTimestamp() == null
