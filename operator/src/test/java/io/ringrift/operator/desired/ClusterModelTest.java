@@ -55,7 +55,6 @@ class ClusterModelTest {
     }
 
     private static RingRiftClusterStatus recorded(String image) {
-        return new RingRiftClusterStatus(
-                null, null, null, null, null, null, null, null, null, null, null, null, image, null, null, null);
+        return RingRiftClusterStatus.UNKNOWN.withAgentImage(image);
     }
 }

@@ -51,23 +51,7 @@ class StageNeverRestartsPropertyTest {
     void anotherOperatorVersionChangesNothing(@ForAll("tuned") RingRiftClusterSpec tuned) {
         RingRiftCluster cluster = Clusters.cluster(SHAPE);
         cluster.setSpec(tuned);
-        cluster.setStatus(new RingRiftClusterStatus(
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                "recorded:1",
-                null,
-                null,
-                null));
+        cluster.setStatus(RingRiftClusterStatus.UNKNOWN.withAgentImage("recorded:1"));
 
         assertThat(DesiredStatefulSet.of(ClusterModel.of(cluster, "ringrift/agent:9.9.9")))
                 .isEqualTo(DesiredStatefulSet.of(ClusterModel.of(cluster, "ringrift/agent:0.1.0")));
