@@ -112,10 +112,7 @@ public sealed interface PodPatch {
      */
     private static boolean isThere(String leader, ClusterObservation seen) {
         PodObservation pod = seen.pods().get(leader);
-        return pod == null
-                || pod.leaving()
-                || pod.ready()
-                || seen.report(leader).isPresent();
+        return pod == null || pod.leaving() || seen.isPresent(leader);
     }
 
     /** The pods whose mark as voters is missing or has to go. Pods of somebody else's workload are scheduled as their owner says, and need none. */

@@ -48,6 +48,15 @@ public record ClusterObservation(
         return replies.get(member) instanceof Reported reported ? Optional.of(reported.report()) : Optional.empty();
     }
 
+    /**
+     * Whether that member's agent runs in a pod that stays, whatever the workload beside it does. One that only the operator cannot reach runs all the
+     * same: its kubelet says so.
+     */
+    public boolean isPresent(String member) {
+        PodObservation pod = pods.get(member);
+        return pod != null && !pod.leaving() && (pod.ready() || report(member).isPresent());
+    }
+
     /** Members whose pod is there. */
     public int podCount() {
         return (int) members.stream().filter(pods::containsKey).count();

@@ -18,8 +18,7 @@ public final class LeavingLeader {
         return seen.leadership()
                 .filter(leads -> seen.members().stream()
                         .filter(member -> !leads.source().equals(Optional.of("raft")) || voters.contains(member))
-                        .anyMatch(member -> seen.pods().containsKey(member)
-                                && seen.pods().get(member).ready()))
+                        .anyMatch(seen::isPresent))
                 .flatMap(ClusterObservation.ObservedLeadership::leader)
                 .map(seen.pods()::get)
                 .filter(pod -> pod.leaving() && pod.address().isPresent());

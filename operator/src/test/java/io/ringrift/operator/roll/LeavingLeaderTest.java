@@ -31,15 +31,24 @@ class LeavingLeaderTest {
     }
 
     @Test
-    void whereNobodyElseIsReadyItGoesOn() {
-        assertThat(leader(bully(), leaving("demo-1"), leaving("demo-0"), unready("demo-2")))
+    void whereNoOtherAgentIsLeftItGoesOn() {
+        var seen = three(report("demo-0"), report("demo-1"));
+        assertThat(leader(seen, leaving("demo-1"), leaving("demo-0"), unready("demo-2")))
                 .isEmpty();
+    }
+
+    @Test
+    void anAgentCanFollowThoughItsWorkloadIsNotReady() {
+        assertThat(leader(bully(), leaving("demo-1"), unready("demo-0"), unready("demo-2")))
+                .contains("demo-1");
+        assertThat(leader(raft("demo-0", "demo-1"), leaving("demo-1"), unready("demo-0")))
+                .contains("demo-1");
     }
 
     @Test
     void ofRaftsLeadersOnlyVotersFollow() {
         assertThat(leader(raft("demo-0", "demo-1"), leaving("demo-1"))).contains("demo-1");
-        assertThat(leader(raft("demo-0", "demo-1"), leaving("demo-1"), unready("demo-0")))
+        assertThat(leader(raft("demo-0", "demo-1"), leaving("demo-1"), leaving("demo-0")))
                 .isEmpty();
     }
 
