@@ -213,6 +213,13 @@ spec:
                         type: "object"
                     type: "object"
                 type: "object"
+              awaitReadiness:
+                default: true
+                description: "False where your containers are not meant to be ready\
+                  \ all the time, such as standbys that are ready only while they\
+                  \ lead. The status and the replacing of pods then count a pod as\
+                  \ ready once its agent is ready and all its containers have started."
+                type: "boolean"
               consensus:
                 default:
                   profile: "default"

@@ -57,7 +57,10 @@ final class ClusterObserver {
                 .filter(pod -> members.contains(pod.getMetadata().getName()))
                 .forEach(pod -> pods.put(
                         pod.getMetadata().getName(),
-                        PodObservation.of(pod, model.spec().ports())));
+                        PodObservation.of(
+                                pod,
+                                model.spec(),
+                                replies.get(pod.getMetadata().getName()) instanceof AgentReply.Reported)));
         Map<String, AgentReply> ofMembers = new HashMap<>(replies);
         ofMembers.keySet().retainAll(pods.keySet());
         return new ClusterObservation(model.members(), pods, ofMembers);

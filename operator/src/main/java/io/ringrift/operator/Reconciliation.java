@@ -31,6 +31,7 @@ import io.ringrift.operator.observe.ClusterObservation;
 import io.ringrift.operator.roll.Electorates;
 import io.ringrift.operator.roll.Misplaced;
 import io.ringrift.operator.roll.Placement;
+import io.ringrift.operator.roll.RollView;
 import io.ringrift.operator.rollout.Assignment;
 import io.ringrift.operator.rollout.Consent;
 import io.ringrift.operator.rollout.Decision;
@@ -130,7 +131,9 @@ final class Reconciliation {
             return Optional.of(LOOK_AGAIN);
         }
         tools.drainer().drain(id, seen, model.spec().ports().http()).ifPresent(this::publish);
-        Plan plan = record(decide());
+        Decision decided = decide();
+        RollView pods = tools.observer().roll(model, seen, decided, context);
+        Plan plan = record(PodRolls.described(decided, pods), pods);
         Acted acted = act(plan);
         if (acted.obstacles().stream().anyMatch(Obstacle::isUnanswered)
                 && acted.obstacles().stream().noneMatch(Obstacle::isRefused)) {
@@ -179,10 +182,10 @@ final class Reconciliation {
         if (decided.gates().stream().anyMatch(gate -> gate.name() == Gate.Name.CONSENT)) {
             tools.hooks().ask(id, hooks, Consent.question(decided.state()));
         }
-        return PodRolls.described(decided, tools.observer().roll(model, seen, decided, context));
+        return decided;
     }
 
-    private Plan record(Decision decision) throws StaleException {
+    private Plan record(Decision decision, RollView pods) throws StaleException {
         RolloutStatus rollout = RolloutAnnotation.recorded(
                 cluster,
                 decision,
@@ -201,7 +204,7 @@ final class Reconciliation {
                 rollout,
                 recorded,
                 RolloutPlanner.documents(model.remembering(state), decision.assignment()),
-                replies.map(asked -> Electorates.of(model, stage, seen)));
+                replies.map(asked -> Electorates.of(model, stage, seen, pods.outdatedMembers())));
     }
 
     private void publish(Transition news) {

@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -82,7 +83,7 @@ final class Upkeep {
         boolean kept = keepObjects(
                 model,
                 seen,
-                replies.map(asked -> Electorates.of(model, refused.getStatus().stage(), seen)));
+                replies.map(asked -> Electorates.of(model, refused.getStatus().stage(), seen, Set.of())));
         if (replies.isEmpty()) {
             return Optional.empty();
         }

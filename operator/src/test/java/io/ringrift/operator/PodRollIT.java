@@ -9,6 +9,9 @@ import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.NamespacedKubernetesClient;
+import io.fabric8.kubernetes.client.RequestConfig;
+import io.fabric8.kubernetes.client.RequestConfigBuilder;
 import io.ringrift.operator.kube.KubeApi;
 import io.ringrift.operator.kube.SharedKubeApi;
 import java.time.Duration;
@@ -87,12 +90,7 @@ class PodRollIT {
 
             cluster.nodes.delete(1);
             await("a voter is away").atMost(PATIENCE).until(() -> allowed("drained") == 0);
-            assertThat(client.pods()
-                            .inNamespace(namespace)
-                            .withName("drained-0")
-                            .evict())
-                    .as("the majority stays")
-                    .isFalse();
+            assertThat(mayGo("drained-0")).as("the majority stays").isFalse();
             assertThat(client.pods()
                             .inNamespace(namespace)
                             .withName("drained-4")
@@ -123,18 +121,52 @@ class PodRollIT {
         }
     }
 
+    @Test
+    void aRollThatWaitsForStandbysSaysWhatToSetAndThenGetsThrough() {
+        try (var cluster = new TestCluster(client, namespace, "standby").create("{stage: 0, replicas: 3}")) {
+            cluster.nodes.newPodsStandBy();
+            cluster.run(3);
+            cluster.nodes.ready(0, true);
+            cluster.nodes.control(cluster.port);
+            cluster.awaitStatus("the leader's pod", status -> Integer.valueOf(1).equals(status.readyReplicas()));
+
+            cluster.edit(MORE_MEMORY);
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(
+                                    cluster.condition("PodsUpdated").getMessage())
+                            .contains(
+                                    "standby-2 is not ready with the new template", "set spec.awaitReadiness: false"));
+
+            cluster.edit("{awaitReadiness: false}");
+            awaitRolled(cluster);
+            assertThat(cluster.nodes.replaced()).containsExactly("standby-2", "standby-1", "standby-0");
+            await("a budget that does not count on them")
+                    .atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(List.of("standby-0", "standby-1", "standby-2"))
+                            .filteredOn(PodRollIT::mayGo)
+                            .hasSize(1));
+        }
+    }
+
+    /** Asks once: the client would repeat a refused request for 19 seconds, and close connections that the nodes are using. */
     private static boolean mayGo(String pod) {
-        return client.pods()
-                .inNamespace(namespace)
-                .withName(pod)
-                .evict(new EvictionBuilder()
-                        .withNewMetadata()
-                        .withNamespace(namespace)
+        RequestConfig once = new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
+                .withRequestRetryBackoffLimit(0)
+                .build();
+        return client.adapt(NamespacedKubernetesClient.class)
+                .withRequestConfig(once)
+                .call(asking -> asking.pods()
+                        .inNamespace(namespace)
                         .withName(pod)
-                        .endMetadata()
-                        .withDeleteOptions(
-                                new DeleteOptionsBuilder().withDryRun("All").build())
-                        .build());
+                        .evict(new EvictionBuilder()
+                                .withNewMetadata()
+                                .withNamespace(namespace)
+                                .withName(pod)
+                                .endMetadata()
+                                .withDeleteOptions(new DeleteOptionsBuilder()
+                                        .withDryRun("All")
+                                        .build())
+                                .build()));
     }
 
     private static int allowed(String name) {

@@ -26,6 +26,7 @@ import io.fabric8.kubernetes.model.annotation.SpecReplicas;
  * @param security never null
  * @param ports never null
  * @param disruptionBudget whether the operator makes a PodDisruptionBudget, never null
+ * @param awaitReadiness false: a pod counts as ready once its agent is and all its containers have started; never null
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @ValidationRule(value = Rules.VOTERS_AT_MOST_REPLICAS, message = Rules.VOTERS_AT_MOST_REPLICAS_MESSAGE)
@@ -82,7 +83,12 @@ public record RingRiftClusterSpec(
         @JsonPropertyDescription(
                 "A PodDisruptionBudget that keeps a majority of the agents while nodes are drained. False where you have a budget of your own for these pods: Kubernetes evicts no pod that two budgets select.")
         @Default("true")
-        Boolean disruptionBudget) {
+        Boolean disruptionBudget,
+
+        @JsonPropertyDescription(
+                "False where your containers are not meant to be ready all the time, such as standbys that are ready only while they lead. The status and the replacing of pods then count a pod as ready once its agent is ready and all its containers have started.")
+        @Default("true")
+        Boolean awaitReadiness) {
     public RingRiftClusterSpec {
         stage = stage == null ? 0 : stage;
         replicas = replicas == null ? 3 : replicas;
@@ -93,6 +99,7 @@ public record RingRiftClusterSpec(
         security = security == null ? SecuritySpec.UNSET : security;
         ports = ports == null ? PortsSpec.UNSET : ports;
         disruptionBudget = disruptionBudget == null || disruptionBudget;
+        awaitReadiness = awaitReadiness == null || awaitReadiness;
     }
 
     /** The same with another number of members. */
@@ -109,7 +116,8 @@ public record RingRiftClusterSpec(
                 rollout,
                 security,
                 ports,
-                disruptionBudget);
+                disruptionBudget,
+                awaitReadiness);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.ringrift.operator.api.PortsSpec;
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.desired.AgentContainer;
 import io.ringrift.operator.desired.Labels;
 import io.ringrift.operator.desired.Mesh;
@@ -26,6 +27,8 @@ import java.util.stream.Stream;
  * @param zone of that node, as newer versions of Kubernetes write it on the pod; empty where it is not known
  * @param leaving it was deleted and is on its way out; not ready then
  * @param endsBy when a pod that is leaving should be gone, by its node's clock
+ * @param ready by Kubernetes' word, or as a {@link #standsBy standby}
+ * @param startedSince since when its agent is ready and all its containers run, by its node's clock; only of a pod that Kubernetes does not call ready
  * @param leads it carries the leader's label
  * @param touched the configuration generation that it was touched for last
  * @param agentRan its agent has run, so that there may be something on its disk
@@ -45,6 +48,7 @@ public record PodObservation(
         boolean leaving,
         Optional<Instant> endsBy,
         boolean ready,
+        Optional<Instant> startedSince,
         boolean leads,
         OptionalLong touched,
         boolean agentRan,
@@ -83,6 +87,7 @@ public record PodObservation(
                 leaving,
                 Optional.ofNullable(pod.getMetadata().getDeletionTimestamp()).map(Instant::parse),
                 !leaving && isReady(pod),
+                leaving || isReady(pod) ? Optional.empty() : StartedContainers.since(pod),
                 Labels.ROLE_LEADER.equals(labels.get(Labels.ROLE)),
                 generation(annotations.get(TOUCH_ANNOTATION)),
                 agentRan(pod),
@@ -93,15 +98,40 @@ public record PodObservation(
     }
 
     /**
-     * The same in a cluster that is to use these ports. What a pod did on others counts for nothing: a workload that ends because the agent has its port
-     * is ready for a moment with each start, and no pod on the corrected ports becomes ready beside those on the old ones.
+     * The same in a cluster with that spec.
+     *
+     * @param answers its agent answers the operator. Nothing else tells a standby from a pod on a dead node, whose containers are reported as running
      */
-    public static PodObservation of(Pod pod, PortsSpec ports) {
-        boolean apart = Optional.ofNullable(pod.getSpec())
+    public static PodObservation of(Pod pod, RingRiftClusterSpec spec, boolean answers) {
+        PodObservation seen = of(pod);
+        boolean suffices = !spec.awaitReadiness() && seen.startedSince().isPresent();
+        seen = seen.withEverReady((seen.everReady() || suffices) && !hasOtherPorts(pod, spec.ports()));
+        if (!answers) {
+            return seen.withStartedSince(Optional.empty());
+        }
+        return suffices
+                ? seen.with()
+                        .ready(true)
+                        .trouble(Optional.empty())
+                        .waitsFor(Optional.empty())
+                        .build()
+                : seen;
+    }
+
+    /** It counts as ready only because the resource says {@code awaitReadiness: false}; Kubernetes' budgets and Services do not count it. */
+    public boolean standsBy() {
+        return ready && startedSince.isPresent();
+    }
+
+    /**
+     * What a pod did on other ports counts for nothing: a workload that ends because the agent has its port is ready for a moment with each start, and
+     * no pod on the corrected ports becomes ready beside those on the old ones.
+     */
+    private static boolean hasOtherPorts(Pod pod, PortsSpec ports) {
+        return Optional.ofNullable(pod.getSpec())
                 .flatMap(AgentContainer::in)
                 .filter(agent -> AgentContainer.hasOtherPorts(agent, ports))
                 .isPresent();
-        return apart ? of(pod).withEverReady(false) : of(pod);
     }
 
     /** The kubelet names the containers and readiness gates that it waits for. A node that is dead, or mistyped in nodeName, says nothing. */

@@ -8,7 +8,6 @@ import io.ringrift.operator.observe.ClusterObservation;
 import io.ringrift.operator.observe.PodObservation;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,8 +19,9 @@ public final class Electorates {
     /**
      * @param stage where the cluster is
      * @param seen with the agents' answers: every agent was asked
+     * @param outdated members whose pod a roll is going to replace
      */
-    public static Electorate of(ClusterModel model, int stage, ClusterObservation seen) {
+    public static Electorate of(ClusterModel model, int stage, ClusterObservation seen, Set<String> outdated) {
         boolean raft = model.spec().modesAt(stage).consensus() != ConsensusMode.BULLY;
         List<String> electors = raft ? voters(model, stage, seen) : model.electors(stage);
         Set<String> absent = electors.stream()
@@ -32,7 +32,7 @@ public final class Electorates {
                 .map(seen.pods()::get)
                 .toList();
         Set<String> unready = present.stream()
-                .filter(pod -> !pod.ready())
+                .filter(pod -> !pod.ready() || pod.standsBy())
                 .map(PodObservation::name)
                 .collect(Collectors.toUnmodifiableSet());
         boolean worked = seen.pods().values().stream().anyMatch(PodObservation::everReady);
@@ -40,16 +40,18 @@ public final class Electorates {
                 electors,
                 absent,
                 unready,
-                byNode(present, seen),
+                byNode(present, seen, outdated),
                 worked,
                 !raft,
                 raft && model.spec().storage() == null);
     }
 
     /** In the order of a roll, so that the budget does not keep the very pod that is to make way next. */
-    private static List<List<String>> byNode(List<PodObservation> electors, ClusterObservation seen) {
-        Comparator<String> order = RollPlanner.order(
-                seen.members(), member -> seen.pods().get(member).ready(), member -> true, seen.leader());
+    private static List<List<String>> byNode(
+            List<PodObservation> electors, ClusterObservation seen, Set<String> outdated) {
+        Comparator<String> order = Comparator.<String, Boolean>comparing(member -> !outdated.contains(member))
+                .thenComparing(RollPlanner.order(
+                        seen.members(), member -> seen.pods().get(member).ready(), member -> true, seen.leader()));
         return electors.stream().collect(Collectors.groupingBy(PodObservation::node)).values().stream()
                 .map(node ->
                         node.stream().map(PodObservation::name).sorted(order).toList())
@@ -69,13 +71,11 @@ public final class Electorates {
     }
 
     private static boolean isAbsent(String elector, boolean raft, ClusterObservation seen) {
-        PodObservation pod = seen.pods().get(elector);
-        if (pod == null || pod.leaving()) {
-            return true;
-        }
-        Optional<AgentReport> report = seen.report(elector);
-        // An agent that only the operator cannot reach works all the same: its kubelet says so.
-        return report.isEmpty() ? !pod.ready() : raft && isOutsideTheGroup(elector, report.get());
+        return !seen.isPresent(elector)
+                || (raft
+                        && seen.report(elector)
+                                .filter(report -> isOutsideTheGroup(elector, report))
+                                .isPresent());
     }
 
     /** A newcomer has the log before it votes, and until then its leader cannot hand over. */

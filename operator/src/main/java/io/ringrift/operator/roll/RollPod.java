@@ -2,7 +2,7 @@ package io.ringrift.operator.roll;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
-import io.ringrift.operator.api.PortsSpec;
+import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.desired.Labels;
 import io.ringrift.operator.observe.PodObservation;
 import java.time.Instant;
@@ -35,16 +35,15 @@ public record RollPod(
     private static final List<String> ORIGIN = List.of(Labels.TEMPLATE, "kubectl.kubernetes.io/restartedAt");
 
     /** @param template annotations of the workload's template as it is stored now */
-    static RollPod of(Pod pod, Map<String, String> template, PortsSpec ports, boolean answers) {
+    static RollPod of(Pod pod, Map<String, String> template, RingRiftClusterSpec spec, boolean answers) {
         Map<String, String> annotations = orEmpty(pod.getMetadata().getAnnotations());
-        PodObservation seen = PodObservation.of(pod, ports);
-        boolean leaving = seen.leaving();
+        PodObservation seen = PodObservation.of(pod, spec, answers);
         return new RollPod(
                 pod.getMetadata().getName(),
                 pod.getMetadata().getUid(),
                 ORIGIN.stream().anyMatch(key -> !Objects.equals(annotations.get(key), template.get(key))),
-                leaving,
-                leaving ? Optional.empty() : readySince(pod),
+                seen.leaving(),
+                seen.ready() ? seen.startedSince().or(() -> readySince(pod)) : Optional.empty(),
                 answers,
                 seen.everReady(),
                 seen.agentRan());

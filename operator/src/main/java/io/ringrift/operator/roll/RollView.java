@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -79,7 +80,7 @@ public record RollView(
                         RollPod.of(
                                 pod,
                                 template,
-                                model.spec().ports(),
+                                model.spec(),
                                 seen.report(pod.getMetadata().getName()).isPresent())));
         return new RollView(
                 model.members(),
@@ -115,6 +116,11 @@ public record RollView(
 
     List<RollPod> outdated() {
         return pods.values().stream().filter(RollPod::outdated).toList();
+    }
+
+    /** Members whose pod was made from another template than the present one. */
+    public Set<String> outdatedMembers() {
+        return outdated().stream().map(RollPod::name).collect(Collectors.toUnmodifiableSet());
     }
 
     /** How far the roll is. */

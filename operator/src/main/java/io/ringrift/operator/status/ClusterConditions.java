@@ -162,7 +162,8 @@ final class ClusterConditions {
                             + why.or(this::startTroubles)
                                     .or(() -> described(seen.unready()))
                                     .map(words -> " " + words)
-                                    .orElse("")));
+                                    .orElse("")
+                            + adviceForStandbys()));
         }
         if (!facts.waiting().isEmpty()) {
             pending.add(new Reason("ConfigurationSpreading", convergenceSentence()));
@@ -326,10 +327,19 @@ final class ClusterConditions {
         return affected.isEmpty() ? Optional.empty() : Optional.of(sentence(Absences.describe(affected, reasons)));
     }
 
+    /** Only the user can tell a standby from a broken template, and a roll waits for either. */
+    private String adviceForStandbys() {
+        boolean couldBe = seen.pods().values().stream()
+                .anyMatch(pod -> !pod.ready()
+                        && pod.startedSince().isPresent()
+                        && pod.trouble().isEmpty());
+        return couldBe ? " If pods are unready on purpose, such as standbys, set spec.awaitReadiness: false." : "";
+    }
+
     private void podsUpdated() {
         RollProgress roll = facts.roll();
         if (roll.underWay()) {
-            conditions.put(PODS_UPDATED, false, "Rolling", roll.sentence());
+            conditions.put(PODS_UPDATED, false, "Rolling", roll.sentence() + adviceForStandbys());
         } else if (seen.podCount() == 0) {
             conditions.put(PODS_UPDATED, false, "NoPods", "There are no pods yet.");
         } else {

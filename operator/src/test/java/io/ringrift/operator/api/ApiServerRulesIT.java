@@ -80,8 +80,8 @@ class ApiServerRulesIT {
                 .get()
                 .getSpec();
         assertThat(spec)
-                .isEqualTo(
-                        new RingRiftClusterSpec(0, null, null, null, null, null, null, null, null, null, null, null));
+                .isEqualTo(new RingRiftClusterSpec(
+                        0, null, null, null, null, null, null, null, null, null, null, null, null));
         Object replicas = resource(name).get().get("spec", "replicas");
         Object soak = resource(name).get().get("spec", "rollout", "soak");
         assertThat(replicas).isEqualTo(3);

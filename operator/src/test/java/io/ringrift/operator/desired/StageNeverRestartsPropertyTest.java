@@ -79,7 +79,8 @@ class StageNeverRestartsPropertyTest {
                         new RolloutSpec(soak, null, null, null, null, null),
                         shape.security(),
                         shape.ports(),
-                        shape.disruptionBudget()));
+                        shape.disruptionBudget(),
+                        shape.awaitReadiness()));
     }
 
     private static Arbitrary<MembershipSpec> membership() {

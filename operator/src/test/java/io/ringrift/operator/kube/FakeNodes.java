@@ -44,6 +44,7 @@ public final class FakeNodes implements AutoCloseable {
     private Optional<Thread> controller = Optional.empty();
     private volatile boolean closed;
     private volatile boolean newPodsAreReady = true;
+    private volatile boolean newPodsStandBy;
     private volatile String leader;
     private volatile long epoch;
 
@@ -142,6 +143,12 @@ public final class FakeNodes implements AutoCloseable {
     /** Says whether pods that are made from now on become ready. */
     public void newPodsAreReady(boolean ready) {
         newPodsAreReady = ready;
+    }
+
+    /** Pods that are made from now on tell of an agent that is ready, and of a workload that runs and is not. */
+    public void newPodsStandBy() {
+        newPodsAreReady = false;
+        newPodsStandBy = true;
     }
 
     /** Names of the pods that were evicted and replaced, in that order. */
@@ -244,7 +251,12 @@ public final class FakeNodes implements AutoCloseable {
                         .put("phase", "Running")
                         .put("podIP", address)
                         .put("podIPs", new JsonArray().add(new JsonObject().put("ip", address)))
-                        .put("conditions", readiness(newPodsAreReady)));
+                        .put("conditions", readiness(newPodsAreReady))
+                        .put(
+                                "containerStatuses",
+                                newPodsStandBy
+                                        ? JsonArray.of(running("ringrift-agent", true), running("w", false))
+                                        : null));
         if (leader != null) {
             boolean led = name.equals(leader);
             int next = led ? (Integer.parseInt(name.substring(name.lastIndexOf('-') + 1)) + 1) % agents.size() : 0;
@@ -265,18 +277,25 @@ public final class FakeNodes implements AutoCloseable {
                         new JsonObject().put("status", status).encode());
     }
 
-    /** Since an hour: nobody has to wait until it has lasted. */
     private static JsonArray readiness(boolean ready) {
         return new JsonArray()
                 .add(new JsonObject()
                         .put("type", "Ready")
                         .put("status", ready ? "True" : "False")
-                        .put(
-                                "lastTransitionTime",
-                                Instant.now()
-                                        .minus(Duration.ofHours(1))
-                                        .truncatedTo(ChronoUnit.SECONDS)
-                                        .toString()));
+                        .put("lastTransitionTime", longAgo()));
+    }
+
+    private static JsonObject running(String container, boolean ready) {
+        return JsonObject.of("name", container, "ready", ready, "started", true)
+                .put("state", JsonObject.of("running", JsonObject.of("startedAt", longAgo())));
+    }
+
+    /** An hour: nobody has to wait until something has lasted. */
+    private static String longAgo() {
+        return Instant.now()
+                .minus(Duration.ofHours(1))
+                .truncatedTo(ChronoUnit.SECONDS)
+                .toString();
     }
 
     private Optional<Map<String, String>> secret(String suffix) {

@@ -92,6 +92,7 @@ public final class Reports {
                 false,
                 Optional.empty(),
                 ready,
+                Optional.empty(),
                 leads,
                 touched,
                 true,

@@ -11,6 +11,7 @@ import io.ringrift.operator.observe.ClusterObservation;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A group that has let demo-0 go, whose disk went with its pod. */
@@ -23,12 +24,12 @@ class ElectoratesTest {
 
     @Test
     void aVoterThatHasTheLogButNoVoteYetIsAbsent() {
-        var electorate = Electorates.of(Clusters.model("{stage: 4, replicas: 3}"), 4, seen());
+        var electorate = Electorates.of(Clusters.model("{stage: 4, replicas: 3}"), 4, seen(), Set.of());
         assertThat(electorate.absent()).containsExactly("demo-0");
     }
 
     private static List<String> electors(String spec) {
-        return Electorates.of(Clusters.model(spec), 4, seen()).electors();
+        return Electorates.of(Clusters.model(spec), 4, seen(), Set.of()).electors();
     }
 
     private static ClusterObservation seen() {
