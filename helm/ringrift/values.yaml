@@ -87,8 +87,8 @@ podLabels: {}
 podAnnotations: {}
 
 nodeSelector: {}
-tolerations: []
-affinity: {}
+tolerations: []                     # added after yours: a node that is unreachable or not ready, for 10 s
+affinity: {}                        # empty: several operators avoid each other's nodes
 topologySpreadConstraints: []
 priorityClassName: ""
 

@@ -212,6 +212,29 @@ class ChartTest {
     }
 
     @Test
+    void theOperatorLeavesADeadNodeWithinSecondsUnlessTheUserSaysOtherwise() {
+        var pod = Rendered.installed(
+                        "tolerations: [{key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 60}]")
+                .operatorPod();
+        assertThat(pod.path("tolerations"))
+                .map(toleration -> toleration.path("key").asText() + " " + toleration.path("tolerationSeconds"))
+                .containsExactly(
+                        "node.kubernetes.io/not-ready 60",
+                        "node.kubernetes.io/unreachable 10",
+                        "node.kubernetes.io/not-ready 10");
+    }
+
+    @Test
+    void twoOperatorsAvoidEachOthersNode() {
+        var rendered = Rendered.installed("replicas: 2");
+        var term = rendered.operatorPod()
+                .at("/affinity/podAntiAffinity/preferredDuringSchedulingIgnoredDuringExecution/0/podAffinityTerm");
+        assertThat(term.path("topologyKey").asText()).isEqualTo("kubernetes.io/hostname");
+        assertThat(term.path("labelSelector"))
+                .isEqualTo(rendered.one("Deployment").at("/spec/selector"));
+    }
+
+    @Test
     void putsPlacementAndLabelsWhereTheyBelong() {
         var rendered = Rendered.installed("""
                 labels: {team: platform}
