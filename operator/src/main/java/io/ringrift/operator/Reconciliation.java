@@ -25,6 +25,7 @@ import io.ringrift.operator.desired.Obstacle;
 import io.ringrift.operator.desired.PlatformProblems;
 import io.ringrift.operator.desired.RuntimeConfig;
 import io.ringrift.operator.desired.RuntimeDocuments;
+import io.ringrift.operator.events.PodFailures;
 import io.ringrift.operator.observe.AgentDocument;
 import io.ringrift.operator.observe.AgentReply;
 import io.ringrift.operator.observe.ClusterObservation;
@@ -318,6 +319,7 @@ final class Reconciliation {
                 plan.decision().recheck(),
                 Optional.of(LOOK_AGAIN).filter(any -> smaller),
                 Optional.of(lookForPods).filter(any -> waits),
+                PodFailures.recheck(seen, now),
                 StatusReport.recheck(report),
                 Optional.of(LOOK_FOR_OBSTACLES).filter(any -> !acted.obstacles().isEmpty()),
                 patches.recheck(),

@@ -148,6 +148,26 @@ class PodRollIT {
         }
     }
 
+    /** A dead node causes no event that would make the operator look. */
+    @Test
+    void aPodThatDoesNotEndIsToldOfWithAWayOut() {
+        try (var cluster = new TestCluster(client, namespace, "hanging")
+                .create("{stage: 0, replicas: 3}")
+                .run(3)) {
+            cluster.awaitCondition("Ready", "True");
+            client.pods()
+                    .inNamespace(namespace)
+                    .withName("hanging-2")
+                    .withGracePeriod(1)
+                    .delete();
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(
+                            () -> assertThat(cluster.condition("Degraded").getMessage())
+                                    .contains("node node does not say that it has ended", "hanging-2 --force"));
+        }
+    }
+
     /** Asks once: the client would repeat a refused request for 19 seconds, and close connections that the nodes are using. */
     private static boolean mayGo(String pod) {
         RequestConfig once = new RequestConfigBuilder(client.getConfiguration().getRequestConfig())

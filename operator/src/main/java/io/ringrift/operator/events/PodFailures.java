@@ -133,10 +133,21 @@ public final class PodFailures {
                         .findFirst());
     }
 
+    /** When to look again for a pod that does not end: its dead node tells nothing. Empty where none is on its way out, or all are explained. */
+    public static Optional<Duration> recheck(ClusterObservation seen, Instant now) {
+        return seen.pods().values().stream()
+                .filter(pod -> pod.trouble().isEmpty())
+                .flatMap(pod -> overdueAt(pod).stream())
+                .min(Comparator.naturalOrder())
+                .map(due -> due.isAfter(now) ? Duration.between(now, due) : Duration.ZERO);
+    }
+
     private boolean isOverdue(PodObservation pod) {
-        return pod.endsBy()
-                .filter(due -> due.plus(OVERDUE).isBefore(clock.instant()))
-                .isPresent();
+        return overdueAt(pod).filter(due -> !due.isAfter(clock.instant())).isPresent();
+    }
+
+    private static Optional<Instant> overdueAt(PodObservation pod) {
+        return pod.endsBy().map(end -> end.plus(OVERDUE));
     }
 
     /** Kubernetes makes no other pod of that name before it knows that this one has ended: two could write to one disk. */
