@@ -107,15 +107,16 @@ public record PodObservation(
         boolean suffices = !spec.awaitReadiness() && seen.startedSince().isPresent();
         seen = seen.withEverReady((seen.everReady() || suffices) && !hasOtherPorts(pod, spec.ports()));
         if (!answers) {
-            return seen.withStartedSince(Optional.empty());
+            seen = seen.withStartedSince(Optional.empty());
         }
-        return suffices
-                ? seen.with()
-                        .ready(true)
-                        .trouble(Optional.empty())
-                        .waitsFor(Optional.empty())
-                        .build()
-                : seen;
+        if (!suffices) {
+            return seen;
+        }
+        return seen.with()
+                .ready(answers)
+                .trouble(Optional.empty())
+                .waitsFor(answers ? Optional.empty() : Optional.of("its agent does not answer"))
+                .build();
     }
 
     /** It counts as ready only because the resource says {@code awaitReadiness: false}; Kubernetes' budgets and Services do not count it. */
@@ -137,8 +138,10 @@ public record PodObservation(
     /** The kubelet names the containers and readiness gates that it waits for. A node that is dead, or mistyped in nodeName, says nothing. */
     private static Optional<String> waitsFor(Pod pod) {
         String silence = readiness(pod).isPresent() ? " does not report it as ready" : " has not started it";
-        return readiness(pod)
+        // While an init container runs, Ready blames the containers that wait for it.
+        return condition(pod, "Initialized")
                 .map(PodCondition::getMessage)
+                .or(() -> readiness(pod).map(PodCondition::getMessage))
                 .or(() -> Optional.ofNullable(pod.getSpec())
                         .map(PodSpec::getNodeName)
                         .map(node -> "node " + node + silence));
@@ -178,10 +181,14 @@ public record PodObservation(
     }
 
     private static Optional<PodCondition> readiness(Pod pod) {
+        return condition(pod, "Ready");
+    }
+
+    private static Optional<PodCondition> condition(Pod pod, String type) {
         List<PodCondition> conditions =
                 pod.getStatus() == null ? List.of() : pod.getStatus().getConditions();
         return conditions.stream()
-                .filter(condition -> "Ready".equals(condition.getType()))
+                .filter(condition -> type.equals(condition.getType()))
                 .findFirst();
     }
 

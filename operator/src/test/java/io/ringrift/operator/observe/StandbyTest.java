@@ -51,6 +51,7 @@ class StandbyTest {
     void oneWhoseAgentIsSilentIsNotReadyButHasWorked() {
         PodObservation silent = seen(NOT_AWAITED, pod(true, RUNS), false);
         assertThat(silent.ready()).isFalse();
+        assertThat(silent.waitsFor()).contains("its agent does not answer");
         assertThat(silent.everReady()).isTrue();
     }
 

@@ -554,6 +554,21 @@ class StatusReportTest {
         assertThat(condition(status, "Degraded").getStatus()).isEqualTo("False");
     }
 
+    @Test
+    void anInitContainerThatDoesNotEndIsNamed() {
+        PodObservation pod = waiting("""
+                status:
+                  conditions:
+                  - {type: Ready, status: 'False', message: 'containers with unready status: [w]'}
+                  - {type: Initialized, status: 'False', message: 'containers with incomplete status: [fetch]'}
+                """);
+        var seen = new ClusterObservation(VOTERS, Map.of("demo-0", pod), Map.of());
+
+        assertThat(condition(report(cluster("{stage: 0}", null), seen, NOW), "Ready")
+                        .getMessage())
+                .contains("demo-0: containers with incomplete status: [fetch]");
+    }
+
     private static PodObservation waiting(String yaml) {
         return PodObservation.of(
                 Serialization.unmarshal("metadata: {name: p, creationTimestamp: '" + NOW + "'}\n" + yaml, Pod.class));
