@@ -1,7 +1,9 @@
 package io.ringrift.agent.gateway;
 
+import io.ringrift.agent.config.HostForm;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.membership.Address;
+import io.ringrift.agent.runtime.NameLookup;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -14,6 +16,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -27,12 +30,14 @@ final class VoterReach {
 
     private final Vertx vertx;
     private final Supplier<AgentView> view;
+    private final NameLookup lookup;
     private Future<JsonObject> latest;
     private long triedNanos;
 
     VoterReach(Vertx vertx, Supplier<AgentView> view) {
         this.vertx = vertx;
         this.view = view;
+        this.lookup = new NameLookup(vertx);
     }
 
     /** Never fails. */
@@ -61,9 +66,12 @@ final class VoterReach {
                                 new JsonArray(tries.stream().map(Future::result).toList()))));
     }
 
-    private static Future<JsonObject> tryOne(NetClient client, Map.Entry<String, Address> voter) {
+    private Future<JsonObject> tryOne(NetClient client, Map.Entry<String, Address> voter) {
         Address address = voter.getValue();
-        return client.connect(address.port(), address.host())
+        return lookup.addresses(address.host())
+                .timeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .recover(failed -> Future.failedFuture(new UnknownHostException(address.host())))
+                .compose(found -> client.connect(address.port(), HostForm.text(found.getFirst())))
                 .onSuccess(NetSocket::close)
                 .map("open")
                 .otherwise(VoterReach::outcome)

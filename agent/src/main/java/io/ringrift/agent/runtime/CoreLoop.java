@@ -19,11 +19,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,8 +53,7 @@ public final class CoreLoop {
     private final Consumer<Effect.Seeds> seeds;
     private final LoopCounters counters = new LoopCounters();
     private final PeerTroubles troubles = new PeerTroubles(System.getLogger(PeerTroubles.class.getName()));
-    // A thread of its own: a name server that is slow to answer must not keep a promise from the disk.
-    private final WorkerExecutor lookups;
+    private final NameLookup lookup;
     private final List<Consumer<AgentEvent>> listeners = new CopyOnWriteArrayList<>();
     private final Map<Long, Promise<JsonObject>> exchanges = new HashMap<>();
     private final long startNanos = System.nanoTime();
@@ -86,7 +82,7 @@ public final class CoreLoop {
             Consumer<Effect.Seeds> seeds) {
         this.vertx = vertx;
         this.context = vertx.getOrCreateContext();
-        this.lookups = vertx.createSharedWorkerExecutor("ringrift-lookups", 1);
+        this.lookup = new NameLookup(vertx);
         this.transport = transport;
         this.store = store;
         this.disk = vertx.createSharedWorkerExecutor("ringrift-promise", 1);
@@ -358,15 +354,12 @@ public final class CoreLoop {
     }
 
     private void resolve(String host) {
-        lookups.executeBlocking(() -> addresses(host), false)
+        lookup.addresses(host)
+                .map(all -> all.stream().map(HostForm::text).toList())
                 .onComplete(found -> context.runOnContext(run -> {
                     troubles.looked(host, found.succeeded());
                     input(now -> core.resolved(host, found.succeeded() ? found.result() : List.of(), now));
                 }));
-    }
-
-    private static List<String> addresses(String host) throws UnknownHostException {
-        return Arrays.stream(InetAddress.getAllByName(host)).map(HostForm::text).toList();
     }
 
     private void answer(long exchange, Consumer<Promise<JsonObject>> how) {

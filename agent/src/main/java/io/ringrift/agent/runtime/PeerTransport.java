@@ -18,6 +18,7 @@ import io.vertx.core.http.RequestOptions;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.ClientSSLOptions;
+import io.vertx.core.net.SocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -44,6 +45,7 @@ public final class PeerTransport {
 
     private final Limits limits;
     private final HttpClientAgent client;
+    private final PeerAddresses addresses;
     private final Supplier<Optional<Secret>> token;
     private final Map<Address, Integer> underWay = new ConcurrentHashMap<>();
 
@@ -62,16 +64,27 @@ public final class PeerTransport {
     public static final class NotSent extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        private final boolean distrust;
+        private enum Why {
+            NO_TIME_OR_ROOM,
+            DISTRUST,
+            NAME_SERVERS_SILENT
+        }
 
-        private NotSent(String message, boolean distrust) {
+        private final Why why;
+
+        private NotSent(String message, Why why) {
             super(message, null, false, false);
-            this.distrust = distrust;
+            this.why = why;
         }
 
         /** Whether this side refused the other one's certificate; the message says why. */
         public boolean isDistrust() {
-            return distrust;
+            return why == Why.DISTRUST;
+        }
+
+        /** Whether name servers did not say in time where the other one is. */
+        boolean isUnresolved() {
+            return why == Why.NAME_SERVERS_SILENT;
         }
     }
 
@@ -85,6 +98,16 @@ public final class PeerTransport {
      * @param token the cluster's credential as it is now; empty: none is sent
      */
     public PeerTransport(Vertx vertx, Limits limits, Optional<ClientSSLOptions> tls, Supplier<Optional<Secret>> token) {
+        this(vertx, limits, tls, token, new NameLookup(vertx));
+    }
+
+    PeerTransport(
+            Vertx vertx,
+            Limits limits,
+            Optional<ClientSSLOptions> tls,
+            Supplier<Optional<Secret>> token,
+            NameLookup lookup) {
+        this.addresses = new PeerAddresses(lookup);
         this.limits = limits;
         this.token = token;
         HttpClientOptions options = new HttpClientOptions()
@@ -154,8 +177,8 @@ public final class PeerTransport {
     /** Whoever calls it says when the request is finished. */
     private <T> Future<T> send(Address to, Ask ask, Duration timeout, Function<HttpClientResponse, Future<T>> reader) {
         if (underWay.merge(to, 1, Integer::sum) > limits.requests()) {
-            return Future.failedFuture(
-                    new NotSent(to + ": " + limits.requests() + " requests are under way already", false));
+            return Future.failedFuture(new NotSent(
+                    to + ": " + limits.requests() + " requests are under way already", NotSent.Why.NO_TIME_OR_ROOM));
         }
         long millis = Math.max(1, timeout.toMillis());
         RequestOptions options = new RequestOptions()
@@ -165,10 +188,21 @@ public final class PeerTransport {
                 .setURI(ask.uri())
                 .setIdleTimeout(millis);
         Exchange exchange = new Exchange();
-        return client.request(options)
+        boolean named = NameLookup.literal(to.host()).isEmpty();
+        Future<RequestOptions> aimed = named
+                ? addresses
+                        .of(to.host())
+                        .map(found -> options.setServer(
+                                SocketAddress.inetSocketAddress(to.port(), HostForm.inUrl(HostForm.text(found)))))
+                : Future.succeededFuture(options);
+        // A future that was complete from the start belongs to no event loop, and neither would its time-out.
+        return (aimed.succeeded() ? client.request(aimed.result()) : aimed.compose(exchange::connect))
                 .compose(request -> exchange.run(request, ask, reader))
                 .timeout(millis, TimeUnit.MILLISECONDS)
-                .recover(failed -> Future.failedFuture(exchange.abandon() ? failed : unsent(failed)));
+                .recover(failed -> {
+                    addresses.unanswered(to.host());
+                    return Future.failedFuture(exchange.abandon() ? failed : unsent(failed, aimed.isComplete()));
+                });
     }
 
     /** Closes every connection. */
@@ -185,6 +219,18 @@ public final class PeerTransport {
         private HttpClientRequest request;
         private boolean abandoned;
 
+        private Future<HttpClientRequest> connect(RequestOptions options) {
+            return isAbandoned() ? tooLate() : client.request(options);
+        }
+
+        private synchronized boolean isAbandoned() {
+            return abandoned;
+        }
+
+        private static <T> Future<T> tooLate() {
+            return Future.failedFuture(new NotSent("too late", NotSent.Why.NO_TIME_OR_ROOM));
+        }
+
         private synchronized <T> Future<T> run(
                 HttpClientRequest connected, Ask ask, Function<HttpClientResponse, Future<T>> reader) {
             request = connected;
@@ -192,7 +238,7 @@ public final class PeerTransport {
             request.exceptionHandler(broken -> {});
             if (abandoned) {
                 request.reset();
-                return Future.failedFuture(new NotSent("too late", false));
+                return tooLate();
             }
             token.get().ifPresent(secret -> request.putHeader("Authorization", "Bearer " + secret.reveal()));
             ask.contentType().ifPresent(type -> request.putHeader("Content-Type", type));
@@ -224,12 +270,15 @@ public final class PeerTransport {
         return body.future();
     }
 
-    /** A time-out while connecting, or a certificate that is refused: the other failures before anything is sent say so themselves. */
-    private static Throwable unsent(Throwable failure) {
+    /** A time-out while resolving or connecting, or a certificate that is refused: the other failures before anything is sent say so themselves. */
+    private static Throwable unsent(Throwable failure, boolean resolved) {
+        if (!resolved) {
+            return new NotSent("name servers did not answer in time", NotSent.Why.NAME_SERVERS_SILENT);
+        }
         return failure instanceof TimeoutException
-                ? new NotSent(failure.getMessage(), false)
+                ? new NotSent(failure.getMessage(), NotSent.Why.NO_TIME_OR_ROOM)
                 : CertificateTrouble.of(failure, Instant.now())
-                        .<Throwable>map(why -> new NotSent(why, true))
+                        .<Throwable>map(why -> new NotSent(why, NotSent.Why.DISTRUST))
                         .orElse(failure);
     }
 

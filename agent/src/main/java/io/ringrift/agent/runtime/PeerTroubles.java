@@ -40,6 +40,8 @@ final class PeerTroubles {
                 tell(address.toString(), "does not take this agent's messages: " + refusal.getMessage());
             case PeerTransport.NotSent unsent
             when unsent.isDistrust() -> tell(address.toString(), DISTRUST, "is not trusted: " + unsent.getMessage());
+            case PeerTransport.NotSent unsent
+            when unsent.isUnresolved() -> tell(address.toString(), UNKNOWN, UNKNOWN + ": " + unsent.getMessage());
             case UnknownHostException unknown -> tell(address.toString(), UNKNOWN);
             default -> log.log(Level.DEBUG, "[Peers] {0}: {1}", address, failure.get());
         }

@@ -34,7 +34,7 @@ final class RouteToPeers {
      */
     static Optional<InetAddress> source(List<Peer> peers, int defaultPort) {
         List<String> hosts = peers.stream().map(Peer::host).distinct().toList();
-        return most(hosts.stream().flatMap(RouteToPeers::literal), defaultPort)
+        return most(hosts.stream().flatMap(host -> NameLookup.literal(host).stream()), defaultPort)
                 .or(() -> most(lookedUp(hosts).stream(), defaultPort));
     }
 
@@ -57,14 +57,6 @@ final class RouteToPeers {
             return Optional.of(source).filter(OwnAddresses::isReachable);
         } catch (IOException | RuntimeException noRoute) {
             return Optional.empty();
-        }
-    }
-
-    private static Stream<InetAddress> literal(String host) {
-        try {
-            return Stream.of(InetAddress.ofLiteral(host));
-        } catch (IllegalArgumentException name) {
-            return Stream.of();
         }
     }
 
