@@ -169,7 +169,12 @@ final class ClusterConditions {
             pending.add(new Reason("ConfigurationSpreading", convergenceSentence()));
         }
         if (facts.leader().isEmpty()) {
-            pending.add(new Reason("NoLeader", "No leader is elected."));
+            pending.add(new Reason(
+                    "NoLeader",
+                    "No leader is elected."
+                            + Isolation.advice(seen, facts.cluster().getSpec().ports())
+                                    .map(advice -> " " + advice)
+                                    .orElse("")));
         }
     }
 

@@ -24,6 +24,7 @@ import io.ringrift.operator.observe.AgentReply;
 import io.ringrift.operator.observe.AgentReport;
 import io.ringrift.operator.observe.ClusterObservation;
 import io.ringrift.operator.observe.PodObservation;
+import io.ringrift.operator.observe.Reports;
 import io.ringrift.operator.roll.RollProgress;
 import io.ringrift.operator.rollout.Assignment;
 import io.ringrift.operator.rollout.Decision;
@@ -552,6 +553,20 @@ class StatusReportTest {
                 .startsWith(
                         "0 of 3 pods are ready. demo-0: containers with unready status: [w]; demo-1: node gpu-7 has not started it; demo-2: node dead does not report it as ready.");
         assertThat(condition(status, "Degraded").getStatus()).isEqualTo("False");
+    }
+
+    @Test
+    void agentsThatHearNoOtherPointToDnsAndNetworkPolicies() {
+        AgentReport first = Reports.of("demo-0", 1, null, 0, Map.of("demo-1", "FAILED"));
+        var alone = Reports.three(first, Reports.of("demo-1", 1, null, 0, Map.of()));
+        var heard = Reports.three(first, Reports.of("demo-1", 1, null, 0, Map.of("demo-0", "ALIVE")));
+
+        assertThat(condition(report(cluster("{stage: 0, ports: {swim: 7000}}", null), alone, NOW), "Ready")
+                        .getMessage())
+                .contains("No agent hears another", "DNS", "NetworkPolicy", "UDP 7000");
+        assertThat(condition(report(cluster("{stage: 0}", null), heard, NOW), "Ready")
+                        .getMessage())
+                .doesNotContain("No agent hears another");
     }
 
     @Test

@@ -1,0 +1,30 @@
+package io.ringrift.operator.status;
+
+import io.ringrift.operator.api.PortsSpec;
+import io.ringrift.operator.observe.AgentReport;
+import io.ringrift.operator.observe.ClusterObservation;
+import java.util.List;
+import java.util.Optional;
+
+/** Agents that answer the operator but do not hear each other, as in a namespace that denies outgoing traffic by default. Pure. */
+final class Isolation {
+    private Isolation() {}
+
+    /** What to do about it, in sentences that also hold for the first moment of an ordinary start; empty where any agent hears another. */
+    static Optional<String> advice(ClusterObservation seen, PortsSpec ports) {
+        List<AgentReport> reports = seen.reports();
+        return reports.size() > 1 && reports.stream().allMatch(Isolation::isAlone)
+                ? Optional.of(
+                        "No agent hears another. If that lasts, see that DNS works, and that no NetworkPolicy keeps these pods"
+                                + " from sending to it, or to each other on TCP " + ports.http() + " and "
+                                + ports.raft()
+                                + " and UDP " + ports.swim() + ".")
+                : Optional.empty();
+    }
+
+    private static boolean isAlone(AgentReport report) {
+        return report.view().entrySet().stream()
+                .noneMatch(member -> !member.getKey().equals(report.nodeId())
+                        && member.getValue().equals("ALIVE"));
+    }
+}
