@@ -1,6 +1,9 @@
 package io.ringrift.operator;
 
+import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.javaoperatorsdk.operator.api.monitoring.Metrics;
 import io.javaoperatorsdk.operator.monitoring.micrometer.MicrometerMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -9,6 +12,7 @@ import io.ringrift.operator.hooks.Hooks;
 import io.ringrift.operator.observe.AgentSync;
 import io.ringrift.operator.telemetry.ClusterMetrics;
 import io.vertx.core.Vertx;
+import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.time.Clock;
@@ -21,6 +25,20 @@ import java.util.stream.Collectors;
 
 /** Joins the parts. */
 final class OperatorBeans {
+    @Produces
+    @Singleton
+    KubernetesClient client(KubernetesSerialization serialization, Config config, Vertx vertx) {
+        return new KubernetesClientBuilder()
+                .withKubernetesSerialization(serialization)
+                .withConfig(config)
+                .withHttpClientFactory(ApiConnections.endingAfter(ApiConnections.LONGEST_SILENCE, vertx))
+                .build();
+    }
+
+    void close(@Disposes KubernetesClient client) {
+        client.close();
+    }
+
     @Produces
     @Singleton
     AgentSync agentSync(Vertx vertx, OperatorConfig config) {
