@@ -119,7 +119,7 @@ public record Placement(Map<String, String> nodes, Map<String, String> zones) {
             String mover = entry.getValue().stream()
                     .max(Comparator.<String, Boolean>comparing(voter -> !leader.equals(Optional.of(voter)))
                             // The highest ordinal, as in a roll: a disruption budget may keep the others.
-                            .thenComparing(String::length)
+                            .thenComparingInt(String::length)
                             .thenComparing(Comparator.naturalOrder()))
                     .orElseThrow();
             String other = entry.getValue().stream()
