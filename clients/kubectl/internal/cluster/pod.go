@@ -17,6 +17,8 @@ type Pod struct {
 	Node    string `json:"node,omitempty"`
 	Ready   bool   `json:"ready"`
 	Ending  bool   `json:"ending,omitempty"`
+	// AgentReady is true also beside a workload that is not.
+	AgentReady bool `json:"-"`
 	// Trouble says in a clause why it is not ready, where Kubernetes knows.
 	Trouble string `json:"trouble,omitempty"`
 	// MemoryLimit of the agent's container in bytes; 0 where there is none.
@@ -36,6 +38,7 @@ func DescribePod(pod *corev1.Pod) Pod {
 	for _, container := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		if container.Name == AgentContainer {
 			described.OutOfMemory = outOfMemory(&container)
+			described.AgentReady = container.Ready
 		}
 	}
 	for _, condition := range pod.Status.Conditions {

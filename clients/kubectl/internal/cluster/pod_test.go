@@ -27,3 +27,13 @@ func TestWhenAnAgentWasKilledForItsMemory(t *testing.T) {
 		})
 	}
 }
+
+func TestAnAgentIsReadyBesideAWorkloadThatIsNot(t *testing.T) {
+	pod := DescribePod(&corev1.Pod{Status: corev1.PodStatus{
+		InitContainerStatuses: []corev1.ContainerStatus{{Name: AgentContainer, Ready: true}},
+		ContainerStatuses:     []corev1.ContainerStatus{{Name: "worker"}},
+	}})
+	if pod.Ready || !pod.AgentReady {
+		t.Errorf("got %+v", pod)
+	}
+}

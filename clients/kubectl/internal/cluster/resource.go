@@ -65,6 +65,8 @@ type Spec struct {
 	Storage *struct {
 		Size string `json:"size"`
 	} `json:"storage"`
+	// AwaitReadiness is false where pods are unready on purpose; nil means true.
+	AwaitReadiness *bool `json:"awaitReadiness"`
 	// WorkloadRef is set where the members are the pods of somebody else's workload.
 	WorkloadRef *struct{} `json:"workloadRef"`
 }
@@ -179,6 +181,12 @@ func (r *Resource) NotRunning() []string {
 
 // IsVoter says whether that member votes in Raft, or would.
 func (r *Resource) IsVoter(member string) bool { return slices.Contains(r.Voters(), member) }
+
+// StandsBy says whether that pod is unready on purpose, and nothing is known to be wrong with it.
+func (r *Resource) StandsBy(pod Pod) bool {
+	awaited := r.Spec.AwaitReadiness == nil || *r.Spec.AwaitReadiness
+	return !awaited && !pod.Ready && pod.AgentReady && pod.Trouble == ""
+}
 
 // Members are the names that the members have or will have: those that the resource asks for, and the pods that are there.
 func (r *Resource) Members(pods []string) []string {

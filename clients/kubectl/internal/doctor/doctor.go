@@ -337,7 +337,7 @@ func (e *examination) voters() {
 	nodes, zones, away := map[string][]string{}, map[string][]string{}, []string{}
 	for _, voter := range voters {
 		at := slices.IndexFunc(e.Snapshot.Pods, func(p cluster.Pod) bool { return p.Name == voter })
-		if at < 0 || !e.Snapshot.Pods[at].Ready {
+		if at < 0 || (!e.Snapshot.Pods[at].Ready && !e.resource.StandsBy(e.Snapshot.Pods[at])) {
 			away = append(away, voter)
 			continue
 		}

@@ -157,6 +157,22 @@ func TestFindings(t *testing.T) {
 	}
 }
 
+func TestAStandbyIsAVoterLikeAnother(t *testing.T) {
+	facts := healthy(t, 4)
+	facts.Snapshot.Pods[1].Ready, facts.Snapshot.Pods[1].AgentReady = false, true
+	if Fit(Examine(facts), 4) {
+		t.Error("fit, though the operator waits for that pod")
+	}
+	facts.Snapshot.Resource.Spec.AwaitReadiness = new(bool)
+	if findings := Examine(facts); !Fit(findings, 4) {
+		t.Errorf("got %+v", findings)
+	}
+	facts.Snapshot.Pods[1].AgentReady = false
+	if Fit(Examine(facts), 4) {
+		t.Error("fit, though an agent is not ready")
+	}
+}
+
 func TestWhatMattersLaterKeepsNobodyFromAnEarlierStage(t *testing.T) {
 	facts := healthy(t, 2)
 	facts.Snapshot.Pods[1].Ready = false

@@ -274,10 +274,10 @@ const headStart = 100 * time.Millisecond
 // Any returns an agent that answers, the leader's where it does so at once.
 func (s *Server) Any(ctx context.Context, r *cluster.Resource, pods []cluster.Pod) (*Agent, error) {
 	ready := slices.DeleteFunc(Worth(r, pods), func(member string) bool {
-		return !slices.ContainsFunc(pods, func(p cluster.Pod) bool { return p.Name == member && p.Ready })
+		return !slices.ContainsFunc(pods, func(p cluster.Pod) bool { return p.Name == member && (p.Ready || p.AgentReady) })
 	})
 	if len(ready) == 0 {
-		return nil, problem.New(problem.Unreachable, "No pod of %s is ready, so no agent can be asked. kubectl ringrift status %s says more.", r.Name, r.Name)
+		return nil, problem.New(problem.Unreachable, "No agent of %s is ready, so none can be asked. kubectl ringrift status %s says more.", r.Name, r.Name)
 	}
 	type result struct {
 		agent *Agent

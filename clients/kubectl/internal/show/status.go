@@ -41,6 +41,8 @@ type Summary struct {
 type Member struct {
 	cluster.Pod
 	HasPod bool `json:"hasPod"`
+	// StandsBy is true of a pod that is unready on purpose.
+	StandsBy bool `json:"standsBy,omitempty"`
 	// State is what another member holds of it: ALIVE, SUSPECTED, FAILED or LEFT; empty where nobody was asked.
 	State string `json:"state,omitempty"`
 	Leads bool   `json:"leads"`
@@ -88,11 +90,12 @@ func members(seen Snapshot) []Member {
 		pod, there := pods[name]
 		pod.Name = name
 		members = append(members, Member{
-			Pod:    pod,
-			HasPod: there,
-			State:  seen.States[name],
-			Leads:  name == seen.Resource.Status.Consensus.Leader,
-			Votes:  seen.Resource.IsVoter(name),
+			Pod:      pod,
+			HasPod:   there,
+			StandsBy: seen.Resource.StandsBy(pod),
+			State:    seen.States[name],
+			Leads:    name == seen.Resource.Status.Consensus.Leader,
+			Votes:    seen.Resource.IsVoter(name),
 		})
 	}
 	return members
@@ -373,7 +376,7 @@ func memberList(r *cluster.Resource, members []Member, most int) text.Node {
 	if len(hidden) > 0 {
 		ready := 0
 		for _, member := range hidden {
-			if member.Ready {
+			if member.Ready || member.StandsBy {
 				ready++
 			}
 		}
@@ -385,7 +388,7 @@ func memberList(r *cluster.Resource, members []Member, most int) text.Node {
 // interest orders members by how much somebody wants to see them.
 func interest(m Member) int {
 	switch {
-	case !m.Ready || m.Ending || (m.State != "" && m.State != "ALIVE"):
+	case (!m.Ready && !m.StandsBy) || m.Ending || (m.State != "" && m.State != "ALIVE"):
 		return 3
 	case m.Leads:
 		return 2
@@ -405,6 +408,8 @@ func memberRow(m Member, asked bool) []text.Span {
 		state = text.Span{Style: text.Warn, Text: "ending"}
 	case m.Ready:
 		state = text.Span{Style: text.Good, Text: "ready"}
+	case m.StandsBy:
+		state = text.Span{Style: text.Good, Text: "stands by"}
 	}
 	held := text.Span{Style: text.Bad, Text: strings.ToLower(m.State)}
 	if m.State == "ALIVE" {

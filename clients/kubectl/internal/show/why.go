@@ -171,6 +171,8 @@ func (e *Explanation) fromPod(q Inquiry) {
 		}
 	case pod.Ending:
 		e.because("Its pod is ending")
+	case q.Resource.StandsBy(*pod):
+		e.because("Its pod on node %s stands by: its agent is ready, and its workload need not be", pod.Node)
 	case !pod.Ready:
 		e.because("Its pod on node %s is not ready", pod.Node)
 	}
