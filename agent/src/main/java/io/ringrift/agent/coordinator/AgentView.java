@@ -56,7 +56,7 @@ public record AgentView(
 
     /**
      * Why this agent is not ready, in a sentence; empty where it is. A lost quorum makes no agent unready. But a voter that has yet to be given the log of a
-     * group that has a leader, or to be taken into it, is not ready: who drains the next node goes by that. Its majority would not have what was acknowledged,
+     * group that has a leader, or to be taken into it, or whose disk hangs, is not ready: who drains the next node goes by that. Its majority would not have what was acknowledged,
      * and a leader cannot hand over while it takes somebody in.
      */
     public Optional<String> notReady() {
@@ -74,9 +74,15 @@ public record AgentView(
                         peer.voters().contains(nodeId) || config.raft().voters().contains(nodeId))
                 .flatMap(peer -> peer.leader()
                         .filter(leader -> !leader.equals(nodeId))
-                        .map(leader -> "This voter is being "
-                                + (peer.appliedIndex().isEmpty() ? "given Raft's log; " : "taken into Raft's group; ")
-                                + leader + " leads."));
+                        .map(leader -> whyItDoesNotVote(peer) + leader + " leads."));
+    }
+
+    private String whyItDoesNotVote(RaftPeer peer) {
+        if (peer.role() != RaftRole.NONE && raft.message().isPresent()) {
+            return raft.message().get() + " ";
+        }
+        return "This voter is being "
+                + (peer.appliedIndex().isEmpty() ? "given Raft's log; " : "taken into Raft's group; ");
     }
 
     /** Raft's voters, as its peer here has them, else as they are configured. */

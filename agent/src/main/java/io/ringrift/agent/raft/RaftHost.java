@@ -436,8 +436,17 @@ public final class RaftHost implements RaftPort {
         supervise(now);
         death.follow(now, addresses);
         Optional.ofNullable(peer).ifPresent(running -> warmUp.follow(running, now, now()));
+        tellStall(now);
         latest = now;
         followers.forEach(follower -> follower.accept(now));
+    }
+
+    private void tellStall(RaftReport now) {
+        if (now.isStalled() && !latest.isStalled()) {
+            log.log(Level.ERROR, "[Raft] {0}", now.trouble().orElseThrow());
+        } else if (latest.isStalled() && now.trouble().isEmpty()) {
+            log.log(Level.INFO, "[Raft] The disk writes again");
+        }
     }
 
     private RaftReport report() {

@@ -5,6 +5,7 @@ import io.ringrift.agent.config.ConfigStatus;
 import io.ringrift.agent.config.HostForm;
 import io.ringrift.agent.consensus.Leadership;
 import io.ringrift.agent.consensus.bully.Remembered;
+import io.ringrift.agent.consensus.raft.DiskStall;
 import io.ringrift.agent.consensus.raft.RaftOrder;
 import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.coordinator.AgentView;
@@ -85,7 +86,8 @@ public final class CoreLoop {
         this.lookup = new NameLookup(vertx);
         this.transport = transport;
         this.store = store;
-        this.disk = vertx.createSharedWorkerExecutor("ringrift-promise", 1);
+        // A disk that hangs is told of once; Vert.x would print a stack every second.
+        this.disk = vertx.createSharedWorkerExecutor("ringrift-promise", 1, Long.MAX_VALUE);
         this.log = log;
         this.seeds = seeds;
         this.core = coordinator.apply(now());
@@ -329,11 +331,16 @@ public final class CoreLoop {
     }
 
     private void store(String what, Write write, BiFunction<Boolean, Duration, List<Effect>> answer) {
+        long overdue = vertx.setTimer(
+                DiskStall.LIMIT.toMillis(),
+                fired -> context.runOnContext(
+                        run -> storeOutcome(what, new IOException("the disk " + DiskStall.WORDS))));
         disk.executeBlocking(() -> {
                     write.run();
                     return null;
                 })
                 .onComplete(written -> context.runOnContext(run -> {
+                    vertx.cancelTimer(overdue);
                     storeOutcome(what, written.cause());
                     input(now -> answer.apply(written.succeeded(), now));
                 }));

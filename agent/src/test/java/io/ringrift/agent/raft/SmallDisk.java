@@ -22,6 +22,26 @@ public final class SmallDisk implements AutoCloseable {
         return new SmallDisk(at);
     }
 
+    /** The same with a file system that can {@link #hang}, and keeps its size. It lies in a file beside the directory. */
+    public static SmallDisk mountDevice(Path at, int mebibytes) throws IOException, InterruptedException {
+        Files.createDirectories(at);
+        String image = at + ".ext4";
+        assumeTrue(
+                run("mkfs.ext4", "-q", image, mebibytes + "M") && run("mount", "-o", "loop", image, at.toString()),
+                "may not mount");
+        return new SmallDisk(at);
+    }
+
+    /** Whoever writes to it waits from now on, as for a network volume whose server is gone. */
+    public void hang() throws IOException, InterruptedException {
+        assertThat(run("fsfreeze", "--freeze", at.toString())).isTrue();
+    }
+
+    /** Ends a {@link #hang}, if there is one. A process that waits for the disk cannot be killed before. */
+    public void recover() throws IOException, InterruptedException {
+        run("fsfreeze", "--unfreeze", at.toString());
+    }
+
     /** Gives it another size, while it is in use. */
     public void resize(int mebibytes) throws IOException, InterruptedException {
         assertThat(run("mount", "-o", "remount," + size(mebibytes), at.toString()))

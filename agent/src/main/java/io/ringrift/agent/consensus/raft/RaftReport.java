@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  *
  * @param disk what the disk remembers; empty until it was read, and where it cannot be used
  * @param state how the peer does
- * @param trouble why it does not run, in a sentence; empty while it runs
+ * @param trouble why it does not run or {@link #stalled stores nothing}, in a sentence; empty while it works
  * @param leader the node that leads in this term as far as the peer knows
  * @param ready the peer leads and has applied everything before its term
  * @param formerLeaseAge how long ago, at least, a former leader's lease was renewed ({@link FormerLeases}); zero where it does not lead
@@ -99,6 +99,18 @@ public record RaftReport(
     /** The same a while later, if nothing has changed but the time. */
     public RaftReport later(Duration since) {
         return role == RaftRole.LEADER ? withFormerLeaseAge(formerLeaseAge.plus(since)) : this;
+    }
+
+    /** The same of a peer whose disk hangs. Like one that does not run it names no applied index, so that nobody counts on its vote. */
+    public RaftReport stalled() {
+        return withAppliedIndex(OptionalLong.empty())
+                .withTrouble(Optional.of("The disk with Raft's log " + DiskStall.WORDS
+                        + ": see to the volume or its node. This voter takes part again as soon as the disk does."));
+    }
+
+    /** Whether its disk hangs. */
+    public boolean isStalled() {
+        return state == State.RUNNING && trouble.isPresent();
     }
 
     /** Whether it leads, ready to take entries. */

@@ -1,8 +1,10 @@
 package io.ringrift.agent.raft.wire;
 
+import io.ringrift.agent.consensus.raft.DiskStall;
 import io.ringrift.agent.consensus.raft.PeerId;
 import io.ringrift.agent.consensus.raft.Thrift;
 import io.ringrift.agent.security.CertificateTrouble;
+import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.Comparator;
 import java.util.concurrent.Semaphore;
@@ -41,6 +43,7 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     private final System.Logger log = System.getLogger(LinkAppender.class.getName());
     private final AtomicLong calls = new AtomicLong();
     private final AtomicBoolean wanted = new AtomicBoolean();
+    private final DiskStall ownDisk = new DiskStall();
     private final PeerRpc rpc;
     private final int heartbeatMillis;
     private final SnapshotSender snapshots;
@@ -241,10 +244,22 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
         try {
             AppendEntriesRequestProto heartbeat = heartbeat();
             Timestamp sent = sending(true);
-            rpc.beat(heartbeat).whenComplete((reply, failure) -> settle(heartbeat, sent, reply, failure));
+            if (isInTheWay()) {
+                unheard(new IOException("the leader's disk " + DiskStall.WORDS + ", so another is to be elected"));
+            } else {
+                rpc.beat(heartbeat).whenComplete((reply, failure) -> settle(heartbeat, sent, reply, failure));
+            }
         } catch (RaftLogIOException purged) {
             unreadable(purged);
         }
+    }
+
+    /**
+     * Ratis commits nothing that the leader's own disk lacks, however many others have it. Such a leader falls silent towards each follower whose disk
+     * does better: a hand-over would take threads and locks that may be waiting for the disk themselves.
+     */
+    private boolean isInTheWay() {
+        return ownDisk.look(getRaftLog().getFlushIndex(), getFollower().getMatchIndex(), System.nanoTime());
     }
 
     /** The one before, where it says the same: then it is sent in a few bytes, and neither side makes, writes or reads it once more. */

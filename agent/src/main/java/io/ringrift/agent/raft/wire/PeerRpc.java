@@ -1,5 +1,6 @@
 package io.ringrift.agent.raft.wire;
 
+import io.ringrift.agent.consensus.raft.DiskStall;
 import io.ringrift.agent.consensus.raft.Lateness;
 import io.ringrift.agent.consensus.raft.LeaderSilence;
 import io.ringrift.agent.consensus.raft.Thrift;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -30,11 +32,13 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.apache.ratis.util.ProtoUtils;
 
 /** Ratis' questions to other peers and theirs to it, over {@link PeerLink} and {@link PeerPort}. Thread-safe. */
-final class PeerRpc implements RaftServerRpc, PeerVersions {
+final class PeerRpc implements RaftServerRpc, PeerVersions, PeerQuestions {
     private static final Duration ANSWERED = Duration.ofSeconds(1);
 
     /** The last part of a snapshot is answered when the state was read anew from it. */
@@ -50,6 +54,9 @@ final class PeerRpc implements RaftServerRpc, PeerVersions {
     private final Pulse pulse = new Pulse();
     private final Thrift thrift = new Thrift();
     private final LeaderSilence leader;
+    private final DiskStall stall = new DiskStall();
+    private final AtomicLong taken = new AtomicLong();
+    private volatile long due;
     private volatile Beat heard = new Beat(new byte[0], AppendEntriesRequestProto.getDefaultInstance());
     private volatile boolean closed;
 
@@ -62,7 +69,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions {
         this.settings = settings;
         this.leader = new LeaderSilence(settings.lateness());
         try {
-            this.port = new PeerPort(settings.self(), this::answer, settings.sockets(), settings.clock());
+            this.port = new PeerPort(settings.self(), this::take, settings.sockets(), settings.clock());
         } catch (IOException noSocket) {
             throw new UncheckedIOException(noSocket);
         }
@@ -206,11 +213,28 @@ final class PeerRpc implements RaftServerRpc, PeerVersions {
 
     // ---- this peer is asked
 
+    @Override
+    public boolean isHeldUp() {
+        return stall.look(taken.get(), due, System.nanoTime());
+    }
+
+    private CompletableFuture<? extends MessageLite> take(Frame question) throws IOException {
+        // A large snapshot takes its time on a sound disk too.
+        if (question.kind() != Frame.Kind.SNAPSHOT) {
+            due = taken.get() + 1;
+        }
+        try {
+            return answer(question);
+        } finally {
+            taken.incrementAndGet();
+        }
+    }
+
     private CompletableFuture<? extends MessageLite> answer(Frame question) throws IOException {
         byte[] body = question.body();
         return switch (question.kind()) {
             case VOTE -> done(vote(RequestVoteRequestProto.parseFrom(body)));
-            case APPEND -> follow(AppendEntriesRequestProto.parseFrom(body));
+            case APPEND -> store(AppendEntriesRequestProto.parseFrom(body));
             case BEAT -> follow(beat(body));
             case SNAPSHOT -> done(install(InstallSnapshotRequestProto.parseFrom(body)));
             case STAND -> done(server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(body)));
@@ -221,6 +245,14 @@ final class PeerRpc implements RaftServerRpc, PeerVersions {
     private CompletableFuture<AppendEntriesReplyProto> follow(AppendEntriesRequestProto request) throws IOException {
         heard(request.getServerRequest(), request.getLeaderTerm());
         return server.appendEntriesAsync(request);
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> store(AppendEntriesRequestProto request) throws IOException {
+        CompletableFuture<AppendEntriesReplyProto> reply = follow(request);
+        RaftLog log = server.getDivision(
+                        ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()))
+                .getRaftLog();
+        return reply.thenCompose(said -> Confirmation.whenStored(said, log));
     }
 
     private InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {

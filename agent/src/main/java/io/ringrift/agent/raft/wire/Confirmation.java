@@ -1,0 +1,38 @@
+package io.ringrift.agent.raft.wire;
+
+import io.ringrift.agent.consensus.raft.DiskStall;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/**
+ * Holds a follower's confirmation back until the entries are on its disk. Ratis does that itself the first time they come. Those that are sent again,
+ * over a new connection, it finds in memory and confirms at once, and the leader would acknowledge what only its own disk holds.
+ */
+final class Confirmation {
+    private static final long LOOK_MILLIS = 10;
+    private static final Executor SOON =
+            CompletableFuture.delayedExecutor(LOOK_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
+
+    private Confirmation() {}
+
+    /** That reply, as soon as it is true. Fails if the disk hangs; the leader then sends the entries once more. */
+    static CompletableFuture<AppendEntriesReplyProto> whenStored(AppendEntriesReplyProto reply, RaftLog log) {
+        return whenStored(reply, log, DiskStall.LIMIT.toMillis());
+    }
+
+    private static CompletableFuture<AppendEntriesReplyProto> whenStored(
+            AppendEntriesReplyProto reply, RaftLog log, long millisLeft) {
+        if (reply.getResult() != AppendEntriesReplyProto.AppendResult.SUCCESS
+                || reply.getMatchIndex() <= log.getFlushIndex()) {
+            return CompletableFuture.completedFuture(reply);
+        }
+        return millisLeft <= 0
+                ? CompletableFuture.failedFuture(new IOException("its disk " + DiskStall.WORDS))
+                : CompletableFuture.supplyAsync(() -> millisLeft - LOOK_MILLIS, SOON)
+                        .thenCompose(left -> whenStored(reply, log, left));
+    }
+}
