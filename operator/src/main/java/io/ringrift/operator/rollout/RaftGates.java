@@ -46,7 +46,7 @@ final class RaftGates {
         }
         String without = asked.stream()
                 .filter(node -> !peers.get(node).available())
-                .map(node -> node + ": " + peers.get(node).message())
+                .map(node -> node + ": " + peers.get(node).message().replaceFirst("\\.$", ""))
                 .collect(Collectors.joining("; "));
         if (!without.isEmpty()) {
             return Gate.fail(Name.RAFT_AVAILABLE, "Raft is not available on " + without);
@@ -83,7 +83,7 @@ final class RaftGates {
                 .map(voter -> voter.getValue().appliedIndex().isPresent()
                         ? voter.getKey() + " is "
                                 + (end - voter.getValue().appliedIndex().getAsLong()) + " entries behind"
-                        : voter.getKey() + " holds no log yet")
+                        : voter.getKey() + (voter.getValue().available() ? " holds no log yet" : " takes no part"))
                 .collect(Collectors.joining("; "));
         return behind.isEmpty() ? Gate.pass(Name.VOTERS_CAUGHT_UP) : Gate.wait(Name.VOTERS_CAUGHT_UP, behind);
     }
