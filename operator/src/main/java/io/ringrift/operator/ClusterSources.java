@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -60,7 +61,9 @@ final class ClusterSources {
         return configuration.getInformerConfig().getNamespaces().size() == 1;
     }
 
-    static List<EventSource<?, RingRiftCluster>> informers(EventSourceContext<RingRiftCluster> context) {
+    /** @param changedPods is told of each at once, on the informer's thread, before any reconciliation is */
+    static List<EventSource<?, RingRiftCluster>> informers(
+            EventSourceContext<RingRiftCluster> context, Consumer<Pod> changedPods) {
         List<EventSource<?, RingRiftCluster>> sources = new ArrayList<>();
         // A workload of somebody else that has the agent carries the label too, but is not managed by us.
         ClusterObjects.WATCHED.stream()
@@ -68,7 +71,7 @@ final class ClusterSources {
                 .forEach(kind ->
                         sources.add(informer(kind, kind == StatefulSet.class ? Labels.CLUSTER : OURS, context)));
         sources.add(budgets(context));
-        sources.add(pods(context));
+        sources.add(pods(context, changedPods));
         return sources;
     }
 
@@ -140,7 +143,8 @@ final class ClusterSources {
     }
 
     /** Of all that changes in a pod only that which we look at. */
-    private static EventSource<Pod, RingRiftCluster> pods(EventSourceContext<RingRiftCluster> context) {
+    private static EventSource<Pod, RingRiftCluster> pods(
+            EventSourceContext<RingRiftCluster> context, Consumer<Pod> changed) {
         return new InformerEventSource<>(
                 packed(Pod.class, context, ClusterSources::withoutTemplate)
                         .withLabelSelector(Labels.CLUSTER)
@@ -149,7 +153,13 @@ final class ClusterSources {
                                 (now, before) -> !PodObservation.of(now).equals(PodObservation.of(before)))
                         .withNamespacesInheritedFromController()
                         .build(),
-                context);
+                context) {
+            @Override
+            public void onUpdate(Pod before, Pod now) {
+                changed.accept(now);
+                super.onUpdate(before, now);
+            }
+        };
     }
 
     /** @param needed what of an object is kept */

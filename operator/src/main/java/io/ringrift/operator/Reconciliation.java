@@ -224,7 +224,7 @@ final class Reconciliation {
         }
         DesiredObjects desired = DesiredObjects.of(
                 model,
-                plan.electorate(),
+                plan.electorate().map(electorate -> tools.budgets().guard(model, electorate, context)),
                 plan.documents(),
                 secrets,
                 tools.podMonitors().supported(model.namespace()));

@@ -63,7 +63,8 @@ final class RingRiftClusterReconciler implements Reconciler<RingRiftCluster>, Co
     @Override
     public List<EventSource<?, RingRiftCluster>> prepareEventSources(EventSourceContext<RingRiftCluster> context) {
         tools.metrics().follow(() -> context.getPrimaryCache().keys().collect(Collectors.toSet()));
-        List<EventSource<?, RingRiftCluster>> sources = ClusterSources.informers(context);
+        List<EventSource<?, RingRiftCluster>> sources = ClusterSources.informers(context, tools.budgets()::saw);
+        sources.add(tools.budgets());
         sources.add(tools.agents());
         sources.add(tools.formerClusters());
         sources.add(new WorkloadReleases(tools.injector(), tools.statuses()));

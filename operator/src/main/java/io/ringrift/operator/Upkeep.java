@@ -99,8 +99,9 @@ final class Upkeep {
     private boolean keepObjects(ClusterModel model, ClusterObservation seen, Optional<Electorate> electorate) {
         Map<String, Secret> stored = tools.objects().secrets(model).get();
         ClusterSecrets secrets = tools.secrets(cluster, model, stored, seen, now);
+        Optional<Electorate> guarded = electorate.map(known -> tools.budgets().guard(model, known, context));
         List<Obstacle> obstacles =
-                tools.objects().apply(model, DesiredObjects.upkeep(model, electorate, secrets), stored, context);
+                tools.objects().apply(model, DesiredObjects.upkeep(model, guarded, secrets), stored, context);
         tools.announce(cluster, secrets, obstacles);
         Map<String, AgentDocument> nothingNew = model.members().stream()
                 .collect(Collectors.toMap(member -> member, member -> AgentDocument.credentialOnly(secrets.token())));

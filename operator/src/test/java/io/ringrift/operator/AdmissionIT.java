@@ -100,6 +100,42 @@ class AdmissionIT {
                         () -> assertThat(RolloutAnnotation.word(cluster.get())).isEmpty());
     }
 
+    /** No reconciliation gets as far as the budget here, just as none is quick enough for evictions that follow each other. */
+    @Test
+    void theBudgetClosesBehindAnUnreadyElectorWithoutAReconciliation() throws IOException {
+        hangOn("ringriftclusters/status", "object.spec.stage == 1", "Fail");
+        cluster.nodes.newPodsRunApart();
+        run();
+        cluster.nodes.ready(0, false);
+        cluster.nodes.ready(1, false);
+        await().atMost(PATIENCE)
+                .until(() -> cluster.mayEvict("hooked-1") && cluster.mayEvict("hooked-2") && mustStay() == 0);
+        cluster.edit("{stage: 1}");
+
+        try (var _ = webhook.accept()) {
+            cluster.client
+                    .pods()
+                    .inNamespace(cluster.namespace)
+                    .withName("hooked-0")
+                    .evict();
+
+            await().atMost(WHILE_IT_HANGS).until(() -> !cluster.mayEvict("hooked-1") && !cluster.mayEvict("hooked-2"));
+        }
+    }
+
+    private int mustStay() {
+        return cluster.client
+                .policy()
+                .v1()
+                .podDisruptionBudget()
+                .inNamespace(cluster.namespace)
+                .withName("hooked")
+                .require()
+                .getSpec()
+                .getMinAvailable()
+                .getIntVal();
+    }
+
     @Test
     void aPolicyThatKeepsTheLeadersLabelFromItsPod() {
         rules.addAll(

@@ -3,15 +3,10 @@ package io.ringrift.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.IntOrString;
-import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.NamespacedKubernetesClient;
-import io.fabric8.kubernetes.client.RequestConfig;
-import io.fabric8.kubernetes.client.RequestConfigBuilder;
 import io.ringrift.operator.kube.KubeApi;
 import io.ringrift.operator.kube.SharedKubeApi;
 import java.time.Duration;
@@ -90,7 +85,7 @@ class PodRollIT {
 
             cluster.nodes.delete(1);
             await("a voter is away").atMost(PATIENCE).until(() -> allowed("drained") == 0);
-            assertThat(mayGo("drained-0")).as("the majority stays").isFalse();
+            assertThat(cluster.mayEvict("drained-0")).as("the majority stays").isFalse();
             assertThat(client.pods()
                             .inNamespace(namespace)
                             .withName("drained-4")
@@ -111,7 +106,7 @@ class PodRollIT {
             cluster.nodes.ready(1, false);
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(List.of("crowded-0", "crowded-1", "crowded-2"))
-                            .filteredOn(PodRollIT::mayGo)
+                            .filteredOn(cluster::mayEvict)
                             .containsExactly("crowded-1"));
 
             cluster.nodes.control(cluster.port);
@@ -143,7 +138,7 @@ class PodRollIT {
             await("a budget that does not count on them")
                     .atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(List.of("standby-0", "standby-1", "standby-2"))
-                            .filteredOn(PodRollIT::mayGo)
+                            .filteredOn(cluster::mayEvict)
                             .hasSize(1));
         }
     }
@@ -166,27 +161,6 @@ class PodRollIT {
                             () -> assertThat(cluster.condition("Degraded").getMessage())
                                     .contains("node node does not say that it has ended", "hanging-2 --force"));
         }
-    }
-
-    /** Asks once: the client would repeat a refused request for 19 seconds, and close connections that the nodes are using. */
-    private static boolean mayGo(String pod) {
-        RequestConfig once = new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
-                .withRequestRetryBackoffLimit(0)
-                .build();
-        return client.adapt(NamespacedKubernetesClient.class)
-                .withRequestConfig(once)
-                .call(asking -> asking.pods()
-                        .inNamespace(namespace)
-                        .withName(pod)
-                        .evict(new EvictionBuilder()
-                                .withNewMetadata()
-                                .withNamespace(namespace)
-                                .withName(pod)
-                                .endMetadata()
-                                .withDeleteOptions(new DeleteOptionsBuilder()
-                                        .withDryRun("All")
-                                        .build())
-                                .build()));
     }
 
     private static int allowed(String name) {

@@ -3,10 +3,15 @@ package io.ringrift.operator;
 import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.NamespacedKubernetesClient;
+import io.fabric8.kubernetes.client.RequestConfig;
+import io.fabric8.kubernetes.client.RequestConfigBuilder;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -117,6 +122,27 @@ final class TestCluster implements AutoCloseable {
                 .filter(event -> event.getInvolvedObject().getName().equals(name)
                         && event.getReason().equals(reason))
                 .toList();
+    }
+
+    /** Asks for a dry run, once: the client would repeat a refused request for 19 seconds, and close connections that the nodes are using. */
+    boolean mayEvict(String pod) {
+        RequestConfig once = new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
+                .withRequestRetryBackoffLimit(0)
+                .build();
+        return client.adapt(NamespacedKubernetesClient.class)
+                .withRequestConfig(once)
+                .call(asking -> asking.pods()
+                        .inNamespace(namespace)
+                        .withName(pod)
+                        .evict(new EvictionBuilder()
+                                .withNewMetadata()
+                                .withNamespace(namespace)
+                                .withName(pod)
+                                .endMetadata()
+                                .withDeleteOptions(new DeleteOptionsBuilder()
+                                        .withDryRun("All")
+                                        .build())
+                                .build()));
     }
 
     @Override

@@ -191,7 +191,7 @@ public record ClusterModel(
     }
 
     /** What the cluster's pods are found by; nothing else carries this label. */
-    Map<String, String> selector() {
+    public Map<String, String> selector() {
         return Map.of(Labels.CLUSTER, name);
     }
 

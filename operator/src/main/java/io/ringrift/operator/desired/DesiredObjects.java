@@ -43,9 +43,7 @@ public record DesiredObjects(
         var unwanted = new ArrayList<HasMetadata>();
         wanted.add(runtime.configMap(model));
         wanted.addAll(DesiredServices.of(model));
-        // A policy or a budget over pods of somebody else would open what their owner has closed, or forbid every
-        // eviction
-        // where the owner has a budget too.
+        // A policy over pods of somebody else would open what their owner has closed.
         boolean ours = model.spec().workloadRef() == null;
         if (ours && model.spec().security().networkPolicy()) {
             wanted.add(DesiredNetworkPolicy.of(model));
@@ -78,7 +76,7 @@ public record DesiredObjects(
 
     private static void budget(
             ClusterModel model, Optional<Electorate> electorate, List<HasMetadata> wanted, List<HasMetadata> unwanted) {
-        boolean budget = model.spec().workloadRef() == null && model.spec().disruptionBudget();
+        boolean budget = DesiredPodDisruptionBudget.isWanted(model);
         if (!budget || electorate.isPresent()) {
             electorate
                     .filter(known -> budget)

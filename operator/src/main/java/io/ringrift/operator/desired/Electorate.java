@@ -2,6 +2,8 @@ package io.ringrift.operator.desired;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Those whose majority makes a leader, and how they stand: what a disruption budget has to protect.
@@ -27,6 +29,25 @@ public record Electorate(
         absent = Set.copyOf(absent);
         unready = Set.copyOf(unready);
         byNode = byNode.stream().map(List::copyOf).toList();
+    }
+
+    /** The same once that member's pod is on its way out. */
+    public Electorate without(String member) {
+        if (!electors.contains(member)) {
+            return this;
+        }
+        return new Electorate(
+                electors,
+                Stream.concat(absent.stream(), Stream.of(member)).collect(Collectors.toSet()),
+                unready.stream().filter(other -> !other.equals(member)).collect(Collectors.toSet()),
+                byNode.stream()
+                        .map(node -> node.stream()
+                                .filter(other -> !other.equals(member))
+                                .toList())
+                        .toList(),
+                worked,
+                everybody,
+                onlyCopy);
     }
 
     /** So many have to be there for a leader. */

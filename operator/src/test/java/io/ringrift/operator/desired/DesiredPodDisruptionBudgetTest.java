@@ -129,6 +129,20 @@ class DesiredPodDisruptionBudgetTest {
         assertThat(left.getValues()).containsExactly("demo-1", "demo-3");
     }
 
+    @Test
+    void withEachElectorThatLeavesTheBudgetIsThatOfThoseWhoStay() {
+        Electorate all = of(FIVE, Set.of(), Set.copyOf(FIVE), true);
+
+        assertThat(all.without("demo-7")).isEqualTo(all);
+        assertThat(find(all.without("demo-0").without("demo-0")).orElseThrow().getUnhealthyPodEvictionPolicy())
+                .as("another may go")
+                .isEqualTo("AlwaysAllow");
+        assertThat(find(all.without("demo-0").without("demo-3")))
+                .isEqualTo(find(of(FIVE, Set.of("demo-0", "demo-3"), Set.of("demo-1", "demo-2", "demo-4"), true)))
+                .hasValueSatisfying(closed ->
+                        assertThat(closed.getMinAvailable().getIntVal()).isEqualTo(3));
+    }
+
     private static Electorate of(List<String> electors, Set<String> absent, Set<String> unready, boolean raft) {
         List<List<String>> apart = electors.stream()
                 .filter(elector -> !absent.contains(elector))

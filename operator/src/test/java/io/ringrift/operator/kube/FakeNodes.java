@@ -44,6 +44,7 @@ public final class FakeNodes implements AutoCloseable {
     private Optional<Thread> controller = Optional.empty();
     private volatile boolean closed;
     private volatile boolean newPodsAreReady = true;
+    private volatile boolean apart;
     private volatile boolean newPodsStandBy;
     private volatile String leader;
     private volatile long epoch;
@@ -151,6 +152,11 @@ public final class FakeNodes implements AutoCloseable {
         newPodsStandBy = true;
     }
 
+    /** Pods that are made from now on get a node each. */
+    public void newPodsRunApart() {
+        apart = true;
+    }
+
     /** Names of the pods that were evicted and replaced, in that order. */
     public List<String> replaced() {
         return replaced;
@@ -241,7 +247,7 @@ public final class FakeNodes implements AutoCloseable {
                 .endMetadata()
                 .withSpec(workload.getSpec().getTemplate().getSpec())
                 .editSpec()
-                .withNodeName("node")
+                .withNodeName(apart ? "node-" + ordinal : "node")
                 .endSpec()
                 .build();
         client.resource(pod).create();
