@@ -1,6 +1,5 @@
 package io.ringrift.agent.raft;
 
-import io.ringrift.agent.consensus.raft.DiskStall;
 import io.ringrift.agent.consensus.raft.DiskUse;
 import io.ringrift.agent.consensus.raft.FormerLeases;
 import io.ringrift.agent.consensus.raft.Lateness;
@@ -10,8 +9,8 @@ import io.ringrift.agent.consensus.raft.RaftReport;
 import io.ringrift.agent.consensus.raft.RaftRole;
 import io.ringrift.agent.consensus.raft.RaftTimes;
 import io.ringrift.agent.membership.Address;
-import io.ringrift.agent.raft.wire.PeerQuestions;
 import io.ringrift.agent.raft.wire.PeerVersions;
+import io.ringrift.agent.raft.wire.PeerWrites;
 import io.ringrift.agent.raft.wire.Sockets;
 import io.ringrift.agent.raft.wire.WireSettings;
 import io.ringrift.agent.state.Applied;
@@ -76,7 +75,6 @@ final class RatisPeer implements Peer {
     private volatile Map<String, Address> addresses;
     private final Followers followers = new Followers();
     private final FormerLeases leases = new FormerLeases(System.nanoTime());
-    private final DiskStall stall = new DiskStall();
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final PeerStateMachine machine;
@@ -183,22 +181,11 @@ final class RatisPeer implements Peer {
                         Optional.of("Raft's peer closed itself (" + info.getLifeCycleState() + ")"));
             }
             RaftReport running = running(division, info);
-            return isStalled(division) ? running.stalled() : running;
+            return ((PeerWrites) server.getServerRpc()).isStalled(division.getRaftLog()) ? running.stalled() : running;
         } catch (IOException closed) {
             return RaftReport.without(
                     Optional.empty(), RaftReport.State.FAILED, Optional.of("Raft's peer is closed: " + closed));
         }
-    }
-
-    private boolean isStalled(RaftServer.Division division) {
-        return stall.look(division.getRaftLog().getFlushIndex(), lastIndex(division), System.nanoTime())
-                || ((PeerQuestions) server.getServerRpc()).isHeldUp();
-    }
-
-    private static long lastIndex(RaftServer.Division division) {
-        return Optional.ofNullable(division.getRaftLog().getLastEntryTermIndex())
-                .map(TermIndex::getIndex)
-                .orElse(-1L);
     }
 
     private RaftReport running(RaftServer.Division division, DivisionInfo info) {
@@ -240,7 +227,9 @@ final class RatisPeer implements Peer {
     }
 
     private Map<PeerId, RaftReport.Progress> progress(RaftServer.Division division, Collection<RaftPeer> voters) {
-        long last = lastIndex(division);
+        long last = Optional.ofNullable(division.getRaftLog().getLastEntryTermIndex())
+                .map(TermIndex::getIndex)
+                .orElse(-1L);
         Map<PeerId, RaftReport.Progress> progress = new HashMap<>();
         voters.forEach(peer -> followers
                 .of(peer.getId())

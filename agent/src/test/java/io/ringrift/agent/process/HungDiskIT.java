@@ -66,7 +66,7 @@ class HungDiskIT {
         for (AgentProcess follower : followers) {
             disks.get(follower.nodeId()).hang();
         }
-        CompletableFuture.runAsync(() -> client.put("/kv/one", VALUE));
+        var write = CompletableFuture.supplyAsync(() -> client.put("/kv/one", VALUE));
         AgentProcess paused = followers.getFirst();
         awaitUnready(paused);
         long committed = commitIndex(client);
@@ -79,6 +79,9 @@ class HungDiskIT {
 
         awaitWords(leader, said, "its disk " + STALLED);
         assertThat(commitIndex(client)).isEqualTo(committed);
+        assertThat(write.isDone() && write.get().status() == 200)
+                .as("acknowledged")
+                .isFalse();
 
         disks.get(paused.nodeId()).recover();
 
@@ -93,8 +96,7 @@ class HungDiskIT {
         List<AgentProcess> followers = others(leader);
         AgentProcess hung = followers.getFirst();
         StateClient client = new StateClient(leader);
-        long stored = commitIndex(client);
-        await().atMost(AgentCluster.PATIENCE).until(() -> commitIndex(new StateClient(hung)) == stored);
+        await().atMost(AgentCluster.PATIENCE).until(() -> commitIndex(new StateClient(hung)) == commitIndex(client));
 
         disks.get(hung.nodeId()).hang();
         client.post("/raft/transfer", "{\"to\": \"" + followers.getLast().nodeId() + "\"}")

@@ -22,6 +22,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -38,7 +39,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.util.ProtoUtils;
 
 /** Ratis' questions to other peers and theirs to it, over {@link PeerLink} and {@link PeerPort}. Thread-safe. */
-final class PeerRpc implements RaftServerRpc, PeerVersions, PeerQuestions {
+final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites {
     private static final Duration ANSWERED = Duration.ofSeconds(1);
 
     /** The last part of a snapshot is answered when the state was read anew from it. */
@@ -54,7 +55,9 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerQuestions {
     private final Pulse pulse = new Pulse();
     private final Thrift thrift = new Thrift();
     private final LeaderSilence leader;
-    private final DiskStall stall = new DiskStall();
+    private final StoredEntries stored = new StoredEntries();
+    private final DiskStall entries = new DiskStall();
+    private final DiskStall questions = new DiskStall();
     private final AtomicLong taken = new AtomicLong();
     private volatile long due;
     private volatile Beat heard = new Beat(new byte[0], AppendEntriesRequestProto.getDefaultInstance());
@@ -214,8 +217,9 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerQuestions {
     // ---- this peer is asked
 
     @Override
-    public boolean isHeldUp() {
-        return stall.look(taken.get(), due, System.nanoTime());
+    public boolean isStalled(RaftLog log) {
+        long now = System.nanoTime();
+        return entries.look(stored.index(log), log.getNextIndex() - 1, now) || questions.look(taken.get(), due, now);
     }
 
     private CompletableFuture<? extends MessageLite> take(Frame question) throws IOException {
@@ -249,15 +253,23 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerQuestions {
 
     private CompletableFuture<AppendEntriesReplyProto> store(AppendEntriesRequestProto request) throws IOException {
         CompletableFuture<AppendEntriesReplyProto> reply = follow(request);
-        RaftLog log = server.getDivision(
-                        ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()))
+        RaftLog log = log(request.getServerRequest());
+        return reply.thenCompose(said -> stored.whenStored(said, log));
+    }
+
+    private RaftLog log(RaftRpcRequestProto asked) throws IOException {
+        return server.getDivision(ProtoUtils.toRaftGroupId(asked.getRaftGroupId()))
                 .getRaftLog();
-        return reply.thenCompose(said -> Confirmation.whenStored(said, log));
     }
 
     private InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
         heard(request.getServerRequest(), request.getLeaderTerm());
-        return server.installSnapshot(request);
+        InstallSnapshotReplyProto reply = server.installSnapshot(request);
+        if (reply.getResult() == InstallSnapshotResult.SUCCESS
+                && request.getSnapshotChunk().getDone()) {
+            stored.snapshotInstalled(log(request.getServerRequest()));
+        }
+        return reply;
     }
 
     private void heard(RaftRpcRequestProto from, long term) {

@@ -18,7 +18,7 @@ class DiskStallTest {
 
     @Test
     void aDiskThatIsAlwaysBehindButMovesOnIsOnlySlow() {
-        for (int index = 0; index < 10; index++) {
+        for (long index = 0; index < 10; index++) {
             assertThat(look(index, index + 50, 8 * index)).isFalse();
             assertThat(look(index, index + 50, 8 * index + 4)).isFalse();
         }
