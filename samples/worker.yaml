@@ -1,6 +1,6 @@
 # Three workers in Python that share work and survive their own death. Their image has to be there first. On the cluster of `make demo`:
 #   hack/images worker && hack/cluster load demo target/images/worker.tar
-# On any other, push it to a registry that its nodes pull from, and write that name below: docker build -t REGISTRY/worker:0.1.0 clients/python
+# On any other, push it to a registry that its nodes pull from, and write that name below: docker build -t REGISTRY/worker:0.2.0 clients/python
 # Once `kubectl get rrc worker` shows stage 4, after about three minutes, hand in work and watch it. Delete the pod that does it: another one goes on
 # where it was.
 #   kubectl exec worker-0 -c worker -- ringrift work add count '{"to": 300}' --max-attempts 100
@@ -24,7 +24,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: worker
-          image: ringrift/worker:0.1.0
+          image: ringrift/worker:0.2.0
           command:
             - python
             - -c

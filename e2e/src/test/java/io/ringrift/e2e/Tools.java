@@ -1,6 +1,8 @@
 package io.ringrift.e2e;
 
 import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -15,6 +17,15 @@ public final class Tools {
     public static Path project(String path) {
         // Maven runs the tests of a module in the module's own directory.
         return Path.of("..").toAbsolutePath().normalize().resolve(path);
+    }
+
+    /** The version in the parent pom. */
+    public static String version() {
+        try {
+            return Files.readString(project("pom.xml")).split("</?version>")[1];
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** The Helm 4 program: the one that e2e/kube builds, else the one on the PATH. */

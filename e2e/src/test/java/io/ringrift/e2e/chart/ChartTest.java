@@ -195,9 +195,9 @@ class ChartTest {
     @Test
     void takesImagesFromValues() {
         var byDefault = Rendered.of("");
-        assertThat(byDefault.operator().path("image").asText()).isEqualTo("ringrift/operator:0.1.0");
+        assertThat(byDefault.operator().path("image").asText()).isEqualTo("ringrift/operator:" + Tools.version());
         assertThat(byDefault.operator().path("imagePullPolicy").asText()).isEqualTo("IfNotPresent");
-        assertThat(byDefault.env("RINGRIFT_AGENT_IMAGE")).isEqualTo("ringrift/agent:0.1.0");
+        assertThat(byDefault.env("RINGRIFT_AGENT_IMAGE")).isEqualTo("ringrift/agent:" + Tools.version());
 
         String digest = "sha256:" + "0123456789abcdef".repeat(4);
         var ours = Rendered.of("""
