@@ -555,22 +555,22 @@ spec:
                     - "50%"
                     - "100%"
                     description: "How many pods have been switched after each step,\
-                      \ as numbers or percentages; all of them after the last."
+                      \ as numbers from 1 to 9999 or percentages from 1% to 100%;\
+                      \ all of them after the last."
                     items:
                       anyOf:
                       - type: "integer"
                       - type: "string"
                       maxLength: 5
+                      maximum: 9999.0
                       minLength: 1
+                      minimum: 1.0
+                      pattern: "^([1-9][0-9]{0,3}|[1-9][0-9]?%|100%)$"
                       x-kubernetes-int-or-string: true
                     maxItems: 20
                     minItems: 1
                     type: "array"
                     x-kubernetes-list-type: "atomic"
-                    x-kubernetes-validations:
-                    - message: "steps must be numbers of pods such as \"1\" or percentages\
-                        \ from \"1%\" to \"100%\""
-                      rule: "self.all(step, string(step).matches('^([1-9][0-9]{0,3}|[1-9][0-9]?%|100%)$'))"
                   verify:
                     default: "30s"
                     description: "How long the gates watch after each step; less than\

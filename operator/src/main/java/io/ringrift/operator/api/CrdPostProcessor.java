@@ -49,7 +49,7 @@ public final class CrdPostProcessor implements CRDPostProcessor {
         SECTIONS_WITH_DEFAULTS.forEach(section -> addDefault(spec.get(section)));
         property(spec, "consensus", "voterNames").setXKubernetesListType("set");
         property(spec, "rollout", "steps").setXKubernetesListType("atomic");
-        takeWholeNumbers(property(spec, "rollout", "steps").getItems().getSchema());
+        boundStep(property(spec, "rollout", "steps").getItems().getSchema());
         takeWholeNumbers(property(spec, "storage", "size"));
         // Go writes it into every template that it generates, and server-side apply refuses a null that is not allowed.
         property(spec, "template", "metadata")
@@ -118,6 +118,17 @@ public final class CrdPostProcessor implements CRDPostProcessor {
         if (schema.getItems() != null) {
             eachRuleOnce(schema.getItems().getSchema());
         }
+    }
+
+    /**
+     * This is not a CEL rule: before 1.34, the API server ignores maxLength when it estimates the cost of a rule on a
+     * number or string, and refuses the whole CRD.
+     */
+    private static void boundStep(JSONSchemaProps step) {
+        takeWholeNumbers(step);
+        step.setPattern("^([1-9][0-9]{0,3}|[1-9][0-9]?%|100%)$");
+        step.setMinimum(1.0);
+        step.setMaximum(9999.0);
     }
 
     /** What stands without quotes in YAML is a number, and as good as its text. */

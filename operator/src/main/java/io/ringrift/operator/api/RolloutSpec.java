@@ -32,9 +32,8 @@ public record RolloutSpec(
         String verify,
 
         @JsonPropertyDescription(
-                "How many pods have been switched after each step, as numbers or percentages; all of them after the last.")
+                "How many pods have been switched after each step, as numbers from 1 to 9999 or percentages from 1% to 100%; all of them after the last.")
         @Size(min = 1, max = 20) @Default("[\"1\", \"50%\", \"100%\"]")
-        @ValidationRule(value = Rules.STEPS, message = Rules.STEPS_MESSAGE)
         List<@Size(min = 1, max = 5) String> steps,
 
         @JsonPropertyDescription("A step that has not passed its gates after so long is rolled back. At most 24h.")

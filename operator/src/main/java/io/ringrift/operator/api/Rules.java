@@ -22,10 +22,6 @@ final class Rules {
     static final String PROGRESS_DEADLINE_MESSAGE =
             "progressDeadline must be a time greater than 0 and at most 24h, such as 10m";
 
-    static final String STEPS = "self.all(step, string(step).matches('^([1-9][0-9]{0,3}|[1-9][0-9]?%|100%)$'))";
-    static final String STEPS_MESSAGE =
-            "steps must be numbers of pods such as \"1\" or percentages from \"1%\" to \"100%\"";
-
     static final String HOOK_URL = "self.matches('" + HooksSpec.URL_PATTERN + "')";
     static final String HOOK_URL_MESSAGE =
             "must be a URL such as https://ci.example.com/gate, without a user's name and without a fragment";

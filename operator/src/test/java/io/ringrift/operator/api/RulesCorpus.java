@@ -116,7 +116,7 @@ public final class RulesCorpus {
         String suspicion = "swim.suspicionTimeout must be less than swim.failureTimeout";
         String polling = "http.pollInterval must be less than http.suspectAfter, and that less than http.failedAfter";
         String ports = "must be three different ports";
-        String steps = "steps must be numbers of pods such as \"1\" or percentages from \"1%\" to \"100%\"";
+        String steps = "spec.rollout.steps[0] in body should";
         return Stream.of(
                 new Bad("no stage", "{replicas: 3}", "spec.stage: Required value"),
                 new Bad("a stage too high", "{stage: 5}", "spec.stage in body should be less than or equal to 4"),
@@ -310,6 +310,7 @@ public final class RulesCorpus {
                         "{stage: 0, storage: {size: 0}}",
                         "size must be a quantity greater than 0"),
                 new Bad("a step of none as a number", "{stage: 0, rollout: {steps: [0]}}", steps),
+                new Bad("a step of too many as a number", "{stage: 0, rollout: {steps: [10000]}}", steps),
                 new Bad(
                         "a soak in words",
                         "{stage: 0, rollout: {soak: overnight}}",
