@@ -27,7 +27,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The one place where a version stands. Quarkus, QOSDK, JOSDK and Fabric8 go together: docs/adr/0002-java-stack.md. -->
+    <!-- The one place where a version stands. Quarkus, QOSDK, JOSDK and Fabric8 go together: docs/internals/adr/0002-java-stack.md. -->
     <quarkus.version>3.33.2</quarkus.version>
     <quarkus-operator-sdk.version>7.7.3</quarkus-operator-sdk.version>
     <vertx.version>5.2.3</vertx.version>

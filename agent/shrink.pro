@@ -1,5 +1,5 @@
 # What ProGuard leaves of the agent's jar: what is reachable from Main and from what is found by name. Names and code stay as they are,
-# so that a stack trace says what it always said. Why: docs/adr/0014-the-jar-without-what-is-never-used.md.
+# so that a stack trace says what it always said. Why: docs/internals/adr/0014-the-jar-without-what-is-never-used.md.
 -injars target/ringrift-agent-whole.jar(!META-INF/proguard/**)
 -outjars target/ringrift-agent.jar
 -dontoptimize

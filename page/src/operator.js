@@ -23,7 +23,7 @@ const OFTEN_MS = 2_000;
 /** A list of many clusters is long. */
 const MS_A_CLUSTER = 10;
 
-/** As status names them, and in words; in the order in which docs/operations.md explains them. */
+/** As status names them, and in words; in the order in which docs/operate/status.md explains them. */
 const GATES = Object.entries({
   Acknowledged: "acknowledged",
   Modes: "modes",

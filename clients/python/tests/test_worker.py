@@ -366,7 +366,7 @@ SAMPLE = textwrap.dedent(
 )
 MANUAL = (
     "last_checkpoint = lambda name: 0\ntrain_one = lambda epoch: 0.5\n"
-    + ((ROOT / "docs/workers.md").read_text().partition("```python\n")[2].partition("```")[0])
+    + ((ROOT / "docs/use/workers.md").read_text().partition("```python\n")[2].partition("```")[0])
 )
 
 

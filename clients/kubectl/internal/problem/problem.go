@@ -3,7 +3,7 @@ package problem
 
 import "fmt"
 
-// Exit codes. They are part of the interface: docs/kubectl.md and --help list them.
+// Exit codes. They are part of the interface: docs/operate/kubectl.md and --help list them.
 const (
 	Failed      = 1
 	Usage       = 2

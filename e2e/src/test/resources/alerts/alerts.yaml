@@ -1,5 +1,5 @@
 # What promtool holds the chart's rules to: a healthy cluster is quiet, and each alert fires for its fault, and for the time that it waits not before.
-# The series are those of docs/metrics.md, as Prometheus stores them: with the labels of a PodMonitor and of the chart's ServiceMonitor.
+# The series are those of docs/reference/metrics.md, as Prometheus stores them: with the labels of a PodMonitor and of the chart's ServiceMonitor.
 rule_files: [rules.yaml]
 evaluation_interval: 30s
 tests:

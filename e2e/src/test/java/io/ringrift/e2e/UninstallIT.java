@@ -68,7 +68,7 @@ class UninstallIT {
                 .untilAsserted(() -> assertThat(cluster.objects()).contains("service/mine"));
         assertThat(cluster.lives()).isEqualTo(lives);
 
-        // As docs/releases.md says.
+        // As docs/internals/releases.md says.
         kubernetes
                 .kubectl(
                         "delete",

@@ -2,7 +2,7 @@ package io.ringrift.agent.consensus;
 
 /**
  * Which numbers epochs get: Bully's are odd, Raft's even. A leader that Raft elected and one of Bully's may each be unable to hear of the other (a
- * roll-out that reaches one side of a partition); so they can never hold the same epoch. See docs/adr/0003.
+ * roll-out that reaches one side of a partition); so they can never hold the same epoch. See docs/internals/adr/0003.
  */
 public final class Epochs {
     /** Epochs stay exact in JSON. */

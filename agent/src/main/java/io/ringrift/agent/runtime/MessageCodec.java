@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Agents' messages as JSON, as docs/protocol.md has them. Of what a newer agent says, unknown fields are passed over, unknown constants read as the most
+ * Agents' messages as JSON, as docs/internals/protocol.md has them. Of what a newer agent says, unknown fields are passed over, unknown constants read as the most
  * cautious one that is known, and an unknown type says that its sender lives; anything else that is not as it should be makes the message no message.
  */
 public final class MessageCodec {

@@ -6,7 +6,7 @@ import io.ringrift.agent.consensus.raft.VoterStatus;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 
-/** What every message tells of its sender's part in the Raft group, as JSON: {@code from.raft} in docs/protocol.md. */
+/** What every message tells of its sender's part in the Raft group, as JSON: {@code from.raft} in docs/internals/protocol.md. */
 final class VoterCodec {
     private VoterCodec() {}
 

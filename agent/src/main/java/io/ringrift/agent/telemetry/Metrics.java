@@ -22,7 +22,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What {@code /metrics} shows; docs/metrics.md says what each means. Gauges read the view when they are scraped, counters are fed by events.
+ * What {@code /metrics} shows; docs/reference/metrics.md says what each means. Gauges read the view when they are scraped, counters are fed by events.
  * Every label has a bounded set of values. Safe for use from any thread.
  */
 public final class Metrics {

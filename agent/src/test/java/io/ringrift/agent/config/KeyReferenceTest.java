@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The table of keys is complete, fits what is built from it, and stands in the documentation word for word. */
 class KeyReferenceTest {
-    private static final Path DOCUMENTATION = Path.of("../docs/configuration.md");
+    private static final Path DOCUMENTATION = Path.of("../docs/reference/configuration.md");
 
     @Test
     void theDocumentationHoldsThisTable() throws IOException {

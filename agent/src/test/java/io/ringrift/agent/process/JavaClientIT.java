@@ -216,7 +216,7 @@ class JavaClientIT {
     /** What people copy, as they run it. */
     @Test
     void theManualsWorkerWorksUntilItIsToldToEnd() throws Exception {
-        String program = Files.readString(Path.of("../docs/workers.md"))
+        String program = Files.readString(Path.of("../docs/use/java.md"))
                 .split("```java\n")[1]
                 .split("```")[0];
         Path source = Files.writeString(root.resolve("Train.java"), program);

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples of docs/state.md do what stands below each, at an agent that does not lead. */
+/** The examples of docs/use/state.md do what stands below each, at an agent that does not lead. */
 class StateExamplesIT {
     private static final Pattern BLOCK = Pattern.compile("```(sh|json)\\n(.*?)```", Pattern.DOTALL);
     private static final String TOKEN = "a-token-of-enough-characters";
@@ -32,7 +32,7 @@ class StateExamplesIT {
 
     @Test
     void everyExampleOfTheDocumentationWorks() throws Exception {
-        List<Example> examples = examples(Files.readString(Path.of("..", "docs", "state.md")));
+        List<Example> examples = examples(Files.readString(Path.of("..", "docs/use/state.md")));
         Map<String, String> environment = new HashMap<>(AgentCluster.THREE_VOTERS);
         environment.put("RINGRIFT_CLUSTER_AUTH_TOKEN", TOKEN);
         try (AgentCluster cluster = new AgentCluster(root, 4, environment)) {

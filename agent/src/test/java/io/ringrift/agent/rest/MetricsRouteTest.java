@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What Prometheus gets is what docs/metrics.md promises of the agent; of the operator a test there does. */
+/** What Prometheus gets is what docs/reference/metrics.md promises of the agent; of the operator a test there does. */
 class MetricsRouteTest {
     private static final Pattern DOCUMENTED =
             Pattern.compile("^\\| `(ringrift_(?!cluster_|operator_)\\w+)", Pattern.MULTILINE);
@@ -46,7 +46,7 @@ class MetricsRouteTest {
                     .map(line -> line.split(" ")[2])
                     .collect(Collectors.toCollection(TreeSet::new));
             Set<String> documented = DOCUMENTED
-                    .matcher(Files.readString(Path.of("..", "docs", "metrics.md")))
+                    .matcher(Files.readString(Path.of("..", "docs/reference/metrics.md")))
                     .results()
                     .map(found -> found.group(1))
                     .collect(Collectors.toCollection(TreeSet::new));

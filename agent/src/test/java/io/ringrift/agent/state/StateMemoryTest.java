@@ -26,7 +26,7 @@ class StateMemoryTest {
         return next;
     }
 
-    /** As the table in docs/state.md has it; a heap is a little smaller than what Java is told. */
+    /** As the table in docs/use/state.md has it; a heap is a little smaller than what Java is told. */
     @Test
     void theRoomFollowsTheHeap() {
         long[][] table = {{30, 11}, {62, 24}, {190, 24}, {254, 39}, {510, 103}, {1_022, 231}, {2_250, 512}, {9_000, 512}

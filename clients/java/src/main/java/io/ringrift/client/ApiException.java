@@ -3,7 +3,7 @@ package io.ringrift.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
-/** An agent's refusal. {@code docs/state.md} says of each code what to do about it. */
+/** An agent's refusal. {@code docs/use/state.md} says of each code what to do about it. */
 public final class ApiException extends RingRiftException {
     private static final long serialVersionUID = 1;
 

@@ -128,7 +128,7 @@ class AlertsTest {
 
     @Test
     void askForMetricsAndLabelsThatThereAre() throws IOException {
-        Map<String, Set<String>> documented = Files.readString(Tools.project("docs/metrics.md"))
+        Map<String, Set<String>> documented = Files.readString(Tools.project("docs/reference/metrics.md"))
                 .lines()
                 .filter(line -> line.startsWith("| `ringrift_"))
                 .map(line -> line.split(" *\\| *"))
@@ -148,7 +148,7 @@ class AlertsTest {
         assertThat(unknown).isEmpty();
     }
 
-    /** Those of a line of docs/metrics.md, and those by which Prometheus tells clusters and pods apart. */
+    /** Those of a line of docs/reference/metrics.md, and those by which Prometheus tells clusters and pods apart. */
     private static Set<String> labels(String[] cells) {
         String own = cells[cells.length - 2].replaceFirst(":.*", "");
         return Stream.concat(

@@ -53,6 +53,20 @@ final class Promises {
         return Files.readString(tree.resolve(file));
     }
 
+    /** Released trees have all pages directly in docs/. */
+    private String reference(String page) {
+        return Files.isDirectory(tree.resolve("docs/reference")) ? "docs/reference/" + page : "docs/" + page;
+    }
+
+    private List<String> pagesOfAnnotations() throws IOException {
+        try (Stream<Path> files = Files.walk(tree.resolve("docs"))) {
+            return files.map(file -> tree.relativize(file).toString())
+                    .filter(page -> page.matches("docs/(operations|operate/.*)\\.md")
+                            || page.equals(reference("resource.md")))
+                    .toList();
+        }
+    }
+
     private JsonNode document(String file) throws IOException {
         return reader.unmarshal(text(file), JsonNode.class);
     }
@@ -103,7 +117,7 @@ final class Promises {
 
     private Set<String> configuration() throws IOException {
         Set<String> lines = new TreeSet<>();
-        for (String[] row : rows("docs/configuration.md", 5)) {
+        for (String[] row : rows(reference("configuration.md"), 5)) {
             for (String key : row[0].split(", alias ")) {
                 lines.add(key + " is " + row[1] + " where it is not set");
                 lines.add(key + " takes " + row[2]);
@@ -115,7 +129,7 @@ final class Promises {
 
     private Set<String> metrics() throws IOException {
         Set<String> lines = new TreeSet<>();
-        for (String[] row : rows("docs/metrics.md", 4)) {
+        for (String[] row : rows(reference("metrics.md"), 4)) {
             String name = row[0] + " (" + row[1] + ")";
             lines.add(name);
             // "route, method" are labels, "state: alive, failed" is one with its values.
@@ -168,7 +182,7 @@ final class Promises {
                             lines.add(name + " column " + column.path("name").asText() + " "
                                     + column.path("jsonPath").asText()));
         }
-        for (String page : List.of("docs/operations.md", "docs/resource.md")) {
+        for (String page : pagesOfAnnotations()) {
             OWN_NAME.matcher(text(page)).results().forEach(name -> lines.add("annotation or label " + name.group()));
         }
         // Kubernetes' own.

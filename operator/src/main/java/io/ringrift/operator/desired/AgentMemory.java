@@ -7,7 +7,7 @@ import java.math.BigDecimal;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** What of an agent's memory is Java's heap, from which the limit of the replicated state follows: docs/state.md has the table. */
+/** What of an agent's memory is Java's heap, from which the limit of the replicated state follows: docs/use/state.md has the table. */
 final class AgentMemory {
     /** An agent takes 60 at rest. In MiB, as all here. */
     static final long LEAST = 64;

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 /**
  * The steps of a move up, and who runs what in each of them. A stage of membership is tried by a few members first. What changes
  * consensus, a stage or the voters, reaches everybody in two phases: in the first all is made ready and nothing is decided by it, in the
- * second it decides. See docs/adr/0008.
+ * second it decides. See docs/internals/adr/0008.
  */
 final class Ascent {
     /**

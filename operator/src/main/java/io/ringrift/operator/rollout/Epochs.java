@@ -2,7 +2,7 @@ package io.ringrift.operator.rollout;
 
 /**
  * Where a cluster begins to count epochs whose agents have all forgotten theirs: at (generation - 1) x 1,000,000, for the generation of the
- * configuration that they find. So that no epoch is ever used twice, the generation has to stay ahead of the epochs. See docs/adr/0003.
+ * configuration that they find. So that no epoch is ever used twice, the generation has to stay ahead of the epochs. See docs/internals/adr/0003.
  */
 public final class Epochs {
     /** As the agents count. */

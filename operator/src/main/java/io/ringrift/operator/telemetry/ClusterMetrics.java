@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The metrics of every cluster, with the labels {@code namespace} and {@code name}; docs/metrics.md says what each means. A scrape asks nobody: it puts into
+ * The metrics of every cluster, with the labels {@code namespace} and {@code name}; docs/reference/metrics.md says what each means. A scrape asks nobody: it puts into
  * words what the operator knows anyhow. Only an operator that leads knows anything. May be called from any thread.
  */
 public final class ClusterMetrics extends Collector {

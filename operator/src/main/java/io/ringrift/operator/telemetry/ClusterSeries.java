@@ -20,7 +20,7 @@ final class ClusterSeries {
     private static final List<String> WORK =
             List.of("pending", "claimed", "running", "completed", "failed", "cancelled");
 
-    /** In the order of docs/metrics.md. */
+    /** In the order of docs/reference/metrics.md. */
     enum Family {
         STAGE("stage", "The stage that runs."),
         WANTED_STAGE("wanted_stage", "The stage that the resource asks for."),

@@ -11,10 +11,10 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** docs/resource.md is what the CRD says, for people who read rather than explain. */
+/** docs/reference/resource.md is what the CRD says, for people who read rather than explain. */
 class CrdReferenceTest {
     private static final Path CRD = Path.of("..", "crds", "ringriftclusters.ringrift.io.yaml");
-    private static final Path REFERENCE = Path.of("..", "docs", "resource.md");
+    private static final Path REFERENCE = Path.of("..", "docs/reference/resource.md");
     private static final String HEAD = """
             # The custom resource
 

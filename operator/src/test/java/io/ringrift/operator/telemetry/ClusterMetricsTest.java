@@ -161,7 +161,7 @@ class ClusterMetricsTest {
     @Test
     void everyMetricIsDocumentedAndEveryDocumentedOneIsThere() throws IOException {
         Set<String> documented = DOCUMENTED
-                .matcher(Files.readString(Path.of("..", "docs", "metrics.md")))
+                .matcher(Files.readString(Path.of("..", "docs/reference/metrics.md")))
                 .results()
                 .map(found -> found.group(1))
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -169,7 +169,7 @@ class ClusterMetricsTest {
                 .containsExactlyInAnyOrderElementsOf(documented);
     }
 
-    /** What a scrape costs stands in docs/metrics.md; a JVM that has just begun takes several times that. */
+    /** What a scrape costs stands in docs/reference/metrics.md; a JVM that has just begun takes several times that. */
     @Test
     void aThousandClustersAreScrapedInAMoment() {
         for (int number = 0; number < 1_000; number++) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * What a run that has just started may not promise yet: it does not know which leases its former run granted. It abstains until none can be
- * left, or until every other member has spoken to it and told of none. See docs/adr/0003.
+ * left, or until every other member has spoken to it and told of none. See docs/internals/adr/0003.
  */
 final class Abstention {
     private final Situation situation;

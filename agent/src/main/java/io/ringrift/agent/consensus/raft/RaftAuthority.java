@@ -13,7 +13,7 @@ import java.util.Optional;
  * Turns "this peer leads in Raft" into "this node leads the cluster under an epoch", and back. Three things have to hold before a node that Raft
  * elected acts: the entry that assigns the epoch is applied, so that the log takes commands of nobody else; enough members have
  * promised the epoch, so that no leader of Bully's acts beside it; and so much time has passed that a former leader's lease has
- * run out. See docs/adr/0005.
+ * run out. See docs/internals/adr/0005.
  *
  * <p>Pure: reports and the time go in, orders and messages come out. Not thread-safe.
  */

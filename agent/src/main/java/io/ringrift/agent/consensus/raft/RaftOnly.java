@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * Whether the members are known to run Raft alone, so that nobody is elected by Bully and a leader that Raft elected needs no promises of theirs.
- * The disk keeps it, because a run that has just started and hears nobody would otherwise have to guess. See docs/adr/0005.
+ * The disk keeps it, because a run that has just started and hears nobody would otherwise have to guess. See docs/internals/adr/0005.
  *
  * <p>Pure. Not thread-safe.
  */

@@ -6,7 +6,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
-/** Packets on the wire: header, view hash, message, updates. Stateless; see {@code docs/swim-wire.md}. */
+/** Packets on the wire: header, view hash, message, updates. Stateless; see {@code docs/internals/swim-wire.md}. */
 final class PacketCodec {
     private static final int LARGEST_ENTRY = 160;
 

@@ -1,7 +1,7 @@
 package io.ringrift.agent.membership.swim;
 
 /**
- * The numbers of the wire format, {@code docs/swim-wire.md}. A number once given is never given anew.
+ * The numbers of the wire format, {@code docs/internals/swim-wire.md}. A number once given is never given anew.
  *
  * <p>Every packet begins with a header of {@value #HEADER} bytes that is never encrypted: magic, version, type, flags, cluster
  * tag, source instance, destination instance.

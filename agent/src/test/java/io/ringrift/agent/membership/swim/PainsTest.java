@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The table in docs/swim.md of what users of others reported, against the tests that it names. */
+/** The table in docs/internals/swim.md of what users of others reported, against the tests that it names. */
 class PainsTest {
-    private static final Path PAGE = Path.of("..", "docs", "swim.md");
+    private static final Path PAGE = Path.of("..", "docs/internals/swim.md");
 
     @Test
     void everyTestThatTheTableNamesExists() throws IOException {

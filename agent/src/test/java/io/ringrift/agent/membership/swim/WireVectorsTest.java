@@ -19,9 +19,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The packets in docs/swim-wire.md, byte by byte: the page is the norm, and this is what holds the code to it. */
+/** The packets in docs/internals/swim-wire.md, byte by byte: the page is the norm, and this is what holds the code to it. */
 class WireVectorsTest {
-    private static final Path PAGE = Path.of("..", "docs", "swim-wire.md");
+    private static final Path PAGE = Path.of("..", "docs/internals/swim-wire.md");
     private static final int TAG = Swim.clusterTag("default/demo");
     private static final long HASH = 0x1122_3344_5566_7788L;
 
