@@ -74,7 +74,8 @@ class OperatorArchitectureTest {
                             && call.getName().startsWith("patch");
                 }
             })
-            .because("it may hide an edit of the spec that arrives at the same moment: docs/internals/adr/0002-java-stack.md");
+            .because(
+                    "it may hide an edit of the spec that arrives at the same moment: docs/internals/adr/0002-java-stack.md");
 
     @ArchTest
     static final ArchRule nothingGoesInCircles =

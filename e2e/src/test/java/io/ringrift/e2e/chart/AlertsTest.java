@@ -6,12 +6,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ringrift.e2e.Command;
 import io.ringrift.e2e.Tools;
+import io.ringrift.e2e.docs.Markdown;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -62,11 +62,7 @@ class AlertsTest {
 
     @Test
     void sayHowBadItIsOfWhichClusterAndWhatToDo() throws IOException {
-        Set<String> headings = Files.readString(Tools.project("docs/on-call.md"))
-                .lines()
-                .filter(line -> line.startsWith("#"))
-                .map(AlertsTest::anchor)
-                .collect(Collectors.toSet());
+        Set<String> headings = Markdown.read(Tools.project("docs/on-call.md")).anchors();
         assertThat(alerts(ALERTS)).hasSizeGreaterThan(10).allSatisfy(alert -> {
             JsonNode annotations = alert.path("annotations");
             assertThat(alert.at("/labels/severity").asText()).isIn("critical", "warning");
@@ -84,14 +80,6 @@ class AlertsTest {
                 .allSatisfy(
                         alert -> assertThat(alert.at("/annotations/runbook_url").asText())
                                 .startsWith("https://wiki.example.com/ringrift#"));
-    }
-
-    /** As GitHub and GitLab make it of a heading. */
-    private static String anchor(String heading) {
-        return heading.replaceFirst("^#+ ", "")
-                .toLowerCase(Locale.ROOT)
-                .replaceAll("[^a-z0-9 _-]", "")
-                .replace(' ', '-');
     }
 
     @Test

@@ -61,8 +61,8 @@ final class Promises {
     private List<String> pagesOfAnnotations() throws IOException {
         try (Stream<Path> files = Files.walk(tree.resolve("docs"))) {
             return files.map(file -> tree.relativize(file).toString())
-                    .filter(page -> page.matches("docs/(operations|operate/.*)\\.md")
-                            || page.equals(reference("resource.md")))
+                    .filter(page ->
+                            page.matches("docs/(operations|operate/.*)\\.md") || page.equals(reference("resource.md")))
                     .toList();
         }
     }
