@@ -1,11 +1,11 @@
 # What one would run for years: durable Raft logs, five voters that survive the loss of two, spread over zones, resources
-# from measurements of one's own. It starts at stage 0 like every cluster; raise the stage one by one.
+# from measurements of one's own. A new cluster starts at its stage; `rollout` applies when the stage is raised later.
 apiVersion: ringrift.io/v1alpha1
 kind: RingRiftCluster
 metadata:
   name: production
 spec:
-  stage: 0
+  stage: 4
   replicas: 9
   agent:
     resources:

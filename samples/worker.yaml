@@ -1,8 +1,8 @@
 # Three workers in Python that share work and survive their own death. Their image has to be there first. On the cluster of `make demo`:
 #   hack/images worker && hack/cluster load demo target/images/worker.tar
 # On any other, push it to a registry that its nodes pull from, and write that name below: docker build -t REGISTRY/worker:0.2.0 clients/python
-# Once `kubectl get rrc worker` shows stage 4, after about three minutes, hand in work and watch it. Delete the pod that does it: another one goes on
-# where it was.
+# After `kubectl wait --for=condition=Ready rrc/worker --timeout=2m`, add work and watch it. Delete the pod that runs it: another one
+# continues from the last checkpoint.
 #   kubectl exec worker-0 -c worker -- ringrift work add count '{"to": 300}' --max-attempts 100
 #   kubectl exec worker-0 -c worker -- ringrift work list
 apiVersion: ringrift.io/v1alpha1
@@ -12,10 +12,6 @@ metadata:
 spec:
   stage: 4
   replicas: 3
-  rollout:
-    # No waiting for 24 healthy hours before each stage, nor for 30 seconds after each step: one wants to see it work. Leave both out elsewhere.
-    soak: 0s
-    verify: 10s
   template:
     metadata:
       labels:
