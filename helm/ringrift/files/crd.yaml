@@ -62,10 +62,11 @@ spec:
     name: "v1alpha1"
     schema:
       openAPIV3Schema:
-        description: "A cluster of workers that know who is alive and agree on a leader."
+        description: "A cluster of workers with failure detection, a leader and replicated\
+          \ state."
         properties:
           spec:
-            description: "What the user wants. Everything but stage has a default."
+            description: "The desired state. Only stage is required."
             properties:
               agent:
                 default:
@@ -73,16 +74,16 @@ spec:
                 description: "The sidecar's image, resources and log level."
                 properties:
                   image:
-                    description: "Image of the agent. Unset: the one that the operator\
-                      \ brought when it first saw this cluster; an upgrade of the\
-                      \ operator changes it for no existing cluster."
+                    description: "The agent's image. Default: the image that the operator\
+                      \ had when it first saw this cluster. Upgrading the operator\
+                      \ does not change it."
                     maxLength: 500
                     minLength: 1
                     type: "string"
                   imagePullPolicy:
-                    description: "When the agent's image is pulled: Always, IfNotPresent\
-                      \ or Never. Unset: what the operator was installed with, IfNotPresent\
-                      \ unless the chart says another."
+                    description: "Pull policy of the agent's image: Always, IfNotPresent\
+                      \ or Never. Default: the chart's agent.imagePullPolicy, or else\
+                      \ IfNotPresent."
                     enum:
                     - "Always"
                     - "IfNotPresent"
@@ -90,8 +91,8 @@ spec:
                     type: "string"
                   logLevel:
                     default: "INFO"
-                    description: "From which level on the agents log: TRACE, DEBUG,\
-                      \ INFO, WARN or ERROR. Takes effect without a restart."
+                    description: "The lowest level that agents log: TRACE, DEBUG,\
+                      \ INFO, WARN or ERROR. A change needs no restart."
                     enum:
                     - "DEBUG"
                     - "ERROR"
@@ -100,9 +101,9 @@ spec:
                     - "WARN"
                     type: "string"
                   resources:
-                    description: "CPU and memory of the agent's container. Unset:\
-                      \ 100m and 96Mi requested, 256Mi at most. What the replicated\
-                      \ state may hold follows from the limit of memory."
+                    description: "CPU and memory of the agent's container. Default:\
+                      \ requests of 100m and 96Mi, and a limit of 256Mi. The memory\
+                      \ limit sets the size limit of the replicated state."
                     properties:
                       claims:
                         items:
@@ -143,12 +144,11 @@ spec:
                         type: "object"
                     type: "object"
                   securityContext:
-                    description: "Security context of the agent's container: what\
-                      \ is set here replaces the operator's, field by field. Unset:\
-                      \ the restricted pod security standard, a root file system that\
-                      \ cannot be written, and the user ids that the template sets\
-                      \ for the pod, else 10001; on OpenShift those that the namespace\
-                      \ assigns."
+                    description: "Security context of the agent's container. Each\
+                      \ field set here replaces the operator's. Default: the restricted\
+                      \ pod security standard, a read-only root file system, and the\
+                      \ user ids of the pod template, or else 10001. On OpenShift\
+                      \ the namespace assigns the ids."
                     properties:
                       allowPrivilegeEscalation:
                         type: "boolean"
@@ -215,21 +215,22 @@ spec:
                 type: "object"
               awaitReadiness:
                 default: true
-                description: "False where your containers are not meant to be ready\
-                  \ all the time, such as standbys that are ready only while they\
-                  \ lead. The status and the replacing of pods then count a pod as\
-                  \ ready once its agent is ready and all its containers have started."
+                description: "Set it to false if your containers are unready on purpose,\
+                  \ such as standbys that are ready only while they lead. The status\
+                  \ and pod replacement then count a pod as ready once its agent is\
+                  \ ready and all its containers have started."
                 type: "boolean"
               consensus:
                 default:
                   profile: "default"
                   recoveryGeneration: 0
                   shadow: false
-                description: "How a leader is agreed on."
+                description: "Leader election and Raft."
                 properties:
                   mode:
-                    description: "Who decides leadership: bully, raft, or hybrid (Raft\
-                      \ first, Bully as fallback). Set, it wins over the stage."
+                    description: "The protocol that elects the leader: bully, raft,\
+                      \ or hybrid (Raft with Bully as fallback). If set, it overrides\
+                      \ the stage."
                     enum:
                     - "bully"
                     - "hybrid"
@@ -237,9 +238,9 @@ spec:
                     type: "string"
                   profile:
                     default: "default"
-                    description: "Raft's election timers: default (75-150 ms, and\
-                      \ up to 1 s while voters hear each other late), or fixed: steady\
-                      \ (150-300 ms) or throttled (500-1000 ms)."
+                    description: "Raft's election timeouts: default (75-150 ms, rising\
+                      \ to 1 s while heartbeats arrive late), steady (150-300 ms)\
+                      \ or throttled (500-1000 ms)."
                     enum:
                     - "default"
                     - "steady"
@@ -247,9 +248,9 @@ spec:
                     type: "string"
                   recoveryGeneration:
                     default: 0
-                    description: "Raised by hand after a majority of the voters' disks\
-                      \ is lost: Raft goes on from the newest log that is left. Never\
-                      \ lowered."
+                    description: "Raise this after a majority of the voters' disks\
+                      \ is lost. Raft then continues from the newest remaining log.\
+                      \ It cannot be lowered."
                     minimum: 0.0
                     type: "integer"
                     x-kubernetes-validations:
@@ -257,12 +258,12 @@ spec:
                       rule: "self >= oldSelf"
                   shadow:
                     default: false
-                    description: "Run Raft beside Bully to measure it; it decides\
-                      \ nothing."
+                    description: "Runs Raft beside Bully for measurement only. Raft\
+                      \ then decides nothing."
                     type: "boolean"
                   voterNames:
-                    description: "Which members vote in Raft, by pod name (demo-0,\
-                      \ demo-1 ...): an odd number of them, at most 15."
+                    description: "The Raft voters by pod name (demo-0, demo-1 ...):\
+                      \ an odd number of names, at most 15."
                     items:
                       maxLength: 63
                       minLength: 1
@@ -275,10 +276,10 @@ spec:
                         \ 3, 5 ...)"
                       rule: "self.size() % 2 == 1"
                   voters:
-                    description: "How many members vote in Raft: odd, at most replicas\
-                      \ and at most 15; those with the lowest ordinals. Unset: as\
-                      \ many as voterNames, else the largest odd number that is at\
-                      \ most 3 and at most replicas."
+                    description: "The number of Raft voters: odd, at most replicas\
+                      \ and at most 15. The pods with the lowest ordinals vote. Default:\
+                      \ the number of voterNames, or else 3, or 1 if there are fewer\
+                      \ than 3 replicas."
                     maximum: 15.0
                     minimum: 0.0
                     type: "integer"
@@ -294,10 +295,10 @@ spec:
                     \ == self.voterNames.size()"
               disruptionBudget:
                 default: true
-                description: "A PodDisruptionBudget that keeps a majority of the agents\
-                  \ while nodes are drained. False where you have a budget of your\
-                  \ own for these pods: Kubernetes evicts no pod that two budgets\
-                  \ select."
+                description: "Creates a PodDisruptionBudget that keeps a majority\
+                  \ of the agents running while nodes are drained. Set it to false\
+                  \ if you have your own budget for these pods: Kubernetes evicts\
+                  \ no pod that two budgets select."
                 type: "boolean"
               membership:
                 default:
@@ -307,19 +308,19 @@ spec:
                     suspectAfter: "45s"
                   profile: "default"
                   shadow: false
-                description: "How it is found out who is alive."
+                description: "Failure detection."
                 properties:
                   http:
                     default:
                       failedAfter: "75s"
                       pollInterval: "15s"
                       suspectAfter: "45s"
-                    description: "HTTP polling's times."
+                    description: "The interval and timeouts of HTTP polling."
                     properties:
                       failedAfter:
                         default: "75s"
-                        description: "A peer that was not heard for so long is failed.\
-                          \ At most 10m."
+                        description: "A peer is FAILED after this much silence. At\
+                          \ most 10m."
                         maxLength: 16
                         type: "string"
                         x-kubernetes-validations:
@@ -330,8 +331,8 @@ spec:
                             \ <= duration('10m')"
                       pollInterval:
                         default: "15s"
-                        description: "Time between two polls of one peer; less than\
-                          \ suspectAfter. More than 0, at most 10m."
+                        description: "The time between two polls of a peer: more than\
+                          \ 0, at most 10m, and less than suspectAfter."
                         maxLength: 16
                         type: "string"
                         x-kubernetes-validations:
@@ -342,8 +343,8 @@ spec:
                             \ <= duration('10m')"
                       suspectAfter:
                         default: "45s"
-                        description: "A peer that was not heard for so long is suspected;\
-                          \ less than failedAfter."
+                        description: "A peer is SUSPECTED after this much silence.\
+                          \ Must be less than failedAfter."
                         maxLength: 16
                         type: "string"
                         x-kubernetes-validations:
@@ -354,9 +355,9 @@ spec:
                             \ <= duration('10m')"
                     type: "object"
                   mode:
-                    description: "Who is asked whether a member lives: http, swim,\
-                      \ or hybrid (SWIM first, HTTP polling as fallback). Set, it\
-                      \ wins over the stage: the emergency lever."
+                    description: "The failure detector: http, swim, or hybrid (SWIM\
+                      \ with HTTP polling as fallback). If set, it overrides the stage\
+                      \ at once, which is meant for emergencies."
                     enum:
                     - "http"
                     - "hybrid"
@@ -364,9 +365,9 @@ spec:
                     type: "string"
                   profile:
                     default: "default"
-                    description: "SWIM's times: default (failed after 5s, suspected\
-                      \ for 3s, ping every 1s), fast (3s, 2s, 500ms) or low-bandwidth\
-                      \ (10s, 5s, 2s). A time set under swim wins."
+                    description: "SWIM's failure timeout, suspicion timeout and ping\
+                      \ interval: default (5s, 3s, 1s), fast (3s, 2s, 500ms) or low-bandwidth\
+                      \ (10s, 5s, 2s). Values under swim override it."
                     enum:
                     - "default"
                     - "fast"
@@ -374,16 +375,15 @@ spec:
                     type: "string"
                   shadow:
                     default: false
-                    description: "Run SWIM beside HTTP polling to measure it; it decides\
-                      \ nothing."
+                    description: "Runs SWIM beside HTTP polling for measurement only.\
+                      \ SWIM then decides nothing."
                     type: "boolean"
                   swim:
-                    description: "SWIM's times and numbers one by one, where the profile\
-                      \ does not fit."
+                    description: "Single SWIM settings that override the profile."
                     properties:
                       failureTimeout:
-                        description: "From the first missed ping to FAILED, at most.\
-                          \ More than 0, at most 10m."
+                        description: "The longest time from the first missed ping\
+                          \ to FAILED. More than 0, at most 10m."
                         maxLength: 16
                         type: "string"
                         x-kubernetes-validations:
@@ -393,14 +393,14 @@ spec:
                             \ && duration(self) > duration('0s') && duration(self)\
                             \ <= duration('10m')"
                       maxTransmissions:
-                        description: "How often an update is gossiped on by one agent:\
+                        description: "How many times one agent gossips an update:\
                           \ 1 to 100."
                         maximum: 100.0
                         minimum: 1.0
                         type: "integer"
                       pingInterval:
-                        description: "Time between two pings of one agent. More than\
-                          \ 0, at most 10m."
+                        description: "The time between two pings by one agent. More\
+                          \ than 0, at most 10m."
                         maxLength: 16
                         type: "string"
                         x-kubernetes-validations:
@@ -410,14 +410,14 @@ spec:
                             \ && duration(self) > duration('0s') && duration(self)\
                             \ <= duration('10m')"
                       pingRequestGroupSize:
-                        description: "How many members are asked to probe one that\
-                          \ did not answer: 1 to 10."
+                        description: "How many members are asked to ping a member\
+                          \ that did not answer: 1 to 10."
                         maximum: 10.0
                         minimum: 1.0
                         type: "integer"
                       suspicionTimeout:
-                        description: "How long a member is suspected before it is\
-                          \ failed; less than failureTimeout."
+                        description: "How long a member is SUSPECTED before it is\
+                          \ FAILED. Must be less than failureTimeout."
                         maxLength: 16
                         type: "string"
                         x-kubernetes-validations:
@@ -448,13 +448,13 @@ spec:
                   http: 8770
                   raft: 4321
                   swim: 7947
-                description: "The agents' ports. Fixed, unless status.correctable\
+                description: "The agents' ports. Immutable unless status.correctable\
                   \ lists them."
                 properties:
                   http:
                     default: 8770
-                    description: "TCP port of the agents' REST API, polling, metrics\
-                      \ and health."
+                    description: "TCP port of the REST API, polling, metrics and health\
+                      \ checks."
                     maximum: 65535.0
                     minimum: 1.0
                     type: "integer"
@@ -466,7 +466,7 @@ spec:
                     type: "integer"
                   swim:
                     default: 7947
-                    description: "UDP port of SWIM's gossip."
+                    description: "UDP port of SWIM."
                     maximum: 65535.0
                     minimum: 1.0
                     type: "integer"
@@ -478,8 +478,8 @@ spec:
                     \ != self.raft"
               replicas:
                 default: 3
-                description: "Number of members (pods), 1 to 1000. With workloadRef\
-                  \ it means nothing: the members are the workload's pods."
+                description: "The number of members (pods), 1 to 1000. Ignored with\
+                  \ workloadRef, because the workload's pods are the members."
                 maximum: 1000.0
                 minimum: 1.0
                 type: "integer"
@@ -493,20 +493,20 @@ spec:
                   - "50%"
                   - "100%"
                   verify: "30s"
-                description: "How the cluster walks from stage to stage."
+                description: "How the operator changes the stage."
                 properties:
                   automaticRollback:
                     default: true
-                    description: "Go back to the last good stage when a gate fails.\
-                      \ False: hold there, degraded."
+                    description: "Returns to the last good stage when a gate fails.\
+                      \ If false, the cluster stays where it is and is Degraded."
                     type: "boolean"
                   hooks:
-                    description: "Gates and listeners of your own."
+                    description: "Webhooks: your own gate, and a receiver of Events."
                     properties:
                       events:
-                        description: "URL that gets each Event of this resource as\
-                          \ JSON, by POST, once. Its host must be among the chart's\
-                          \ hooks.hosts."
+                        description: "A URL that receives each Event of this resource\
+                          \ once, as JSON in a POST. The chart's hooks.hosts must\
+                          \ list the host."
                         maxLength: 1000
                         type: "string"
                         x-kubernetes-validations:
@@ -515,9 +515,9 @@ spec:
                           rule: "self.matches('^https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?([/?][^\
                             \ #]*)?$')"
                       gate:
-                        description: "URL that has to answer GET with 2xx before each\
-                          \ step up; until it does, the roll-out stands where it is.\
-                          \ Its host must be among the chart's hooks.hosts."
+                        description: "A URL that must answer GET with 2xx before each\
+                          \ step up. The roll-out waits until it does. The chart's\
+                          \ hooks.hosts must list the host."
                         maxLength: 1000
                         type: "string"
                         x-kubernetes-validations:
@@ -528,7 +528,7 @@ spec:
                     type: "object"
                   progressDeadline:
                     default: "10m"
-                    description: "A step that has not passed its gates after so long\
+                    description: "A step that has not passed its gates in this time\
                       \ is rolled back. At most 24h."
                     maxLength: 24
                     type: "string"
@@ -540,8 +540,8 @@ spec:
                         \ duration('24h')"
                   soak:
                     default: "24h"
-                    description: "How long the present stage must have been healthy\
-                      \ before going up. 0s: at once. At most 720h."
+                    description: "How long the current stage must be healthy before\
+                      \ the next one starts. 0s means no wait. At most 720h."
                     maxLength: 24
                     type: "string"
                     x-kubernetes-validations:
@@ -554,9 +554,9 @@ spec:
                     - "1"
                     - "50%"
                     - "100%"
-                    description: "How many pods have been switched after each step,\
-                      \ as numbers from 1 to 9999 or percentages from 1% to 100%;\
-                      \ all of them after the last."
+                    description: "The total number of switched pods after each step:\
+                      \ numbers from 1 to 9999, or percentages from 1% to 100%. All\
+                      \ pods are switched in the end."
                     items:
                       anyOf:
                       - type: "integer"
@@ -573,8 +573,8 @@ spec:
                     x-kubernetes-list-type: "atomic"
                   verify:
                     default: "30s"
-                    description: "How long the gates watch after each step; less than\
-                      \ progressDeadline."
+                    description: "How long all gates must pass after each step. Must\
+                      \ be less than progressDeadline."
                     maxLength: 24
                     type: "string"
                     x-kubernetes-validations:
@@ -592,12 +592,12 @@ spec:
                   gossipEncryption: true
                   networkPolicy: true
                   tls: true
-                description: "What protects the agents' traffic."
+                description: "Protection of the agents' traffic."
                 properties:
                   gossipEncryption:
                     default: true
-                    description: "Seal SWIM's packets with AES-256-GCM; keys are made\
-                      \ by the operator. Fixed at creation."
+                    description: "Encrypts SWIM's packets with AES-256-GCM. The operator\
+                      \ creates and rotates the keys. Immutable."
                     type: "boolean"
                     x-kubernetes-validations:
                     - message: "gossipEncryption cannot be changed: agents that seal\
@@ -605,15 +605,15 @@ spec:
                       rule: "self == oldSelf"
                   networkPolicy:
                     default: true
-                    description: "A NetworkPolicy: SWIM and Raft from the cluster's\
-                      \ own pods only, the agents' HTTP port from pods of any namespace\
-                      \ of this Kubernetes (what changes something needs the credential),\
-                      \ all other ports as without it."
+                    description: "Creates a NetworkPolicy that admits SWIM and Raft\
+                      \ only from the cluster's own pods. It admits pods of every\
+                      \ namespace to the agents' HTTP port, where reads need no token.\
+                      \ All other ports stay open."
                     type: "boolean"
                   tls:
                     default: true
-                    description: "TLS between the pods, from a CA that the operator\
-                      \ makes for this cluster. Fixed at creation."
+                    description: "TLS between the pods, with a CA that the operator\
+                      \ creates for this cluster. Immutable."
                     type: "boolean"
                     x-kubernetes-validations:
                     - message: "tls cannot be changed: agents with and without TLS\
@@ -621,17 +621,18 @@ spec:
                       rule: "self == oldSelf"
                 type: "object"
               stage:
-                description: "Where the cluster should be. 0: HTTP polling and Bully;\
-                  \ 1: SWIM with HTTP polling as fallback; 2: SWIM alone; 3: Raft\
-                  \ with Bully as fallback; 4: SWIM and Raft alone. The operator walks\
-                  \ there one stage at a time; down at once."
+                description: "The desired stage. 0: HTTP polling and Bully. 1: SWIM\
+                  \ with HTTP polling as fallback. 2: SWIM. 3: SWIM, and Raft with\
+                  \ Bully as fallback. 4: SWIM and Raft. Keys, work and locks need\
+                  \ 3 or 4. The operator raises the stage one at a time, and lowers\
+                  \ it at once."
                 maximum: 4.0
                 minimum: 0.0
                 type: "integer"
               storage:
-                description: "A volume for each agent's Raft log. Unset: an emptyDir,\
-                  \ and what Raft acknowledged is lost with the pods. Fixed, unless\
-                  \ status.correctable lists it."
+                description: "A persistent volume for each agent's Raft log. If unset,\
+                  \ the log is in an emptyDir and is lost with the pod. Immutable\
+                  \ unless status.correctable lists it."
                 properties:
                   size:
                     anyOf:
@@ -646,8 +647,8 @@ spec:
                         \ or 1Gi"
                       rule: "isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))"
                   storageClassName:
-                    description: "Storage class of the volumes. Unset: the cluster's\
-                      \ default class."
+                    description: "Storage class of the volumes. Default: the default\
+                      \ class of Kubernetes."
                     maxLength: 253
                     minLength: 1
                     type: "string"
@@ -655,8 +656,9 @@ spec:
                 - "size"
                 type: "object"
               template:
-                description: "The workload's pod, as in a StatefulSet; the agent is\
-                  \ added as a native sidecar. Unset: the pods hold the agent alone."
+                description: "The workload's pod template, as in a StatefulSet. The\
+                  \ agent is added as a native sidecar. If unset, the pods contain\
+                  \ only the agent."
                 properties:
                   metadata:
                     properties:
@@ -3839,9 +3841,9 @@ spec:
                     type: "object"
                 type: "object"
               workloadRef:
-                description: "Instead of template: a workload in this namespace that\
-                  \ somebody else owns and that gets the agent, once it carries the\
-                  \ annotation ringrift.io/inject with this resource's name."
+                description: "An existing workload in this namespace, instead of template.\
+                  \ It gets the agent once its annotation ringrift.io/inject names\
+                  \ this resource."
                 properties:
                   kind:
                     default: "StatefulSet"
@@ -3882,10 +3884,11 @@ spec:
                 \ that exists cannot be changed"
               rule: "!(has(self.storage) && has(self.workloadRef))"
           status:
-            description: "What is so, and what the operator is about to do."
+            description: "The observed state, and the next step of the operator."
             properties:
               agentImage:
-                description: "The agent's image in use where spec.agent.image is unset."
+                description: "The agent image that is used if spec.agent.image is\
+                  \ unset."
                 type: "string"
               conditions:
                 description: "Ready, Progressing, Degraded, Converged, LeaderElected\
@@ -3917,37 +3920,38 @@ spec:
                 - "type"
                 x-kubernetes-list-type: "map"
               consensus:
-                description: "Who leads, as the agents report it."
+                description: "The leader and the voters, as the agents report them."
                 properties:
                   epoch:
-                    description: "The leadership's epoch, the fencing token; it never\
-                      \ goes back."
+                    description: "The leader's epoch, which is its fencing token.\
+                      \ It never decreases."
                     type: "integer"
                   fallbackActive:
-                    description: "Bully decides leadership."
+                    description: "True if Bully elects the leader."
                     type: "boolean"
                   leader:
-                    description: "The leader's node id; absent: there is none."
+                    description: "The leader's node id. Absent if there is no leader."
                     type: "string"
                   mode:
-                    description: "The consensus mode that every agent runs; absent\
-                      \ while they differ."
+                    description: "The consensus mode of all agents. Absent while they\
+                      \ differ."
                     type: "string"
                   source:
-                    description: "Who elected the leader: raft or bully."
+                    description: "The protocol that elected the leader: raft or bully."
                     type: "string"
                   term:
-                    description: "Raft's term; 0 while Raft is off."
+                    description: "Raft's term, or 0 while Raft is off."
                     type: "integer"
                   voters:
-                    description: "The members that vote in Raft, or would."
+                    description: "The members that vote in Raft, or will vote once\
+                      \ it runs."
                     items:
                       type: "string"
                     type: "array"
                 type: "object"
               correctable:
-                description: "Fields of the spec that are otherwise fixed and may\
-                  \ be corrected now, because nothing rests on them yet."
+                description: "Immutable fields of the spec that can still be corrected,\
+                  \ because they are not in use yet."
                 items:
                   maxLength: 64
                   type: "string"
@@ -3958,62 +3962,62 @@ spec:
                 items:
                   properties:
                     finished:
-                      description: "When it ended."
+                      description: "When the change finished."
                       type: "string"
                     from:
-                      description: "The stage it came from."
+                      description: "The stage before the change."
                       type: "integer"
                     message:
-                      description: "Why, in a sentence."
+                      description: "The reason for the result, in a sentence."
                       type: "string"
                     reason:
-                      description: "Why, in one word."
+                      description: "The reason for the result, in one word."
                       type: "string"
                     result:
                       description: "Succeeded, RolledBack or Superseded."
                       type: "string"
                     stage:
-                      description: "The stage it led to."
+                      description: "The target stage of the change."
                       type: "integer"
                     started:
-                      description: "When it began."
+                      description: "When the change started."
                       type: "string"
                   type: "object"
                 type: "array"
               lastGoodStage:
-                description: "The last stage that was found good; where a rollback\
-                  \ goes."
+                description: "The last stage that passed its gates. A rollback returns\
+                  \ to it."
                 type: "integer"
               membership:
-                description: "Who is alive, as the agents report it."
+                description: "The members' states, as the agents report them."
                 properties:
                   alive:
-                    description: "Members alive."
+                    description: "The number of ALIVE members."
                     type: "integer"
                   failed:
-                    description: "Members failed."
+                    description: "The number of FAILED members."
                     type: "integer"
                   fallbackActive:
-                    description: "On any agent HTTP polling decides though SWIM was\
-                      \ wanted."
+                    description: "True if any agent has fallen back from SWIM to HTTP\
+                      \ polling."
                     type: "boolean"
                   members:
-                    description: "Members that the agents know of."
+                    description: "The number of members that the agents know."
                     type: "integer"
                   mode:
-                    description: "The membership mode that every agent runs; absent\
-                      \ while they differ."
+                    description: "The membership mode of all agents. Absent while\
+                      \ they differ."
                     type: "string"
                   suspected:
-                    description: "Members suspected."
+                    description: "The number of SUSPECTED members."
                     type: "integer"
                 type: "object"
               observedGeneration:
-                description: "The generation of the resource that this status is about."
+                description: "The generation of the resource that this status describes."
                 type: "integer"
               phase:
-                description: "What goes on, in one word: Pending, Stable, Soaking,\
-                  \ Canary, Verifying, RollingBack, Paused or Degraded."
+                description: "Pending, Stable, Soaking, Canary, Verifying, RollingBack,\
+                  \ Paused or Degraded."
                 enum:
                 - "Canary"
                 - "Degraded"
@@ -4031,131 +4035,130 @@ spec:
                 description: "Number of pods that exist."
                 type: "integer"
               replicatedState:
-                description: "What is remembered of the replicated state, for the\
-                  \ day on which no disk remembers it."
+                description: "A record of the replicated state, used to detect the\
+                  \ loss of all disks."
                 properties:
                   entries:
-                    description: "How long the group's log was at least."
+                    description: "A lower bound for the length of the group's log."
                     type: "integer"
                   group:
-                    description: "The Raft group that holds it; absent where its agents\
-                      \ do not name it."
+                    description: "The Raft group that holds the state. Absent if the\
+                      \ agents do not report it."
                     type: "string"
                   heldSince:
-                    description: "Since when that group is known to hold anything."
+                    description: "When the group was first seen to hold data."
                     type: "string"
                   lost:
                     description: "The last loss of replicated state, until it is acknowledged."
                     properties:
                       group:
-                        description: "The Raft group that held it; absent where its\
-                          \ agents did not name it."
+                        description: "The Raft group that held the lost state. Absent\
+                          \ if the agents did not report it."
                         type: "string"
                       since:
-                        description: "When the loss was found."
+                        description: "When the loss was detected."
                         type: "string"
                     type: "object"
                   recoveryGeneration:
-                    description: "The recovery generation that all of this is about."
+                    description: "The recovery generation that these fields refer\
+                      \ to."
                     type: "integer"
                 type: "object"
               rollout:
-                description: "The change that is under way, or the last one."
+                description: "The current change of stage, or the last one."
                 properties:
                   baseGeneration:
-                    description: "Number of the configuration of agents that are not\
-                      \ switched yet."
+                    description: "The number of the configuration of agents that are\
+                      \ not switched yet."
                     type: "integer"
                   digest:
-                    description: "Digest of the content that does not depend on the\
-                      \ stage."
+                    description: "Digest of the part of the configuration that does\
+                      \ not depend on the stage."
                     type: "string"
                   direction:
-                    description: "Up, Down or Rollback while a change of stage is\
-                      \ under way."
+                    description: "Up, Down or Rollback, while the stage changes."
                     type: "string"
                   directive:
-                    description: "The text of the annotation ringrift.io/rollout that\
-                      \ was acted on and stands there still: it acts once."
+                    description: "The value of the annotation ringrift.io/rollout\
+                      \ that was already carried out and is still set. Each value\
+                      \ acts once."
                     type: "string"
                   failedGeneration:
                     description: "The generation of the resource whose change of stage\
                       \ failed."
                     type: "integer"
                   failedWish:
-                    description: "Digest of what the resource said when a change of\
-                      \ stage failed: it is tried again when that changes."
+                    description: "Digest of the spec whose change of stage failed.\
+                      \ The operator tries again when the digest changes."
                     type: "string"
                   failingSince:
-                    description: "Since when a gate of the step says no."
+                    description: "When a gate of the step started to fail."
                     type: "string"
                   failure:
-                    description: "Why it failed."
+                    description: "Why the change of stage failed."
                     type: "string"
                   from:
-                    description: "The stage it started from."
+                    description: "The stage before the change."
                     type: "integer"
                   generation:
-                    description: "Number of the configuration that agents are given;\
-                      \ it only ever rises."
+                    description: "The number of the configuration that agents are\
+                      \ given. It never decreases."
                     type: "integer"
                   healthySince:
-                    description: "Since when the present stage is healthy; the soak\
-                      \ counts from here."
+                    description: "When the current stage became healthy. The soak\
+                      \ counts from this time."
                     type: "string"
                   message:
-                    description: "What goes on, in a sentence."
+                    description: "The state of the roll-out, in a sentence."
                     type: "string"
                   nextVoters:
-                    description: "The members that vote when the change of voters\
-                      \ that is under way is over."
+                    description: "The Raft voters after the current change of voters."
                     items:
                       type: "string"
                     type: "array"
                   passingSince:
-                    description: "Since when every gate of the step holds."
+                    description: "When all gates of the step started to pass."
                     type: "string"
                   pausedSince:
-                    description: "Since when the annotation ringrift.io/rollout holds\
-                      \ it."
+                    description: "When the annotation ringrift.io/rollout paused the\
+                      \ roll-out."
                     type: "string"
                   reason:
-                    description: "Why the cluster goes down."
+                    description: "Why the stage is being lowered."
                     type: "string"
                   since:
-                    description: "When the configuration was last handed out anew."
+                    description: "When the last configuration was issued."
                     type: "string"
                   soakRestarted:
-                    description: "Why the soak began anew."
+                    description: "Why the soak restarted."
                     type: "string"
                   started:
-                    description: "When the change of stage began."
+                    description: "When the change of stage started."
                     type: "string"
                   step:
-                    description: "Which step, from 1: of spec.rollout.steps, or where\
-                      \ consensus changes of two, prepare and commit."
+                    description: "The current step of spec.rollout.steps, counted\
+                      \ from 1. If consensus changes, 1 is prepare and 2 is commit."
                     type: "integer"
                   stepSince:
-                    description: "When its present step began."
+                    description: "When the current step started."
                     type: "string"
                   to:
-                    description: "The stage it leads to."
+                    description: "The target stage of the change."
                     type: "integer"
                   unhealthySince:
-                    description: "Since when the present stage is not healthy, while\
-                      \ the soak bears it."
+                    description: "When the current stage became unhealthy, while the\
+                      \ soak still tolerates that."
                     type: "string"
                   updated:
-                    description: "Number of agents that run what they shall."
+                    description: "The number of agents that run their assigned configuration."
                     type: "integer"
                   voters:
-                    description: "The members that vote in Raft, as the agents were\
-                      \ told."
+                    description: "The Raft voters in the agents' configuration."
                     items:
                       type: "string"
                     type: "array"
                   waitingFor:
-                    description: "The gates that do not hold, such as OneLeader; the\
+                    description: "The gates that do not pass, such as OneLeader. The\
                       \ message says why."
                     items:
                       type: "string"
@@ -4171,14 +4174,14 @@ spec:
                 description: "Short texts for kubectl get."
                 properties:
                   alive:
-                    description: "Members alive of wanted ones, such as 5/5."
+                    description: "Alive members and desired members, such as 5/5."
                     type: "string"
                   ready:
-                    description: "Ready pods of wanted ones, such as 5/5."
+                    description: "Ready pods and desired pods, such as 5/5."
                     type: "string"
                   stage:
-                    description: "The actual stage, then -> and spec.stage while they\
-                      \ differ."
+                    description: "The current stage, followed by -> and spec.stage\
+                      \ while they differ."
                     type: "string"
                 type: "object"
             type: "object"

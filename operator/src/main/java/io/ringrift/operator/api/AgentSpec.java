@@ -19,24 +19,29 @@ import io.fabric8.kubernetes.api.model.SecurityContext;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record AgentSpec(
         @JsonPropertyDescription(
-                "Image of the agent. Unset: the one that the operator brought when it first saw this cluster; an upgrade of the operator changes it for no existing cluster.")
-        @Size(min = 1, max = 500) String image,
+                "The agent's image. Default: the image that the operator had when it first saw this cluster."
+                        + " Upgrading the operator does not change it.")
+        @Size(min = 1, max = 500)
+        String image,
 
         @JsonPropertyDescription(
-                "CPU and memory of the agent's container. Unset: 100m and 96Mi requested, 256Mi at most. What the replicated state may hold follows from the limit of memory.")
+                "CPU and memory of the agent's container. Default: requests of 100m and 96Mi, and a limit of"
+                        + " 256Mi. The memory limit sets the size limit of the replicated state.")
         ResourceRequirements resources,
 
         @JsonPropertyDescription(
-                "From which level on the agents log: TRACE, DEBUG, INFO, WARN or ERROR. Takes effect without a restart.")
+                "The lowest level that agents log: TRACE, DEBUG, INFO, WARN or ERROR. A change needs no" + " restart.")
         @Default("INFO")
         LogLevel logLevel,
 
-        @JsonPropertyDescription(
-                "When the agent's image is pulled: Always, IfNotPresent or Never. Unset: what the operator was installed with, IfNotPresent unless the chart says another.")
+        @JsonPropertyDescription("Pull policy of the agent's image: Always, IfNotPresent or Never. Default: the chart's"
+                + " agent.imagePullPolicy, or else IfNotPresent.")
         ImagePullPolicy imagePullPolicy,
 
         @JsonPropertyDescription(
-                "Security context of the agent's container: what is set here replaces the operator's, field by field. Unset: the restricted pod security standard, a root file system that cannot be written, and the user ids that the template sets for the pod, else 10001; on OpenShift those that the namespace assigns.")
+                "Security context of the agent's container. Each field set here replaces the operator's."
+                        + " Default: the restricted pod security standard, a read-only root file system, and the user"
+                        + " ids of the pod template, or else 10001. On OpenShift the namespace assigns the ids.")
         SecurityContext securityContext) {
     public AgentSpec {
         logLevel = logLevel == null ? LogLevel.INFO : logLevel;

@@ -25,34 +25,44 @@ import java.util.List;
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record ConsensusSpec(
         @JsonPropertyDescription(
-                "Who decides leadership: bully, raft, or hybrid (Raft first, Bully as fallback). Set, it wins over the stage.")
+                "The protocol that elects the leader: bully, raft, or hybrid (Raft with Bully as fallback)."
+                        + " If set, it overrides the stage.")
         ConsensusMode mode,
 
-        @JsonPropertyDescription("Run Raft beside Bully to measure it; it decides nothing.") @Default("false")
+        @JsonPropertyDescription("Runs Raft beside Bully for measurement only. Raft then decides nothing.")
+        @Default("false")
         Boolean shadow,
 
         @JsonPropertyDescription(
-                "How many members vote in Raft: odd, at most replicas and at most 15; those with the lowest ordinals. Unset: as many as voterNames, else the largest odd number that is at most 3 and at most replicas.")
-        @Min(0) @Max(15) @ValidationRule(
+                "The number of Raft voters: odd, at most replicas and at most 15. The pods with the lowest"
+                        + " ordinals vote. Default: the number of voterNames, or else 3, or 1 if there are fewer than 3"
+                        + " replicas.")
+        @Min(0)
+        @Max(15)
+        @ValidationRule(
                 value = "self % 2 == 1",
                 message = "voters must be an odd number (1, 3, 5 ...): an even one tolerates no failure more")
         Integer voters,
 
         @JsonPropertyDescription(
-                "Which members vote in Raft, by pod name (demo-0, demo-1 ...): an odd number of them, at most 15.")
-        @Size(max = 15) @ValidationRule(
+                "The Raft voters by pod name (demo-0, demo-1 ...): an odd number of names, at most 15.")
+        @Size(max = 15)
+        @ValidationRule(
                 value = "self.size() % 2 == 1",
                 message = "voterNames must name an odd number of members (1, 3, 5 ...)")
         List<@Size(min = 1, max = 63) String> voterNames,
 
         @JsonPropertyDescription(
-                "Raft's election timers: default (75-150 ms, and up to 1 s while voters hear each other late), or fixed: steady (150-300 ms) or throttled (500-1000 ms).")
+                "Raft's election timeouts: default (75-150 ms, rising to 1 s while heartbeats arrive late),"
+                        + " steady (150-300 ms) or throttled (500-1000 ms).")
         @Default("default")
         RaftProfile profile,
 
         @JsonPropertyDescription(
-                "Raised by hand after a majority of the voters' disks is lost: Raft goes on from the newest log that is left. Never lowered.")
-        @Min(0) @Default("0")
+                "Raise this after a majority of the voters' disks is lost. Raft then continues from the"
+                        + " newest remaining log. It cannot be lowered.")
+        @Min(0)
+        @Default("0")
         @ValidationRule(value = "self >= oldSelf", message = "recoveryGeneration can only be raised")
         Integer recoveryGeneration) {
     public ConsensusSpec {

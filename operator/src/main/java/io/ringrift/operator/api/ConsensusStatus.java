@@ -19,25 +19,25 @@ import java.util.List;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ConsensusStatus(
-        @JsonPropertyDescription("The consensus mode that every agent runs; absent while they differ.")
+        @JsonPropertyDescription("The consensus mode of all agents. Absent while they differ.")
         String mode,
 
-        @JsonPropertyDescription("The leader's node id; absent: there is none.")
+        @JsonPropertyDescription("The leader's node id. Absent if there is no leader.")
         String leader,
 
-        @JsonPropertyDescription("The leadership's epoch, the fencing token; it never goes back.")
+        @JsonPropertyDescription("The leader's epoch, which is its fencing token. It never decreases.")
         Long epoch,
 
-        @JsonPropertyDescription("Who elected the leader: raft or bully.")
+        @JsonPropertyDescription("The protocol that elected the leader: raft or bully.")
         String source,
 
-        @JsonPropertyDescription("Raft's term; 0 while Raft is off.")
+        @JsonPropertyDescription("Raft's term, or 0 while Raft is off.")
         Long term,
 
-        @JsonPropertyDescription("The members that vote in Raft, or would.")
+        @JsonPropertyDescription("The members that vote in Raft, or will vote once it runs.")
         List<String> voters,
 
-        @JsonPropertyDescription("Bully decides leadership.")
+        @JsonPropertyDescription("True if Bully elects the leader.")
         Boolean fallbackActive) {
     public ConsensusStatus {
         voters = voters == null ? List.of() : List.copyOf(voters);

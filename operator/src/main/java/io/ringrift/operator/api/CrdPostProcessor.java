@@ -58,9 +58,9 @@ public final class CrdPostProcessor implements CRDPostProcessor {
                 .setNullable(true);
         boundCorrectable(root.getProperties().get("status").getProperties().get("correctable"));
         conditionsByType(root.getProperties().get("status").getProperties().get("conditions"));
-        root.setDescription("A cluster of workers that know who is alive and agree on a leader.");
-        root.getProperties().get("spec").setDescription("What the user wants. Everything but stage has a default.");
-        root.getProperties().get("status").setDescription("What is so, and what the operator is about to do.");
+        root.setDescription("A cluster of workers with failure detection, a leader and replicated state.");
+        root.getProperties().get("spec").setDescription("The desired state. Only stage is required.");
+        root.getProperties().get("status").setDescription("The observed state, and the next step of the operator.");
         eachRuleOnce(root);
         eachQuantity(root);
     }

@@ -18,13 +18,22 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record HistoryEntry(
-        @JsonPropertyDescription("The stage it led to.") Integer stage,
-        @JsonPropertyDescription("The stage it came from.") Integer from,
-        @JsonPropertyDescription("When it began.") String started,
-        @JsonPropertyDescription("When it ended.") String finished,
+        @JsonPropertyDescription("The target stage of the change.")
+        Integer stage,
+
+        @JsonPropertyDescription("The stage before the change.")
+        Integer from,
+
+        @JsonPropertyDescription("When the change started.") String started,
+
+        @JsonPropertyDescription("When the change finished.")
+        String finished,
 
         @JsonPropertyDescription("Succeeded, RolledBack or Superseded.")
         String result,
 
-        @JsonPropertyDescription("Why, in one word.") String reason,
-        @JsonPropertyDescription("Why, in a sentence.") String message) {}
+        @JsonPropertyDescription("The reason for the result, in one word.")
+        String reason,
+
+        @JsonPropertyDescription("The reason for the result, in a sentence.")
+        String message) {}

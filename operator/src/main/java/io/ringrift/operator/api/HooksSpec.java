@@ -16,13 +16,16 @@ import io.fabric8.generator.annotation.ValidationRule;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record HooksSpec(
         @JsonPropertyDescription(
-                "URL that has to answer GET with 2xx before each step up; until it does, the roll-out stands where it is. Its host must be among the chart's hooks.hosts.")
-        @Size(max = 1000) @ValidationRule(value = Rules.HOOK_URL, message = Rules.HOOK_URL_MESSAGE)
+                "A URL that must answer GET with 2xx before each step up. The roll-out waits until it does."
+                        + " The chart's hooks.hosts must list the host.")
+        @Size(max = 1000)
+        @ValidationRule(value = Rules.HOOK_URL, message = Rules.HOOK_URL_MESSAGE)
         String gate,
 
-        @JsonPropertyDescription(
-                "URL that gets each Event of this resource as JSON, by POST, once. Its host must be among the chart's hooks.hosts.")
-        @Size(max = 1000) @ValidationRule(value = Rules.HOOK_URL, message = Rules.HOOK_URL_MESSAGE)
+        @JsonPropertyDescription("A URL that receives each Event of this resource once, as JSON in a POST. The chart's"
+                + " hooks.hosts must list the host.")
+        @Size(max = 1000)
+        @ValidationRule(value = Rules.HOOK_URL, message = Rules.HOOK_URL_MESSAGE)
         String events) {
     /** What such a URL looks like. */
     public static final String URL_PATTERN = "^https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?([/?][^ #]*)?$";

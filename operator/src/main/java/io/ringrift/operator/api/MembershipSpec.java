@@ -16,21 +16,25 @@ import io.fabric8.generator.annotation.Default;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record MembershipSpec(
         @JsonPropertyDescription(
-                "Who is asked whether a member lives: http, swim, or hybrid (SWIM first, HTTP polling as fallback). Set, it wins over the stage: the emergency lever.")
+                "The failure detector: http, swim, or hybrid (SWIM with HTTP polling as fallback). If set, it"
+                        + " overrides the stage at once, which is meant for emergencies.")
         MembershipMode mode,
 
-        @JsonPropertyDescription("Run SWIM beside HTTP polling to measure it; it decides nothing.") @Default("false")
+        @JsonPropertyDescription("Runs SWIM beside HTTP polling for measurement only. SWIM then decides nothing.")
+        @Default("false")
         Boolean shadow,
 
         @JsonPropertyDescription(
-                "SWIM's times: default (failed after 5s, suspected for 3s, ping every 1s), fast (3s, 2s, 500ms) or low-bandwidth (10s, 5s, 2s). A time set under swim wins.")
+                "SWIM's failure timeout, suspicion timeout and ping interval: default (5s, 3s, 1s), fast (3s,"
+                        + " 2s, 500ms) or low-bandwidth (10s, 5s, 2s). Values under swim override it.")
         @Default("default")
         SwimProfile profile,
 
-        @JsonPropertyDescription("SWIM's times and numbers one by one, where the profile does not fit.")
+        @JsonPropertyDescription("Single SWIM settings that override the profile.")
         SwimSpec swim,
 
-        @JsonPropertyDescription("HTTP polling's times.") HttpSpec http) {
+        @JsonPropertyDescription("The interval and timeouts of HTTP polling.")
+        HttpSpec http) {
     public MembershipSpec {
         shadow = shadow != null && shadow;
         profile = profile == null ? SwimProfile.DEFAULT : profile;

@@ -17,15 +17,20 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record MembershipStatus(
-        @JsonPropertyDescription("The membership mode that every agent runs; absent while they differ.")
+        @JsonPropertyDescription("The membership mode of all agents. Absent while they differ.")
         String mode,
 
-        @JsonPropertyDescription("Members that the agents know of.")
+        @JsonPropertyDescription("The number of members that the agents know.")
         Integer members,
 
-        @JsonPropertyDescription("Members alive.") Integer alive,
-        @JsonPropertyDescription("Members suspected.") Integer suspected,
-        @JsonPropertyDescription("Members failed.") Integer failed,
+        @JsonPropertyDescription("The number of ALIVE members.")
+        Integer alive,
 
-        @JsonPropertyDescription("On any agent HTTP polling decides though SWIM was wanted.")
+        @JsonPropertyDescription("The number of SUSPECTED members.")
+        Integer suspected,
+
+        @JsonPropertyDescription("The number of FAILED members.")
+        Integer failed,
+
+        @JsonPropertyDescription("True if any agent has fallen back from SWIM to HTTP polling.")
         Boolean fallbackActive) {}

@@ -16,11 +16,13 @@ import io.fabric8.generator.annotation.Min;
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record PortsSpec(
-        @JsonPropertyDescription("TCP port of the agents' REST API, polling, metrics and health.")
-        @Min(1) @Max(65535) @Default("8770")
+        @JsonPropertyDescription("TCP port of the REST API, polling, metrics and health checks.")
+        @Min(1)
+        @Max(65535)
+        @Default("8770")
         Integer http,
 
-        @JsonPropertyDescription("UDP port of SWIM's gossip.") @Min(1) @Max(65535) @Default("7947")
+        @JsonPropertyDescription("UDP port of SWIM.") @Min(1) @Max(65535) @Default("7947")
         Integer swim,
 
         @JsonPropertyDescription("TCP port of Raft.") @Min(1) @Max(65535) @Default("4321")

@@ -19,16 +19,16 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ReplicatedStateStatus(
-        @JsonPropertyDescription("The Raft group that holds it; absent where its agents do not name it.")
+        @JsonPropertyDescription("The Raft group that holds the state. Absent if the agents do not report it.")
         String group,
 
-        @JsonPropertyDescription("How long the group's log was at least.")
+        @JsonPropertyDescription("A lower bound for the length of the group's log.")
         Long entries,
 
-        @JsonPropertyDescription("Since when that group is known to hold anything.")
+        @JsonPropertyDescription("When the group was first seen to hold data.")
         String heldSince,
 
-        @JsonPropertyDescription("The recovery generation that all of this is about.")
+        @JsonPropertyDescription("The recovery generation that these fields refer to.")
         Integer recoveryGeneration,
 
         @JsonPropertyDescription("The last loss of replicated state, until it is acknowledged.")
@@ -49,9 +49,9 @@ public record ReplicatedStateStatus(
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record LostState(
-            @JsonPropertyDescription("The Raft group that held it; absent where its agents did not name it.")
+            @JsonPropertyDescription("The Raft group that held the lost state. Absent if the agents did not report it.")
             String group,
 
-            @JsonPropertyDescription("When the loss was found.")
+            @JsonPropertyDescription("When the loss was detected.")
             String since) {}
 }

@@ -35,58 +35,72 @@ import io.fabric8.kubernetes.model.annotation.SpecReplicas;
 @ValidationRule(value = Rules.REFERENCE_WITHOUT_STORAGE, message = Rules.REFERENCE_WITHOUT_STORAGE_MESSAGE)
 public record RingRiftClusterSpec(
         @JsonPropertyDescription(
-                "Where the cluster should be. 0: HTTP polling and Bully; 1: SWIM with HTTP polling as fallback; 2: SWIM alone; 3: Raft with Bully as fallback; 4: SWIM and Raft alone. The operator walks there one stage at a time; down at once.")
+                "The desired stage. 0: HTTP polling and Bully. 1: SWIM with HTTP polling as fallback. 2:"
+                        + " SWIM. 3: SWIM, and Raft with Bully as fallback. 4: SWIM and Raft. Keys, work and locks need"
+                        + " 3 or 4. The operator raises the stage one at a time, and lowers it at once.")
         @Required
-        @Min(0) @Max(4) Integer stage,
+        @Min(0)
+        @Max(4)
+        Integer stage,
 
         @SpecReplicas
         @JsonPropertyDescription(
-                "Number of members (pods), 1 to 1000. With workloadRef it means nothing: the members are the workload's pods.")
-        @Min(1) @Max(1000) @Default("3")
+                "The number of members (pods), 1 to 1000. Ignored with workloadRef, because the workload's"
+                        + " pods are the members.")
+        @Min(1)
+        @Max(1000)
+        @Default("3")
         Integer replicas,
 
         @JsonPropertyDescription(
-                "The workload's pod, as in a StatefulSet; the agent is added as a native sidecar. Unset: the pods hold the agent alone.")
+                "The workload's pod template, as in a StatefulSet. The agent is added as a native sidecar. If"
+                        + " unset, the pods contain only the agent.")
         PodTemplateSpec template,
 
         @JsonPropertyDescription(
-                "Instead of template: a workload in this namespace that somebody else owns and that gets the agent, once it carries the annotation ringrift.io/inject with this resource's name.")
+                "An existing workload in this namespace, instead of template. It gets the agent once its"
+                        + " annotation ringrift.io/inject names this resource.")
         WorkloadRef workloadRef,
 
         @JsonPropertyDescription("The sidecar's image, resources and log level.")
         AgentSpec agent,
 
-        @JsonPropertyDescription("How it is found out who is alive.")
+        @JsonPropertyDescription("Failure detection.")
         @ValidationRule(value = Rules.SWIM_TIMES, message = Rules.SWIM_TIMES_MESSAGE)
         @ValidationRule(value = Rules.HTTP_TIMES, message = Rules.HTTP_TIMES_MESSAGE)
         MembershipSpec membership,
 
-        @JsonPropertyDescription("How a leader is agreed on.")
+        @JsonPropertyDescription("Leader election and Raft.")
         @ValidationRule(value = Rules.VOTER_NAMES_COUNT, message = Rules.VOTER_NAMES_COUNT_MESSAGE)
         ConsensusSpec consensus,
 
         @JsonPropertyDescription(
-                "A volume for each agent's Raft log. Unset: an emptyDir, and what Raft acknowledged is lost with the pods. Fixed, unless status.correctable lists it.")
+                "A persistent volume for each agent's Raft log. If unset, the log is in an emptyDir and is"
+                        + " lost with the pod. Immutable unless status.correctable lists it.")
         StorageSpec storage,
 
-        @JsonPropertyDescription("How the cluster walks from stage to stage.")
+        @JsonPropertyDescription("How the operator changes the stage.")
         @ValidationRule(value = Rules.VERIFY_BEFORE_DEADLINE, message = Rules.VERIFY_BEFORE_DEADLINE_MESSAGE)
         RolloutSpec rollout,
 
-        @JsonPropertyDescription("What protects the agents' traffic.")
+        @JsonPropertyDescription("Protection of the agents' traffic.")
         SecuritySpec security,
 
-        @JsonPropertyDescription("The agents' ports. Fixed, unless status.correctable lists them.")
+        @JsonPropertyDescription("The agents' ports. Immutable unless status.correctable lists them.")
         @ValidationRule(value = Rules.PORTS_DIFFER, message = Rules.PORTS_DIFFER_MESSAGE)
         PortsSpec ports,
 
         @JsonPropertyDescription(
-                "A PodDisruptionBudget that keeps a majority of the agents while nodes are drained. False where you have a budget of your own for these pods: Kubernetes evicts no pod that two budgets select.")
+                "Creates a PodDisruptionBudget that keeps a majority of the agents running while nodes are"
+                        + " drained. Set it to false if you have your own budget for these pods: Kubernetes evicts no"
+                        + " pod that two budgets select.")
         @Default("true")
         Boolean disruptionBudget,
 
         @JsonPropertyDescription(
-                "False where your containers are not meant to be ready all the time, such as standbys that are ready only while they lead. The status and the replacing of pods then count a pod as ready once its agent is ready and all its containers have started.")
+                "Set it to false if your containers are unready on purpose, such as standbys that are ready"
+                        + " only while they lead. The status and pod replacement then count a pod as ready once its"
+                        + " agent is ready and all its containers have started.")
         @Default("true")
         Boolean awaitReadiness) {
     public RingRiftClusterSpec {

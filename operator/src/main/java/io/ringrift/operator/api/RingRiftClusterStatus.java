@@ -20,30 +20,28 @@ import java.util.List;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record RingRiftClusterStatus(
-        @JsonPropertyDescription("The generation of the resource that this status is about.")
+        @JsonPropertyDescription("The generation of the resource that this status describes.")
         Long observedGeneration,
 
         @JsonPropertyDescription("The highest stage that every agent has acknowledged.")
         Integer stage,
 
-        @JsonPropertyDescription(
-                "What goes on, in one word: Pending, Stable, Soaking, Canary, Verifying, RollingBack, Paused or Degraded.")
+        @JsonPropertyDescription("Pending, Stable, Soaking, Canary, Verifying, RollingBack, Paused or Degraded.")
         Phase phase,
 
         @JsonPropertyDescription("Short texts for kubectl get.")
         Summary summary,
 
-        @JsonPropertyDescription("The change that is under way, or the last one.")
+        @JsonPropertyDescription("The current change of stage, or the last one.")
         RolloutStatus rollout,
 
-        @JsonPropertyDescription("Who is alive, as the agents report it.")
+        @JsonPropertyDescription("The members' states, as the agents report them.")
         MembershipStatus membership,
 
-        @JsonPropertyDescription("Who leads, as the agents report it.")
+        @JsonPropertyDescription("The leader and the voters, as the agents report them.")
         ConsensusStatus consensus,
 
-        @JsonPropertyDescription(
-                "What is remembered of the replicated state, for the day on which no disk remembers it.")
+        @JsonPropertyDescription("A record of the replicated state, used to detect the loss of all disks.")
         ReplicatedStateStatus replicatedState,
 
         @StatusReplicas @JsonPropertyDescription("Number of pods that exist.")
@@ -55,14 +53,14 @@ public record RingRiftClusterStatus(
         @LabelSelector @JsonPropertyDescription("Label selector of the pods, for the scale subresource.")
         String selector,
 
-        @JsonPropertyDescription("The last stage that was found good; where a rollback goes.")
+        @JsonPropertyDescription("The last stage that passed its gates. A rollback returns to it.")
         Integer lastGoodStage,
 
-        @JsonPropertyDescription("The agent's image in use where spec.agent.image is unset.")
+        @JsonPropertyDescription("The agent image that is used if spec.agent.image is unset.")
         String agentImage,
 
         @JsonPropertyDescription(
-                "Fields of the spec that are otherwise fixed and may be corrected now, because nothing rests on them yet.")
+                "Immutable fields of the spec that can still be corrected, because they are not in use yet.")
         List<String> correctable,
 
         @JsonPropertyDescription("The last changes of stage, newest first.")

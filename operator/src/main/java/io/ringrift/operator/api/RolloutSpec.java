@@ -21,31 +21,39 @@ import java.util.List;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record RolloutSpec(
         @JsonPropertyDescription(
-                "How long the present stage must have been healthy before going up. 0s: at once. At most 720h.")
-        @Size(max = 24) @Default("24h")
+                "How long the current stage must be healthy before the next one starts. 0s means no wait. At"
+                        + " most 720h.")
+        @Size(max = 24)
+        @Default("24h")
         @ValidationRule(value = Rules.SOAK, message = Rules.SOAK_MESSAGE)
         String soak,
 
-        @JsonPropertyDescription("How long the gates watch after each step; less than progressDeadline.")
-        @Size(max = 24) @Default("30s")
+        @JsonPropertyDescription("How long all gates must pass after each step. Must be less than progressDeadline.")
+        @Size(max = 24)
+        @Default("30s")
         @ValidationRule(value = Rules.VERIFY, message = Rules.VERIFY_MESSAGE)
         String verify,
 
         @JsonPropertyDescription(
-                "How many pods have been switched after each step, as numbers from 1 to 9999 or percentages from 1% to 100%; all of them after the last.")
-        @Size(min = 1, max = 20) @Default("[\"1\", \"50%\", \"100%\"]")
+                "The total number of switched pods after each step: numbers from 1 to 9999, or percentages"
+                        + " from 1% to 100%. All pods are switched in the end.")
+        @Size(min = 1, max = 20)
+        @Default("[\"1\", \"50%\", \"100%\"]")
         List<@Size(min = 1, max = 5) String> steps,
 
-        @JsonPropertyDescription("A step that has not passed its gates after so long is rolled back. At most 24h.")
-        @Size(max = 24) @Default("10m")
+        @JsonPropertyDescription("A step that has not passed its gates in this time is rolled back. At most 24h.")
+        @Size(max = 24)
+        @Default("10m")
         @ValidationRule(value = Rules.PROGRESS_DEADLINE, message = Rules.PROGRESS_DEADLINE_MESSAGE)
         String progressDeadline,
 
-        @JsonPropertyDescription("Go back to the last good stage when a gate fails. False: hold there, degraded.")
+        @JsonPropertyDescription(
+                "Returns to the last good stage when a gate fails. If false, the cluster stays where it is"
+                        + " and is Degraded.")
         @Default("true")
         Boolean automaticRollback,
 
-        @JsonPropertyDescription("Gates and listeners of your own.")
+        @JsonPropertyDescription("Webhooks: your own gate, and a receiver of Events.")
         // Left out of the digest of resources that do not have it, as it was before there was such a thing.
         @JsonInclude(JsonInclude.Include.NON_NULL)
         HooksSpec hooks) {

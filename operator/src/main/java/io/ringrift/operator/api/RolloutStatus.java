@@ -42,82 +42,87 @@ import java.util.List;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record RolloutStatus(
-        @JsonPropertyDescription("The stage it started from.")
+        @JsonPropertyDescription("The stage before the change.")
         Integer from,
 
-        @JsonPropertyDescription("The stage it leads to.") Integer to,
+        @JsonPropertyDescription("The target stage of the change.")
+        Integer to,
 
         @JsonPropertyDescription(
-                "Which step, from 1: of spec.rollout.steps, or where consensus changes of two, prepare and commit.")
+                "The current step of spec.rollout.steps, counted from 1. If consensus changes, 1 is prepare"
+                        + " and 2 is commit.")
         Integer step,
 
-        @JsonPropertyDescription("Number of the configuration that agents are given; it only ever rises.")
+        @JsonPropertyDescription("The number of the configuration that agents are given. It never decreases.")
         Long generation,
 
-        @JsonPropertyDescription("Digest of the content that does not depend on the stage.")
+        @JsonPropertyDescription("Digest of the part of the configuration that does not depend on the stage.")
         String digest,
 
-        @JsonPropertyDescription("Number of agents that run what they shall.")
+        @JsonPropertyDescription("The number of agents that run their assigned configuration.")
         Integer updated,
 
-        @JsonPropertyDescription("When the configuration was last handed out anew.")
+        @JsonPropertyDescription("When the last configuration was issued.")
         String since,
 
-        @JsonPropertyDescription("What goes on, in a sentence.")
+        @JsonPropertyDescription("The state of the roll-out, in a sentence.")
         String message,
 
-        @JsonPropertyDescription("Up, Down or Rollback while a change of stage is under way.")
+        @JsonPropertyDescription("Up, Down or Rollback, while the stage changes.")
         String direction,
 
-        @JsonPropertyDescription("Number of the configuration of agents that are not switched yet.")
+        @JsonPropertyDescription("The number of the configuration of agents that are not switched yet.")
         Long baseGeneration,
 
-        @JsonPropertyDescription("When the change of stage began.")
+        @JsonPropertyDescription("When the change of stage started.")
         String started,
 
-        @JsonPropertyDescription("When its present step began.")
+        @JsonPropertyDescription("When the current step started.")
         String stepSince,
 
-        @JsonPropertyDescription("Since when every gate of the step holds.")
+        @JsonPropertyDescription("When all gates of the step started to pass.")
         String passingSince,
 
-        @JsonPropertyDescription("Since when a gate of the step says no.")
+        @JsonPropertyDescription("When a gate of the step started to fail.")
         String failingSince,
 
-        @JsonPropertyDescription("Why the cluster goes down.")
+        @JsonPropertyDescription("Why the stage is being lowered.")
         String reason,
 
-        @JsonPropertyDescription("Since when the present stage is healthy; the soak counts from here.")
+        @JsonPropertyDescription("When the current stage became healthy. The soak counts from this time.")
         String healthySince,
 
         @JsonPropertyDescription("The generation of the resource whose change of stage failed.")
         Long failedGeneration,
 
-        @JsonPropertyDescription("Why it failed.") String failure,
+        @JsonPropertyDescription("Why the change of stage failed.")
+        String failure,
 
-        @JsonPropertyDescription("Since when the annotation ringrift.io/rollout holds it.")
+        @JsonPropertyDescription("When the annotation ringrift.io/rollout paused the roll-out.")
         String pausedSince,
 
-        @JsonPropertyDescription("The members that vote in Raft, as the agents were told.")
+        @JsonPropertyDescription("The Raft voters in the agents' configuration.")
         List<String> voters,
 
-        @JsonPropertyDescription("The members that vote when the change of voters that is under way is over.")
+        @JsonPropertyDescription("The Raft voters after the current change of voters.")
         List<String> nextVoters,
 
         @JsonPropertyDescription(
-                "Digest of what the resource said when a change of stage failed: it is tried again when that changes.")
+                "Digest of the spec whose change of stage failed. The operator tries again when the digest"
+                        + " changes.")
         String failedWish,
 
-        @JsonPropertyDescription("Since when the present stage is not healthy, while the soak bears it.")
+        @JsonPropertyDescription("When the current stage became unhealthy, while the soak still tolerates that.")
         String unhealthySince,
 
-        @JsonPropertyDescription("Why the soak began anew.") String soakRestarted,
+        @JsonPropertyDescription("Why the soak restarted.") String soakRestarted,
 
         @JsonPropertyDescription(
-                "The text of the annotation ringrift.io/rollout that was acted on and stands there still: it acts once.")
+                "The value of the annotation ringrift.io/rollout that was already carried out and is still"
+                        + " set. Each value acts once.")
         String directive,
 
-        @JsonPropertyDescription("The gates that do not hold, such as OneLeader; the message says why.")
+        @JsonPropertyDescription("The gates that do not pass, such as OneLeader. The message says why.")
         List<String> waitingFor)
         implements RolloutStatusBuilder.With {
     public RolloutStatus {

@@ -15,7 +15,7 @@ import io.fabric8.generator.annotation.ValidationRule;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record SecuritySpec(
         @JsonPropertyDescription(
-                "Seal SWIM's packets with AES-256-GCM; keys are made by the operator. Fixed at creation.")
+                "Encrypts SWIM's packets with AES-256-GCM. The operator creates and rotates the keys." + " Immutable.")
         @Default("true")
         @ValidationRule(
                 value = Rules.UNCHANGED,
@@ -24,7 +24,7 @@ public record SecuritySpec(
         Boolean gossipEncryption,
 
         @JsonPropertyDescription(
-                "TLS between the pods, from a CA that the operator makes for this cluster. Fixed at creation.")
+                "TLS between the pods, with a CA that the operator creates for this cluster. Immutable.")
         @Default("true")
         @ValidationRule(
                 value = Rules.UNCHANGED,
@@ -32,7 +32,9 @@ public record SecuritySpec(
         Boolean tls,
 
         @JsonPropertyDescription(
-                "A NetworkPolicy: SWIM and Raft from the cluster's own pods only, the agents' HTTP port from pods of any namespace of this Kubernetes (what changes something needs the credential), all other ports as without it.")
+                "Creates a NetworkPolicy that admits SWIM and Raft only from the cluster's own pods. It"
+                        + " admits pods of every namespace to the agents' HTTP port, where reads need no token. All"
+                        + " other ports stay open.")
         @Default("true")
         Boolean networkPolicy) {
     public SecuritySpec {

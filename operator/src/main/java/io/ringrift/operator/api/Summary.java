@@ -14,11 +14,11 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Summary(
-        @JsonPropertyDescription("The actual stage, then -> and spec.stage while they differ.")
+        @JsonPropertyDescription("The current stage, followed by -> and spec.stage while they differ.")
         String stage,
 
-        @JsonPropertyDescription("Ready pods of wanted ones, such as 5/5.")
+        @JsonPropertyDescription("Ready pods and desired pods, such as 5/5.")
         String ready,
 
-        @JsonPropertyDescription("Members alive of wanted ones, such as 5/5.")
+        @JsonPropertyDescription("Alive members and desired members, such as 5/5.")
         String alive) {}

@@ -18,8 +18,8 @@ class CrdReferenceTest {
     private static final String HEAD = """
             # The custom resource
 
-            `RingRiftCluster`, `ringrift.io/v1alpha1`, short name `rrc`. Made from the CRD by `make crd`; `kubectl explain rrc.spec` says the same.
-            The pod template has the schema of Kubernetes' own and is not repeated here.
+            `RingRiftCluster`, `ringrift.io/v1alpha1`, short name `rrc`. `make crd` generates this page from the CRD. `kubectl explain rrc.spec` shows the same text.
+            The pod template has the standard Kubernetes schema, which is not repeated here.
             """;
 
     @Test
@@ -70,8 +70,7 @@ class CrdReferenceTest {
                 .map(message -> "- " + message + "\n")
                 .collect(Collectors.joining());
         if (!rules.isEmpty()) {
-            out.append(
-                            "\nThe API server refuses what breaks one of these rules, with the sentence that stands here:\n\n")
+            out.append("\nThe API server rejects an invalid resource with one of these messages:\n\n")
                     .append(rules);
         }
     }
