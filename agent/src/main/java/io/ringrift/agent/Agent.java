@@ -1,30 +1,31 @@
 package io.ringrift.agent;
 
+import io.ringrift.agent.api.RestServer;
+import io.ringrift.agent.api.SwimApi;
 import io.ringrift.agent.config.AgentConfig;
-import io.ringrift.agent.config.ConfigState;
+import io.ringrift.agent.config.parser.ConfigState;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.coordinator.Boot;
 import io.ringrift.agent.coordinator.HybridCoordinator;
+import io.ringrift.agent.coordinator.io.CoreLoop;
+import io.ringrift.agent.coordinator.io.EventLog;
+import io.ringrift.agent.election.io.EpochStore;
 import io.ringrift.agent.gateway.Housekeeper;
-import io.ringrift.agent.gateway.RaftOperations;
 import io.ringrift.agent.gateway.StateGateway;
-import io.ringrift.agent.raft.PodVolume;
-import io.ringrift.agent.raft.RaftHost;
-import io.ringrift.agent.rest.ApiException;
-import io.ringrift.agent.rest.ErrorCode;
-import io.ringrift.agent.rest.RestServer;
-import io.ringrift.agent.rest.SwimApi;
-import io.ringrift.agent.runtime.AdvertisedHost;
-import io.ringrift.agent.runtime.CoreLoop;
-import io.ringrift.agent.runtime.EpochStore;
-import io.ringrift.agent.runtime.EventLog;
-import io.ringrift.agent.runtime.EventLoops;
-import io.ringrift.agent.runtime.KnownPeers;
-import io.ringrift.agent.runtime.MessageDropped;
-import io.ringrift.agent.runtime.PeerTransport;
-import io.ringrift.agent.runtime.SwimLoop;
-import io.ringrift.agent.runtime.SwimTcp;
-import io.ringrift.agent.runtime.TcpPort;
+import io.ringrift.agent.gateway.admin.RaftOperations;
+import io.ringrift.agent.http.message.ApiException;
+import io.ringrift.agent.http.message.ErrorCode;
+import io.ringrift.agent.logging.LoggerNames;
+import io.ringrift.agent.membership.swim.io.SwimLoop;
+import io.ringrift.agent.membership.swim.io.SwimTcp;
+import io.ringrift.agent.network.AdvertisedHost;
+import io.ringrift.agent.network.EventLoops;
+import io.ringrift.agent.network.TcpPort;
+import io.ringrift.agent.peers.KnownPeers;
+import io.ringrift.agent.peers.MessageDropped;
+import io.ringrift.agent.peers.PeerTransport;
+import io.ringrift.agent.ratis.RaftHost;
+import io.ringrift.agent.ratis.storage.PodVolume;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsMaterial;
 import io.ringrift.agent.security.TlsWatch;
@@ -199,7 +200,7 @@ final class Agent {
                         boot, config, configuration.status(), swim, RandomGenerator.getDefault(), now),
                 transport,
                 store,
-                new EventLog(config.nodeId(), System.getLogger(EventLog.class.getName())),
+                new EventLog(config.nodeId(), System.getLogger(LoggerNames.EVENT_LOG)),
                 swim::seeds);
         swim.subscribe(loop::wake);
         raft = RaftHost.of(config, tls);

@@ -1,16 +1,16 @@
 package io.ringrift.agent;
 
+import io.ringrift.agent.api.ConfigHandler;
 import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.config.ConfigDecision;
-import io.ringrift.agent.config.ConfigState;
 import io.ringrift.agent.config.ConfigStatus;
 import io.ringrift.agent.config.Secret;
-import io.ringrift.agent.rest.ConfigHandler;
-import io.ringrift.agent.runtime.AdvertisedHost;
-import io.ringrift.agent.runtime.ConfigDirectory;
-import io.ringrift.agent.runtime.ConfigLoader;
-import io.ringrift.agent.runtime.CoreLoop;
-import io.ringrift.agent.runtime.SwimLoop;
+import io.ringrift.agent.config.io.ConfigDirectory;
+import io.ringrift.agent.config.io.ConfigLoader;
+import io.ringrift.agent.config.parser.ConfigState;
+import io.ringrift.agent.coordinator.io.CoreLoop;
+import io.ringrift.agent.membership.swim.io.SwimLoop;
+import io.ringrift.agent.network.AdvertisedHost;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.telemetry.Logs;
 import io.vertx.core.Context;

@@ -1,7 +1,7 @@
 package io.ringrift.agent;
 
-import io.ringrift.agent.config.ConfigStart;
-import io.ringrift.agent.runtime.ConfigLoader;
+import io.ringrift.agent.config.io.ConfigLoader;
+import io.ringrift.agent.config.parser.ConfigStart;
 import io.ringrift.agent.security.CurveWarmUp;
 import io.ringrift.agent.telemetry.Logs;
 import java.util.concurrent.CompletionException;

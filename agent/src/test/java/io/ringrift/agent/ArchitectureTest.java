@@ -36,14 +36,16 @@ import java.util.random.RandomGenerator;
 /** The house rules that a compiler does not know: what decides is pure, and nothing goes in circles. */
 @AnalyzeClasses(packages = "io.ringrift.agent", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
-    private static final String[] PURE = {
-        "io.ringrift.agent.config..",
-        "io.ringrift.agent.membership..",
-        "io.ringrift.agent.consensus..",
-        "io.ringrift.agent.coordinator..",
-        "io.ringrift.agent.state..",
-        "io.ringrift.agent.time.."
-    };
+    /** A feature's effects lie in its package {@code io}; the rest of it is pure. */
+    private static final DescribedPredicate<JavaClass> PURE = resideInAnyPackage(
+                    "io.ringrift.agent.config..",
+                    "io.ringrift.agent.membership..",
+                    "io.ringrift.agent.election..",
+                    "io.ringrift.agent.raft..",
+                    "io.ringrift.agent.coordinator..",
+                    "io.ringrift.agent.state..",
+                    "io.ringrift.agent.time..")
+            .and(not(resideInAnyPackage("io.ringrift.agent..io")));
 
     private static final Set<String> CLOCKS = Set.of("now", "currentTimeMillis", "nanoTime");
 
@@ -61,16 +63,14 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule pureClassesKnowOnlyTheLanguageAndEachOther = classes()
-            .that()
-            .resideInAnyPackage(PURE)
+            .that(PURE)
             .should()
-            .onlyDependOnClassesThat(resideInAnyPackage(PURE).or(resideInAnyPackage("java..", "javax.crypto..")))
+            .onlyDependOnClassesThat(PURE.or(resideInAnyPackage("java..", "javax.crypto..")))
             .because("Vert.x, Ratis, metrics and JSON belong into the shells");
 
     @ArchTest
     static final ArchRule pureClassesTouchNoWorld = noClasses()
-            .that()
-            .resideInAnyPackage(PURE)
+            .that(PURE)
             .should()
             .dependOnClassesThat(resideInAnyPackage("java.net.http..", "java.util.logging..", "java.lang.foreign..")
                     .or(assignableTo(Files.class))
@@ -86,8 +86,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule onlySnapshotsAreStreams = noClasses()
-            .that()
-            .resideInAnyPackage(PURE)
+            .that(PURE)
             .and()
             .resideOutsideOfPackage("io.ringrift.agent.state..")
             .should()
@@ -97,7 +96,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyOnePackageKnowsRatis = noClasses()
             .that()
-            .resideOutsideOfPackage("io.ringrift.agent.raft..")
+            .resideOutsideOfPackage("io.ringrift.agent.ratis..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.apache.ratis..")
@@ -105,8 +104,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule pureClassesReadNoClockAndNoSurroundings = noClasses()
-            .that()
-            .resideInAnyPackage(PURE)
+            .that(PURE)
             .should()
             .callMethodWhere(
                     calls("a clock or the process's surroundings", access -> isClock(access) || isSurroundings(access)))
@@ -116,8 +114,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule pureClassesThrowNoDice = noClasses()
-            .that()
-            .resideInAnyPackage(PURE)
+            .that(PURE)
             .should()
             .callMethodWhere(calls("a source of chance of its own", ArchitectureTest::isChance))
             .orShould()

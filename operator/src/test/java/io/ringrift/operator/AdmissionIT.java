@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.ringrift.operator.kube.KubeApi;
-import io.ringrift.operator.kube.SharedKubeApi;
+import io.ringrift.operator.rollout.io.RolloutAnnotation;
+import io.ringrift.operator.testing.KubeApi;
+import io.ringrift.operator.testing.SharedKubeApi;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.ringrift.operator.kube.KubeApi;
+import io.ringrift.operator.testing.KubeApi;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringrift.operator.api.ConsensusStatus;
-import io.ringrift.operator.kube.FakeAgent;
-import io.ringrift.operator.kube.KubeApi;
-import io.ringrift.operator.kube.SharedKubeApi;
+import io.ringrift.operator.testing.FakeAgent;
+import io.ringrift.operator.testing.KubeApi;
+import io.ringrift.operator.testing.SharedKubeApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

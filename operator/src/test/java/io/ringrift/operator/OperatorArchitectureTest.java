@@ -21,10 +21,18 @@ import java.util.Set;
 @AnalyzeClasses(packages = "io.ringrift.operator", importOptions = ImportOption.DoNotIncludeTests.class)
 class OperatorArchitectureTest {
     private static final String[] PURE = {
-        "io.ringrift.operator.desired..",
-        "io.ringrift.operator.roll..",
-        "io.ringrift.operator.rollout..",
-        "io.ringrift.operator.status.."
+        "io.ringrift.operator.budget",
+        "io.ringrift.operator.injection",
+        "io.ringrift.operator.model",
+        "io.ringrift.operator.observation",
+        "io.ringrift.operator.podupdate",
+        "io.ringrift.operator.rollout",
+        "io.ringrift.operator.rollout.config",
+        "io.ringrift.operator.secrets",
+        "io.ringrift.operator.status",
+        "io.ringrift.operator.storage",
+        "io.ringrift.operator.validation",
+        "io.ringrift.operator.workload"
     };
 
     private static final Set<String> WORLD = Set.of(
@@ -79,7 +87,7 @@ class OperatorArchitectureTest {
 
     @ArchTest
     static final ArchRule nothingGoesInCircles =
-            slices().matching("io.ringrift.operator.(*)..").should().beFreeOfCycles();
+            slices().matching("io.ringrift.operator.(**)").should().beFreeOfCycles();
 
     @ArchTest
     static final ArchRule noStateIsStatic = fields().that()

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.ringrift.operator.kube.FreePorts;
-import io.ringrift.operator.kube.KubeApi;
+import io.ringrift.operator.testing.FreePorts;
+import io.ringrift.operator.testing.KubeApi;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

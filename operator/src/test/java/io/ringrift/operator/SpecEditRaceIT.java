@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringrift.operator.api.RingRiftCluster;
-import io.ringrift.operator.kube.KubeApi;
-import io.ringrift.operator.kube.SharedKubeApi;
+import io.ringrift.operator.testing.KubeApi;
+import io.ringrift.operator.testing.SharedKubeApi;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;

@@ -3,8 +3,8 @@ package io.ringrift.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ringrift.operator.kube.KubeApi;
-import io.ringrift.operator.kube.KubeApi.Write;
+import io.ringrift.operator.testing.KubeApi;
+import io.ringrift.operator.testing.KubeApi.Write;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;

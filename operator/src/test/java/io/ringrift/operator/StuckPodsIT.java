@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.Container;
-import io.ringrift.operator.kube.KubeApi;
+import io.ringrift.operator.testing.KubeApi;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -65,7 +65,7 @@ public record AgentConfig(
             return bindsAll() ? ALL : bindAddress;
         }
 
-        static boolean isForAll(String host) {
+        public static boolean isForAll(String host) {
             return host.equals(ALL) || host.equals("::");
         }
     }

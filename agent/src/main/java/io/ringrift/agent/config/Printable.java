@@ -1,12 +1,12 @@
 package io.ringrift.agent.config;
 
 /** Makes a stranger's text safe to print: one line, of bounded length, without characters that hide others. */
-final class Printable {
+public final class Printable {
     private static final int LONGEST = 200;
 
     private Printable() {}
 
-    static String of(String text) {
+    public static String of(String text) {
         StringBuilder printable = new StringBuilder();
         for (int i = 0; i < text.length() && printable.length() < LONGEST; i++) {
             char c = text.charAt(i);

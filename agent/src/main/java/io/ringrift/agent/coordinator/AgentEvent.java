@@ -2,7 +2,7 @@ package io.ringrift.agent.coordinator;
 
 import io.ringrift.agent.config.ConfigStatus;
 import io.ringrift.agent.config.Token;
-import io.ringrift.agent.consensus.Leadership;
+import io.ringrift.agent.election.Leadership;
 import io.ringrift.agent.membership.MemberState;
 import java.time.Duration;
 import java.util.List;

@@ -4,14 +4,14 @@ import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.config.AgentConfig.LostState;
 import io.ringrift.agent.config.ConfigStatus;
 import io.ringrift.agent.config.ConsensusMode;
-import io.ringrift.agent.consensus.Leadership;
-import io.ringrift.agent.consensus.raft.DiskUse;
-import io.ringrift.agent.consensus.raft.LogEnd;
-import io.ringrift.agent.consensus.raft.PeerDisk;
-import io.ringrift.agent.consensus.raft.RaftRole;
+import io.ringrift.agent.election.Leadership;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
+import io.ringrift.agent.raft.DiskUse;
+import io.ringrift.agent.raft.LogEnd;
+import io.ringrift.agent.raft.PeerDisk;
+import io.ringrift.agent.raft.RaftRole;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.List;
@@ -140,7 +140,7 @@ public record AgentView(
     /**
      * This node's Raft peer.
      *
-     * @param group whose log its disk holds, see {@link io.ringrift.agent.consensus.raft.PeerDisk#group}
+     * @param group whose log its disk holds, see {@link io.ringrift.agent.raft.PeerDisk#group}
      * @param holdsState the replicated state holds anything
      * @param successor to whom it would hand leadership over; empty where it does not lead, or nobody could take over
      * @param recovered where the group began with what a former one had left

@@ -1,7 +1,7 @@
 package io.ringrift.agent.coordinator;
 
-import io.ringrift.agent.consensus.bully.Remembered;
-import io.ringrift.agent.consensus.raft.PeerDisk;
+import io.ringrift.agent.election.bully.Remembered;
+import io.ringrift.agent.raft.PeerDisk;
 import java.util.Optional;
 
 /**

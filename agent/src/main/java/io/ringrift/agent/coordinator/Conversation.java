@@ -1,8 +1,8 @@
 package io.ringrift.agent.coordinator;
 
-import io.ringrift.agent.consensus.bully.Bully;
-import io.ringrift.agent.consensus.bully.BullyMessage;
 import io.ringrift.agent.coordinator.Message.Body;
+import io.ringrift.agent.election.bully.Bully;
+import io.ringrift.agent.election.bully.BullyMessage;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.membership.Directory;
 import io.ringrift.agent.membership.Identity;
@@ -10,8 +10,8 @@ import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.membership.MembershipTable;
 import io.ringrift.agent.membership.Sighting;
-import io.ringrift.agent.membership.http.HttpMembership;
-import io.ringrift.agent.membership.http.PollMessage;
+import io.ringrift.agent.membership.polling.HttpMembership;
+import io.ringrift.agent.membership.polling.PollMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.ringrift.agent.coordinator;
 
-import io.ringrift.agent.consensus.bully.Remembered;
-import io.ringrift.agent.consensus.raft.RaftOrder;
+import io.ringrift.agent.election.bully.Remembered;
 import io.ringrift.agent.membership.Address;
+import io.ringrift.agent.raft.RaftOrder;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

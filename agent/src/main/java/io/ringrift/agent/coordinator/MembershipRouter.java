@@ -6,7 +6,7 @@ import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.membership.MembershipTable;
 import io.ringrift.agent.membership.Verdict;
-import io.ringrift.agent.membership.http.HttpMembership;
+import io.ringrift.agent.membership.polling.HttpMembership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.ringrift.agent.coordinator;
 
-import io.ringrift.agent.consensus.bully.BullyMessage;
-import io.ringrift.agent.consensus.bully.BullyStatus;
-import io.ringrift.agent.consensus.raft.VoterStatus;
+import io.ringrift.agent.election.bully.BullyMessage;
+import io.ringrift.agent.election.bully.BullyStatus;
 import io.ringrift.agent.membership.Identity;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.Ports;
-import io.ringrift.agent.membership.http.PollMessage;
+import io.ringrift.agent.membership.polling.PollMessage;
+import io.ringrift.agent.raft.VoterStatus;
 import java.util.Optional;
 import java.util.OptionalLong;
 

@@ -1,17 +1,17 @@
 package io.ringrift.agent.coordinator;
 
 import io.ringrift.agent.config.AgentConfig;
-import io.ringrift.agent.consensus.bully.BullyEffect;
-import io.ringrift.agent.consensus.bully.BullyStatus;
-import io.ringrift.agent.consensus.bully.Remembered;
-import io.ringrift.agent.consensus.raft.RaftOrder;
-import io.ringrift.agent.consensus.raft.VoterStatus;
 import io.ringrift.agent.coordinator.Message.Body;
+import io.ringrift.agent.election.bully.BullyEffect;
+import io.ringrift.agent.election.bully.BullyStatus;
+import io.ringrift.agent.election.bully.Remembered;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.membership.Directory;
 import io.ringrift.agent.membership.Identity;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.Ports;
+import io.ringrift.agent.raft.RaftOrder;
+import io.ringrift.agent.raft.VoterStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,23 +2,23 @@ package io.ringrift.agent.coordinator;
 
 import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.config.AgentConfig.LostState;
-import io.ringrift.agent.consensus.Epochs;
-import io.ringrift.agent.consensus.raft.DiskLoss;
-import io.ringrift.agent.consensus.raft.Exclusion;
-import io.ringrift.agent.consensus.raft.FormerVoter;
-import io.ringrift.agent.consensus.raft.Hearsay;
-import io.ringrift.agent.consensus.raft.LogEnd;
-import io.ringrift.agent.consensus.raft.PeerDisk;
-import io.ringrift.agent.consensus.raft.PeerId;
-import io.ringrift.agent.consensus.raft.PeerPlan;
-import io.ringrift.agent.consensus.raft.RaftOrder;
-import io.ringrift.agent.consensus.raft.RaftReport;
-import io.ringrift.agent.consensus.raft.Recovery;
-import io.ringrift.agent.consensus.raft.StateLoss;
-import io.ringrift.agent.consensus.raft.Streak;
-import io.ringrift.agent.consensus.raft.VoterPlan;
-import io.ringrift.agent.consensus.raft.VoterStatus;
+import io.ringrift.agent.election.Epochs;
 import io.ringrift.agent.membership.Directory;
+import io.ringrift.agent.raft.LogEnd;
+import io.ringrift.agent.raft.PeerDisk;
+import io.ringrift.agent.raft.PeerId;
+import io.ringrift.agent.raft.PeerPlan;
+import io.ringrift.agent.raft.RaftOrder;
+import io.ringrift.agent.raft.RaftReport;
+import io.ringrift.agent.raft.Streak;
+import io.ringrift.agent.raft.VoterStatus;
+import io.ringrift.agent.raft.group.DiskLoss;
+import io.ringrift.agent.raft.group.Exclusion;
+import io.ringrift.agent.raft.group.FormerVoter;
+import io.ringrift.agent.raft.group.LostGroupDetector;
+import io.ringrift.agent.raft.group.Recovery;
+import io.ringrift.agent.raft.group.StateLoss;
+import io.ringrift.agent.raft.group.VoterPlan;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -41,7 +41,7 @@ final class PeerChoice {
     private final Outbox outbox;
     private final DiskLoss diskLoss = new DiskLoss();
     private final StateLoss stateLoss = new StateLoss();
-    private final Hearsay hearsay = new Hearsay();
+    private final LostGroupDetector lostGroupDetector = new LostGroupDetector();
     private final FormerVoter former;
     private final Optional<PeerDisk> remembered;
     private final boolean knowsRaft;
@@ -107,7 +107,7 @@ final class PeerChoice {
             return VoterStatus.Disk.WAITING;
         }
         if (disk.incarnation() == 0) {
-            return hearsay.isRefuted() && plan.isEmpty() ? VoterStatus.Disk.NEW : VoterStatus.Disk.UNKNOWN;
+            return lostGroupDetector.isRefuted() && plan.isEmpty() ? VoterStatus.Disk.NEW : VoterStatus.Disk.UNKNOWN;
         }
         return report.logEmpty() ? VoterStatus.Disk.WAITING : VoterStatus.Disk.UNKNOWN;
     }
@@ -135,7 +135,7 @@ final class PeerChoice {
         if (!isWanted(config, report, heard, now)) {
             needed.end();
             stateLoss.reset();
-            hearsay.reset();
+            lostGroupDetector.reset();
             noLoss();
             run(Optional.empty());
             return;
@@ -180,17 +180,17 @@ final class PeerChoice {
             return;
         }
         boolean hasLog = disk.incarnation() == 0 ? plan.isPresent() : !report.logEmpty();
-        hearsay.look(hasLog, voters, others(directory.nodeIds()), heard, now);
-        if (report.logEmpty() && (hearsay.isRefuted() || Hearsay.isOutdated(disk, heard))) {
+        lostGroupDetector.look(hasLog, voters, others(directory.nodeIds()), heard, now);
+        if (report.logEmpty() && (lostGroupDetector.isRefuted() || LostGroupDetector.isOutdated(disk, heard))) {
             giveUp(disk.self());
             return;
         }
-        if (hearsay.isRefuted() && !Hearsay.allKnow(voters, heard)) {
+        if (lostGroupDetector.isRefuted() && !LostGroupDetector.allKnow(voters, heard)) {
             waiting = Optional.of(
                     "The Raft group is gone with all its disks; another is founded once every voter knows.");
             return;
         }
-        Map<String, VoterStatus> known = hearsay.isRefuted() ? Hearsay.without(heard) : heard;
+        Map<String, VoterStatus> known = lostGroupDetector.isRefuted() ? LostGroupDetector.without(heard) : heard;
         if (plan.filter(running ->
                         running.incarnation() == incarnation && running.self().equals(disk.self()))
                 .isPresent()) {

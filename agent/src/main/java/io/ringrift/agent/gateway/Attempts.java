@@ -1,6 +1,6 @@
 package io.ringrift.agent.gateway;
 
-import io.ringrift.agent.state.StateRequest.Once.Attempt;
+import io.ringrift.agent.state.model.StateRequest.Once.Attempt;
 import java.util.LinkedHashSet;
 
 /** Numbers the changes that this process asks for, so that each is applied once however often it is tried. On one event loop only. */

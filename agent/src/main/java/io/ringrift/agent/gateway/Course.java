@@ -1,14 +1,14 @@
 package io.ringrift.agent.gateway;
 
 import io.ringrift.agent.config.ConsensusMode;
-import io.ringrift.agent.consensus.Leadership;
 import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.election.Leadership;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.membership.Member;
 import java.util.Optional;
 
 /** Where a request on the replicated state goes now. */
-sealed interface Course {
+public sealed interface Course {
     /** This node leads by Raft and may act. */
     record Here() implements Course {}
 

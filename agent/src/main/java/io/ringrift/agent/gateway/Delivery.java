@@ -1,6 +1,6 @@
 package io.ringrift.agent.gateway;
 
-import io.ringrift.agent.state.StateBatch.How;
+import io.ringrift.agent.state.forward.StateBatch.How;
 import io.vertx.core.Promise;
 import java.time.Duration;
 

@@ -1,15 +1,15 @@
 package io.ringrift.agent.gateway;
 
 import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.coordinator.io.RaftPort;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
-import io.ringrift.agent.runtime.RaftPort;
-import io.ringrift.agent.state.Command;
 import io.ringrift.agent.state.Housekeeping;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
-import io.ringrift.agent.state.StateLogException;
-import io.ringrift.agent.state.StateRequest;
+import io.ringrift.agent.state.forward.StateLogException;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.StateRequest;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;

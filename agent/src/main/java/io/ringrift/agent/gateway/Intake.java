@@ -1,7 +1,7 @@
 package io.ringrift.agent.gateway;
 
-import io.ringrift.agent.state.Outcome;
 import io.ringrift.agent.state.StateLog;
+import io.ringrift.agent.state.forward.Outcome;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,18 +1,18 @@
 package io.ringrift.agent.gateway;
 
 import io.ringrift.agent.gateway.Waiters.Wanted;
-import io.ringrift.agent.state.Answer;
-import io.ringrift.agent.state.Command;
-import io.ringrift.agent.state.Outcome;
-import io.ringrift.agent.state.Prospect;
-import io.ringrift.agent.state.StateBatch;
-import io.ringrift.agent.state.StateBatch.Item;
 import io.ringrift.agent.state.StateLog;
-import io.ringrift.agent.state.StateLogException;
-import io.ringrift.agent.state.StateLogException.Kind;
-import io.ringrift.agent.state.StateRequest;
-import io.ringrift.agent.state.StateWaits;
-import io.ringrift.agent.state.WorkItem;
+import io.ringrift.agent.state.forward.LongPollBatch;
+import io.ringrift.agent.state.forward.LongPollResult;
+import io.ringrift.agent.state.forward.Outcome;
+import io.ringrift.agent.state.forward.StateBatch;
+import io.ringrift.agent.state.forward.StateBatch.Item;
+import io.ringrift.agent.state.forward.StateLogException;
+import io.ringrift.agent.state.forward.StateLogException.Kind;
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.StateRequest;
+import io.ringrift.agent.state.model.WorkItem;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -34,7 +34,7 @@ final class Receiver {
     private final StateLog log;
     private final Intake intake;
     private final Waiters waiters;
-    private final LeaseWait lease;
+    private final LapsedLeaseQueue lease;
     /** By agent: ends the message of it that waits here. */
     private final Map<String, Promise<Void>> waits = new HashMap<>();
 
@@ -43,7 +43,7 @@ final class Receiver {
         this.log = log;
         this.intake = intake;
         this.waiters = waiters;
-        this.lease = new LeaseWait(
+        this.lease = new LapsedLeaseQueue(
                 log::isLeaseLapsed, clock, (after, step) -> vertx.setTimer(after.toMillis(), fired -> step.run()));
     }
 
@@ -66,15 +66,15 @@ final class Receiver {
      *
      * @param gone ends when the agent waits no more
      */
-    Future<byte[]> await(StateWaits.Asked asked, Duration now, Future<Void> gone) throws IOException {
+    Future<byte[]> await(LongPollBatch.Asked asked, Duration now, Future<Void> gone) throws IOException {
         List<Wanted> wanted = new ArrayList<>(asked.wants().size());
-        for (StateWaits.Want want : asked.wants()) {
+        for (LongPollBatch.Want want : asked.wants()) {
             wanted.add(new Wanted(StateRequest.decode(want.request()), now.plusMillis(want.waitMillis())));
         }
         Promise<Void> over = Promise.promise();
         Optional.ofNullable(waits.put(asked.agent(), over)).ifPresent(Promise::tryComplete);
         gone.onComplete(done -> over.tryComplete());
-        List<Future<Prospect>> told = waiters.await(wanted, over.future());
+        List<Future<LongPollResult>> told = waiters.await(wanted, over.future());
         told.forEach(one -> one.onComplete(done -> over.tryComplete()));
         return over.future()
                 // Others may be told something in the same moment.
@@ -87,8 +87,8 @@ final class Receiver {
                                     .findFirst()
                                     .get()
                                     .mapEmpty()
-                            : Future.succeededFuture(StateWaits.encodeProspects(told.stream()
-                                    .map(one -> one.isComplete() ? one.result() : new Prospect.Open())
+                            : Future.succeededFuture(LongPollBatch.encodeProspects(told.stream()
+                                    .map(one -> one.isComplete() ? one.result() : new LongPollResult.Open())
                                     .toList()));
                 });
     }
@@ -140,7 +140,7 @@ final class Receiver {
     }
 
     /** Until it is worth asking again, which is for the one who asked, or until the time is over. */
-    private Future<Prospect> await(byte[] request, Duration until) {
+    private Future<LongPollResult> await(byte[] request, Duration until) {
         try {
             return waiters.awaitEnd(new Wanted(StateRequest.decode(request), until), NEVER);
         } catch (IOException unreadable) {

@@ -1,26 +1,26 @@
 package io.ringrift.agent.gateway;
 
+import io.ringrift.agent.api.state.StateApi;
 import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.http.message.ApiException;
+import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.membership.Address;
-import io.ringrift.agent.rest.ApiException;
-import io.ringrift.agent.rest.ErrorCode;
-import io.ringrift.agent.rest.StateApi;
-import io.ringrift.agent.runtime.PeerTransport;
-import io.ringrift.agent.state.Answer;
-import io.ringrift.agent.state.Command;
-import io.ringrift.agent.state.EntryKinds;
+import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.state.ReplicatedState;
-import io.ringrift.agent.state.StateBatch;
-import io.ringrift.agent.state.StateBatch.How;
-import io.ringrift.agent.state.StateBatch.Item;
 import io.ringrift.agent.state.StateLog;
-import io.ringrift.agent.state.StateLogException;
-import io.ringrift.agent.state.StateLogException.Kind;
-import io.ringrift.agent.state.StateRequest;
-import io.ringrift.agent.state.StateUse;
-import io.ringrift.agent.state.StateWaits;
-import io.ringrift.agent.state.WorkItem;
+import io.ringrift.agent.state.forward.LongPollBatch;
+import io.ringrift.agent.state.forward.StateBatch;
+import io.ringrift.agent.state.forward.StateBatch.How;
+import io.ringrift.agent.state.forward.StateBatch.Item;
+import io.ringrift.agent.state.forward.StateLogException;
+import io.ringrift.agent.state.forward.StateLogException.Kind;
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.StateRequest;
+import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.tables.StateUse;
 import io.ringrift.agent.telemetry.Metrics;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
@@ -61,15 +61,15 @@ public final class StateGateway implements StateApi {
     private final Attempts waitingAttempts;
 
     private final GatewayCounters counters = new GatewayCounters();
-    private final LeaderNews news = new LeaderNews();
-    private final Arrival arrival;
-    private final Patience patience;
+    private final LeaderOutage news = new LeaderOutage();
+    private final StartupGrace startupGrace;
+    private final LeaderWaitTimeout leaderWaitTimeout;
     private final Waiters waiters;
-    private final PatientRequests patient;
-    private final UntakenWork untaken;
+    private final LongPollRequests patient;
+    private final UndeliveredClaims untaken;
     private final Intake intake;
     private final Receiver here;
-    private final LimitKeeper limits;
+    private final StateLimitUpdater limits;
     private final Map<Address, Lane> lanes = new HashMap<>();
     private final Map<Address, Lane> waitingLanes = new HashMap<>();
     private List<Delivery> held = new ArrayList<>();
@@ -95,21 +95,21 @@ public final class StateGateway implements StateApi {
         this.transport = transport;
         this.attempts = new Attempts(instance);
         this.waitingAttempts = new Attempts(instance + "-w");
-        this.arrival = new Arrival(view.get().nodeId());
-        this.patience = new Patience(view, clock);
+        this.startupGrace = new StartupGrace(view.get().nodeId());
+        this.leaderWaitTimeout = new LeaderWaitTimeout(view, clock);
         this.waiters = new Waiters(vertx, log, clock);
-        this.patient = new PatientRequests(
+        this.patient = new LongPollRequests(
                 vertx,
                 clock,
                 this::course,
-                patience::now,
+                leaderWaitTimeout::now,
                 waiters,
-                new RemoteWaiters(vertx, transport, clock, instance),
+                new RemoteLongPolls(vertx, transport, clock, instance),
                 (how, request) -> round(how, request, waitingAttempts));
-        this.untaken = new UntakenWork(vertx, clock, request -> deliver(How.COMMITTED, request.encode()));
+        this.untaken = new UndeliveredClaims(vertx, clock, request -> deliver(How.COMMITTED, request.encode()));
         this.intake = new Intake(vertx, log);
         this.here = new Receiver(vertx, clock, log, intake, waiters);
-        this.limits = new LimitKeeper(vertx, clock, log, new VoterRooms(view, transport));
+        this.limits = new StateLimitUpdater(vertx, clock, log, new VoterMemoryQuery(view, transport));
         news.missed(Duration.ZERO);
     }
 
@@ -218,7 +218,7 @@ public final class StateGateway implements StateApi {
     // ---- to the leader
 
     private Future<byte[]> deliver(How how, byte[] request) {
-        Delivery delivery = new Delivery(how, request, clock.get().plus(Patience.LONGEST));
+        Delivery delivery = new Delivery(how, request, clock.get().plus(LeaderWaitTimeout.LONGEST));
         attempt(delivery);
         return delivery.answer.future();
     }
@@ -309,7 +309,7 @@ public final class StateGateway implements StateApi {
         Duration now = clock.get();
         news.missed(now);
         // Whoever would have to be told that nobody knows is held for longer: the next leader does know.
-        boolean hopeless = !delivery.uncertain && !news.isNews(now, patience.now()) && !mayFindLeader(now);
+        boolean hopeless = !delivery.uncertain && !news.isNews(now, leaderWaitTimeout.now()) && !mayFindLeader(now);
         if (hopeless || now.compareTo(delivery.latest) >= 0) {
             (delivery.uncertain ? counters.unknown : counters.unavailable).increment();
             delivery.answer.fail(exception(why, delivery.uncertain));
@@ -328,7 +328,7 @@ public final class StateGateway implements StateApi {
         AgentView.RaftView raft = view.get().raft();
         boolean lossIsNew =
                 raft.lostState().filter(lost -> lost.since().isEmpty()).isPresent();
-        return arrival.isRecent(now) && !raft.dataLost() && !lossIsNew;
+        return startupGrace.isRecent(now) && !raft.dataLost() && !lossIsNew;
     }
 
     private void tryAgain() {
@@ -407,7 +407,7 @@ public final class StateGateway implements StateApi {
     @Override
     public Future<byte[]> awaited(byte[] message, Future<Void> agent) {
         try {
-            return here.await(StateWaits.decode(message), clock.get(), agent).recover(StateGateway::refused);
+            return here.await(LongPollBatch.decode(message), clock.get(), agent).recover(StateGateway::refused);
         } catch (IOException unreadable) {
             return Future.failedFuture(unreadable(unreadable));
         }
@@ -433,7 +433,7 @@ public final class StateGateway implements StateApi {
 
     /** Takes note of leaders that come and go. From any one thread. */
     public void note(AgentEvent event) {
-        arrival.note(event);
+        startupGrace.note(event);
         news.note(event);
         patient.news().note(event);
     }

@@ -1,10 +1,10 @@
 package io.ringrift.agent.gateway;
 
-import io.ringrift.agent.state.Prospect;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
-import io.ringrift.agent.state.StateLogException;
-import io.ringrift.agent.state.StateRequest;
+import io.ringrift.agent.state.forward.LongPollResult;
+import io.ringrift.agent.state.forward.StateLogException;
+import io.ringrift.agent.state.model.StateRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -34,7 +34,7 @@ final class Waiters {
     private final Vertx vertx;
     private final StateLog log;
     private final Supplier<Duration> clock;
-    private final Line<Waiter> line = new Line<>();
+    private final WaitQueue<Waiter> waitQueue = new WaitQueue<>();
     private Duration swept = Duration.ZERO;
     private long seen = -1;
     private boolean looking;
@@ -43,7 +43,7 @@ final class Waiters {
     /** @param until when there is nothing to wait for any more */
     record Wanted(StateRequest request, Duration until) {}
 
-    private record Waiter(Wanted wanted, Promise<Prospect> told, Future<Void> gone) {}
+    private record Waiter(Wanted wanted, Promise<LongPollResult> told, Future<Void> gone) {}
 
     Waiters(Vertx vertx, StateLog log, Supplier<Duration> clock) {
         this.vertx = vertx;
@@ -52,48 +52,51 @@ final class Waiters {
     }
 
     /**
-     * {@link Prospect.Open} where this node does not lead, or leads no more.
+     * {@link LongPollResult.Open} where this node does not lead, or leads no more.
      *
      * @param gone ends when nobody waits any more
      */
-    Future<Prospect> await(Wanted wanted, Future<Void> gone) {
+    Future<LongPollResult> await(Wanted wanted, Future<Void> gone) {
         return await(List.of(wanted), gone).getFirst();
     }
 
     /** The same for an agent that asks again as soon as it hears that it was in vain: it does not hear that before the time is over. */
-    Future<Prospect> awaitEnd(Wanted wanted, Future<Void> gone) {
-        return await(wanted, gone).compose(prospect -> {
+    Future<LongPollResult> awaitEnd(Wanted wanted, Future<Void> gone) {
+        return await(wanted, gone).compose(longPollResult -> {
             long left = wanted.until().minus(clock.get()).toMillis();
-            return prospect instanceof Prospect.InVain && left > 0
-                    ? vertx.timer(left, TimeUnit.MILLISECONDS).map(over -> prospect)
-                    : Future.succeededFuture(prospect);
+            return longPollResult instanceof LongPollResult.InVain && left > 0
+                    ? vertx.timer(left, TimeUnit.MILLISECONDS).map(over -> longPollResult)
+                    : Future.succeededFuture(longPollResult);
         });
     }
 
     /** The same of each, in their order; many cost little more than one. */
-    List<Future<Prospect>> await(List<Wanted> wanted, Future<Void> gone) {
-        Optional<List<Prospect>> prospects = prospects(wanted);
+    List<Future<LongPollResult>> await(List<Wanted> wanted, Future<Void> gone) {
+        Optional<List<LongPollResult>> prospects = prospects(wanted);
         if (prospects.isEmpty()) {
-            return Collections.nCopies(wanted.size(), Future.succeededFuture(new Prospect.Open()));
+            return Collections.nCopies(wanted.size(), Future.succeededFuture(new LongPollResult.Open()));
         }
-        List<Future<Prospect>> told = new ArrayList<>(wanted.size());
-        for (Prospect now : prospects.get()) {
-            told.add(now instanceof Prospect.Open ? join(wanted.get(told.size()), gone) : Future.succeededFuture(now));
+        List<Future<LongPollResult>> told = new ArrayList<>(wanted.size());
+        for (LongPollResult now : prospects.get()) {
+            told.add(
+                    now instanceof LongPollResult.Open
+                            ? join(wanted.get(told.size()), gone)
+                            : Future.succeededFuture(now));
         }
         return told;
     }
 
-    private Future<Prospect> join(Wanted wanted, Future<Void> gone) {
+    private Future<LongPollResult> join(Wanted wanted, Future<Void> gone) {
         // Another message of the same agent may have taken the place of many. Not looked at for each that is refused.
-        if (line.size() >= MOST && isSweepDue(LOOK)) {
+        if (waitQueue.size() >= MOST && isSweepDue(LOOK)) {
             sweep();
         }
-        if (line.size() >= MOST) {
+        if (waitQueue.size() >= MOST) {
             return Future.failedFuture(new StateLogException(
                     StateLogException.Kind.OVERLOADED, "More than " + MOST + " requests wait already."));
         }
         Waiter waiter = new Waiter(wanted, Promise.promise(), gone);
-        line.add(wanted.request().command(), waiter);
+        waitQueue.add(wanted.request().command(), waiter);
         schedule();
         return waiter.told.future();
     }
@@ -103,20 +106,21 @@ final class Waiters {
     }
 
     /** What can be said at once; empty where this node does not lead. */
-    private Optional<List<Prospect>> prospects(List<Wanted> wanted) {
+    private Optional<List<LongPollResult>> prospects(List<Wanted> wanted) {
         Duration now = clock.get();
         return read(
                 state -> wanted.stream().map(one -> prospect(state, one, now)).toList());
     }
 
-    private Prospect prospect(ReplicatedState state, Wanted wanted, Duration now) {
+    private LongPollResult prospect(ReplicatedState state, Wanted wanted, Duration now) {
         if (state.hasAnswered(wanted.request())) {
-            return new Prospect.InVain(PatientRequests.NOTHING);
+            return new LongPollResult.InVain(LongPollRequests.NOTHING);
         }
         return state.inVain(wanted.request(), log.nowMillis())
-                .<Prospect>map(answer ->
-                        now.compareTo(wanted.until()) < 0 ? new Prospect.Open() : new Prospect.InVain(answer.encode()))
-                .orElseGet(Prospect.Ask::new);
+                .<LongPollResult>map(answer -> now.compareTo(wanted.until()) < 0
+                        ? new LongPollResult.Open()
+                        : new LongPollResult.InVain(answer.encode()))
+                .orElseGet(LongPollResult.Ask::new);
     }
 
     /** What was applied here, where this node leads: in this order, so that no pause in between makes it older than the question. */
@@ -129,7 +133,7 @@ final class Waiters {
     }
 
     private void schedule() {
-        size = line.size();
+        size = waitQueue.size();
         if (!looking && size > 0) {
             looking = true;
             vertx.setTimer(LOOK.toMillis(), fired -> look());
@@ -138,7 +142,7 @@ final class Waiters {
 
     private void look() {
         looking = false;
-        boolean sweepDue = isSweepDue(SWEEP.plusMillis(line.size() / SWEPT_A_MILLISECOND));
+        boolean sweepDue = isSweepDue(SWEEP.plusMillis(waitQueue.size() / SWEPT_A_MILLISECOND));
         // Another leader begins with an entry as well.
         if (sweepDue || hasChanged()) {
             callLucky();
@@ -160,9 +164,9 @@ final class Waiters {
     private void callLucky() {
         Optional<List<Waiter>> called = read(this::call);
         if (called.isEmpty()) {
-            line.remove(all -> true).forEach(waiter -> waiter.told.complete(new Prospect.Open()));
+            waitQueue.remove(all -> true).forEach(waiter -> waiter.told.complete(new LongPollResult.Open()));
         }
-        called.ifPresent(lucky -> lucky.forEach(waiter -> waiter.told.complete(new Prospect.Ask())));
+        called.ifPresent(lucky -> lucky.forEach(waiter -> waiter.told.complete(new LongPollResult.Ask())));
     }
 
     /** Whether the last sweep was so long ago. */
@@ -174,7 +178,7 @@ final class Waiters {
     private void sweep() {
         Duration now = clock.get();
         swept = now;
-        List<Waiter> over = line.remove(
+        List<Waiter> over = waitQueue.remove(
                 waiter -> waiter.gone.isComplete() || waiter.wanted.until().compareTo(now) <= 0);
         List<Waiter> late =
                 over.stream().filter(waiter -> !waiter.gone.isComplete()).toList();
@@ -184,14 +188,14 @@ final class Waiters {
             }
         });
         // Nobody hears of the others, or this node leads no more.
-        over.forEach(waiter -> waiter.told.tryComplete(new Prospect.Open()));
+        over.forEach(waiter -> waiter.told.tryComplete(new LongPollResult.Open()));
     }
 
     private List<Waiter> call(ReplicatedState state) {
         if (state.entries() == seen) {
             return List.of();
         }
-        List<Waiter> called = line.call(state, waiter -> waiter.gone.isComplete());
+        List<Waiter> called = waitQueue.call(state, waiter -> waiter.gone.isComplete());
         // Whoever was called may not ask after all: then it is the next one's turn.
         seen = called.isEmpty() ? state.entries() : -1;
         return called;

@@ -1,6 +1,6 @@
 package io.ringrift.agent.membership;
 
-import io.ringrift.agent.config.HostForm;
+import io.ringrift.agent.config.keys.HostForm;
 
 /**
  * Where a node's REST API answers. An attribute of a member, never its identity. Two are equal when they say the same, however it was written.

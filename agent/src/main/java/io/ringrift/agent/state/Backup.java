@@ -1,5 +1,11 @@
 package io.ringrift.agent.state;
 
+import io.ringrift.agent.state.codec.Decoder;
+import io.ringrift.agent.state.codec.DeferredBytes;
+import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.codec.Source;
+import io.ringrift.agent.state.model.Budget;
+import io.ringrift.agent.state.model.Command;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +28,7 @@ public final class Backup {
     /** Before a piece is handed out. */
     private static final int PIECE = 64 << 10;
 
-    private final Frozen content;
+    private final DeferredBytes content;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(2 * PIECE);
     private final GZIPOutputStream packed;
     private final Encoder out;
@@ -83,7 +89,7 @@ public final class Backup {
         }
     }
 
-    private Backup(Frozen content) throws IOException {
+    private Backup(DeferredBytes content) throws IOException {
         this.content = content;
         this.packed = new GZIPOutputStream(bytes, 8_192) {
             {

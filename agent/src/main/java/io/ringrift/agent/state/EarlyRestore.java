@@ -1,5 +1,8 @@
 package io.ringrift.agent.state;
 
+import io.ringrift.agent.state.codec.Decoder;
+import io.ringrift.agent.state.codec.Source;
+import io.ringrift.agent.state.codec.TableReader;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -28,7 +31,7 @@ final class EarlyRestore {
     private int end;
     private final CRC32 checksum = new CRC32();
     private ReplicatedState state = new ReplicatedState();
-    private Queue<Rows> tables;
+    private Queue<TableReader> tables;
     private int version;
     /** In the first of {@link #tables}; negative: it has not begun. */
     private long rowsLeft = -1;

@@ -1,5 +1,6 @@
 package io.ringrift.agent.state;
 
+import io.ringrift.agent.state.model.Command;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,5 +1,7 @@
 package io.ringrift.agent.state;
 
+import io.ringrift.agent.state.model.EntryKinds;
+
 /**
  * The log holds an entry of a kind that this version does not know. To skip what others apply would make another state of the same log,
  * which nobody would notice: nothing more may be applied here.

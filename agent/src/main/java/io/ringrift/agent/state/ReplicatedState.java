@@ -1,7 +1,22 @@
 package io.ringrift.agent.state;
 
-import io.ringrift.agent.state.Answer.Code;
-import io.ringrift.agent.state.StateRequest.Once;
+import io.ringrift.agent.state.codec.Decoder;
+import io.ringrift.agent.state.codec.DeferredBytes;
+import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.codec.Source;
+import io.ringrift.agent.state.codec.TableReader;
+import io.ringrift.agent.state.dedup.Deduplicator;
+import io.ringrift.agent.state.jobs.JobTable;
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Answer.Code;
+import io.ringrift.agent.state.model.Budget;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.Refused;
+import io.ringrift.agent.state.model.StateRequest;
+import io.ringrift.agent.state.model.StateRequest.Once;
+import io.ringrift.agent.state.tables.StateUse;
+import io.ringrift.agent.state.tables.Tables;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +40,7 @@ public final class ReplicatedState {
     private static final long LATE_MILLIS = 5_000;
 
     private Tables tables = new Tables();
-    private Repeats repeats = new Repeats();
+    private Deduplicator deduplicator = new Deduplicator();
     private Set<String> down = Set.of();
     private long epoch;
     private Optional<String> holder = Optional.empty();
@@ -93,7 +108,7 @@ public final class ReplicatedState {
 
     /** What there is now. Quick, whatever there is. */
     public Snapshot snapshot() {
-        Frozen now = Frozen.of(out -> write(out, tables.limit()));
+        DeferredBytes now = DeferredBytes.of(out -> write(out, tables.limit()));
         return sink -> {
             Encoder out = new Encoder(sink);
             while (now.writeNext(out)) {}
@@ -103,13 +118,13 @@ public final class ReplicatedState {
 
     /** As the first version knows it, where that can hold all of this. */
     private void write(Encoder out, long limit) throws IOException {
-        boolean plain = limit == Budget.MAX_BYTES && tables.isPlain() && repeats.isPlain();
+        boolean plain = limit == Budget.MAX_BYTES && tables.isPlain() && deduplicator.isPlain();
         out.tag(plain ? PLAIN_SNAPSHOT : SNAPSHOT)
                 .number(epoch)
                 .optional(holder)
                 .number(now)
                 .texts(down);
-        repeats.write(out);
+        deduplicator.write(out);
         restoring.write(out, newestKind);
         if (!plain) {
             out.number(limit).tag(begun ? 1 : 0);
@@ -118,12 +133,12 @@ public final class ReplicatedState {
     }
 
     /** What users put in, in the form of a snapshot, but for the checksum. */
-    Frozen freeze() {
+    DeferredBytes freeze() {
         ReplicatedState backup = new ReplicatedState();
         backup.now = now;
         backup.tables = tables;
         // The limit belongs to the voters, not to what is in their state.
-        return Frozen.of(out -> backup.write(out, Budget.MAX_BYTES));
+        return DeferredBytes.of(out -> backup.write(out, Budget.MAX_BYTES));
     }
 
     /** The state that a backup makes, before anything is continued from another one. @throws IOException no backup, a damaged or too large one */
@@ -141,7 +156,7 @@ public final class ReplicatedState {
         ReplicatedState read = new ReplicatedState();
         read.take(new Decoder(source), SNAPSHOT);
         tables = read.tables;
-        repeats = read.repeats;
+        deduplicator = read.deduplicator;
         down = read.down;
         epoch = read.epoch;
         holder = read.holder;
@@ -229,7 +244,7 @@ public final class ReplicatedState {
 
     /** Whether a request came under this one's key before and has its answer, which is this one's too: there is nothing to wait for. */
     public boolean hasAnswered(StateRequest request) {
-        return request.once().orElse(null) instanceof Once.Key key && repeats.knows(key.key());
+        return request.once().orElse(null) instanceof Once.Key key && deduplicator.knows(key.key());
     }
 
     private Optional<Answer> lockedByOther(Command.AcquireLock acquire) {
@@ -264,7 +279,7 @@ public final class ReplicatedState {
 
     /** The kind of entry in which requests come to most now; the first where any would do. */
     public int preferredKind() {
-        return tables.isNearlyFull() || repeats.isNearlyFull() ? EntryKinds.ROOM : EntryKinds.FIRST;
+        return tables.isNearlyFull() || deduplicator.isNearlyFull() ? EntryKinds.ROOM : EntryKinds.FIRST;
     }
 
     /** What users have put in, estimated: see {@link Budget}. */
@@ -327,7 +342,7 @@ public final class ReplicatedState {
             tables.work.renew(now);
         }
         tables.advance(now);
-        repeats.advance(now);
+        deduplicator.advance(now);
         List<byte[]> results = new ArrayList<>(requests.size());
         for (byte[] request : requests) {
             results.add(answer(request, kind));
@@ -348,7 +363,7 @@ public final class ReplicatedState {
     private byte[] answer(byte[] encoded, int kind) {
         try {
             StateRequest request = StateRequest.decode(encoded, kind);
-            return repeats.answer(request, kind >= EntryKinds.ROOM, now, tables, this::fenced);
+            return deduplicator.answer(request, kind >= EntryKinds.ROOM, now, tables, this::fenced);
         } catch (Refused refused) {
             return refused.answer().encode();
         } catch (IOException unreadable) {
@@ -450,7 +465,7 @@ public final class ReplicatedState {
 
     /** Into an empty one. @param newest the highest version that may come */
     private void take(Decoder in, int newest) throws IOException {
-        for (Rows table : rows(readHead(in, newest))) {
+        for (TableReader table : rows(readHead(in, newest))) {
             table.head().read(in);
             for (long left = in.number(); left > 0; left--) {
                 table.row().read(in);
@@ -460,7 +475,7 @@ public final class ReplicatedState {
     }
 
     /** What reads the tables that follow the head of a snapshot of that version. */
-    List<Rows> rows(int version) {
+    List<TableReader> rows(int version) {
         return tables.rows(version == PLAIN_SNAPSHOT);
     }
 
@@ -474,7 +489,7 @@ public final class ReplicatedState {
         holder = in.optionalText();
         now = in.number();
         down = new TreeSet<>(in.texts());
-        repeats.read(in);
+        deduplicator.read(in);
         restoring = Restoring.read(in);
         newestKind = restoring.newestKind();
         boolean plain = version == PLAIN_SNAPSHOT;

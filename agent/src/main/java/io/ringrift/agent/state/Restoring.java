@@ -1,5 +1,11 @@
 package io.ringrift.agent.state;
 
+import io.ringrift.agent.state.codec.Decoder;
+import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.codec.Pieces;
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.Refused;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

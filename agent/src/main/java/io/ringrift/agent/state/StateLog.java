@@ -1,5 +1,7 @@
 package io.ringrift.agent.state;
 
+import io.ringrift.agent.state.forward.Outcome;
+import io.ringrift.agent.state.forward.StateLogException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;

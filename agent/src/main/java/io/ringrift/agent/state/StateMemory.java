@@ -1,5 +1,6 @@
 package io.ringrift.agent.state;
 
+import io.ringrift.agent.state.model.Budget;
 import java.util.Collection;
 import java.util.OptionalLong;
 

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.config.MembershipMode;
-import io.ringrift.agent.consensus.Leadership;
-import io.ringrift.agent.consensus.raft.RaftRole;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.coordinator.AgentViewBuilder;
+import io.ringrift.agent.election.Leadership;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
+import io.ringrift.agent.raft.RaftRole;
 import io.ringrift.agent.sim.Configs;
 import java.time.Duration;
 import java.util.List;

@@ -37,7 +37,7 @@ class AgentJarIT {
     @Test
     void everyClassThatAFollowerLoadsAheadIsThere() throws IOException {
         try (JarFile jar = new JarFile(AgentProcess.jar().toFile())) {
-            assertThat(names(jar, jar.getJarEntry("io/ringrift/agent/raft/warm-up.txt")))
+            assertThat(names(jar, jar.getJarEntry("io/ringrift/agent/ratis/warm-up.txt")))
                     .hasSizeGreaterThan(10)
                     .filteredOn(name -> name.startsWith("io.") || name.startsWith("org."))
                     .allMatch(name -> has(jar, name));

@@ -3,9 +3,9 @@ package io.ringrift.agent.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ringrift.agent.state.Command;
-import io.ringrift.agent.state.StateBatch;
-import io.ringrift.agent.state.StateRequest;
+import io.ringrift.agent.state.forward.StateBatch;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.StateRequest;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.Socket;

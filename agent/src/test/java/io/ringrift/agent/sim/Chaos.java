@@ -1,6 +1,6 @@
 package io.ringrift.agent.sim;
 
-import io.ringrift.agent.consensus.bully.Remembered;
+import io.ringrift.agent.election.bully.Remembered;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;

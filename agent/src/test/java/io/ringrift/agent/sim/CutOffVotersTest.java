@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.config.MembershipMode;
-import io.ringrift.agent.consensus.Leadership.Source;
+import io.ringrift.agent.election.Leadership.Source;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;

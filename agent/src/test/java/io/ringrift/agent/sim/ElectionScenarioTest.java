@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.config.AgentConfig.BullyQuorum;
 import io.ringrift.agent.config.AgentConfig.Peer;
-import io.ringrift.agent.consensus.Leadership;
-import io.ringrift.agent.consensus.bully.Remembered;
+import io.ringrift.agent.election.Leadership;
+import io.ringrift.agent.election.bully.Remembered;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.ringrift.agent.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringrift.agent.consensus.Leadership;
+import io.ringrift.agent.election.Leadership;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;

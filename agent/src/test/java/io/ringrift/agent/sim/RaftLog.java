@@ -1,7 +1,7 @@
 package io.ringrift.agent.sim;
 
-import io.ringrift.agent.consensus.raft.LogEnd;
-import io.ringrift.agent.consensus.raft.PeerId;
+import io.ringrift.agent.raft.LogEnd;
+import io.ringrift.agent.raft.PeerId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

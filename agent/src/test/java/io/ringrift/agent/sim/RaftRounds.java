@@ -1,9 +1,9 @@
 package io.ringrift.agent.sim;
 
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
-import io.ringrift.agent.consensus.raft.PeerId;
-import io.ringrift.agent.consensus.raft.RaftRole;
-import io.ringrift.agent.consensus.raft.RaftTimes;
+import io.ringrift.agent.raft.PeerId;
+import io.ringrift.agent.raft.RaftRole;
+import io.ringrift.agent.raft.RaftTimes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.config.MembershipMode;
-import io.ringrift.agent.consensus.bully.Remembered;
+import io.ringrift.agent.election.bully.Remembered;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;

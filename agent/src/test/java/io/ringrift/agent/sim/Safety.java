@@ -1,6 +1,6 @@
 package io.ringrift.agent.sim;
 
-import io.ringrift.agent.consensus.Leadership;
+import io.ringrift.agent.election.Leadership;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.ringrift.agent.sim;
 
-import io.ringrift.agent.consensus.Epochs;
-import io.ringrift.agent.consensus.raft.FormerLeases;
-import io.ringrift.agent.consensus.raft.LogEnd;
-import io.ringrift.agent.consensus.raft.PeerId;
-import io.ringrift.agent.consensus.raft.RaftAuthority;
-import io.ringrift.agent.consensus.raft.RaftRole;
+import io.ringrift.agent.election.Epochs;
+import io.ringrift.agent.raft.LogEnd;
+import io.ringrift.agent.raft.PeerId;
+import io.ringrift.agent.raft.RaftRole;
+import io.ringrift.agent.raft.authority.RaftAuthority;
+import io.ringrift.agent.ratis.transport.FormerLeases;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

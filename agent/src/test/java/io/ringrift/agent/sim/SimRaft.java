@@ -1,13 +1,13 @@
 package io.ringrift.agent.sim;
 
-import io.ringrift.agent.consensus.raft.FormerLeases;
-import io.ringrift.agent.consensus.raft.PeerDisk;
-import io.ringrift.agent.consensus.raft.PeerId;
-import io.ringrift.agent.consensus.raft.PeerPlan;
-import io.ringrift.agent.consensus.raft.RaftOrder;
-import io.ringrift.agent.consensus.raft.RaftReport;
-import io.ringrift.agent.consensus.raft.RaftReport.State;
-import io.ringrift.agent.consensus.raft.RaftRole;
+import io.ringrift.agent.raft.PeerDisk;
+import io.ringrift.agent.raft.PeerId;
+import io.ringrift.agent.raft.PeerPlan;
+import io.ringrift.agent.raft.RaftOrder;
+import io.ringrift.agent.raft.RaftReport;
+import io.ringrift.agent.raft.RaftReport.State;
+import io.ringrift.agent.raft.RaftRole;
+import io.ringrift.agent.ratis.transport.FormerLeases;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.ringrift.agent.sim;
 
 import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.config.MembershipMode;
-import io.ringrift.agent.consensus.Leadership.Source;
+import io.ringrift.agent.election.Leadership.Source;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -5,6 +5,10 @@ import static io.ringrift.agent.state.Replica.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringrift.agent.state.codec.Pieces;
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Budget;
+import io.ringrift.agent.state.model.Command;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;

@@ -3,6 +3,8 @@ package io.ringrift.agent.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.process.ReleasedVersion;
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.EntryKinds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -80,7 +82,7 @@ class FrozenKindsIT {
 
         byte[] snapshot() throws ReflectiveOperationException {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            Class<?> sink = released.loadClass(Sink.class.getName());
+            Class<?> sink = released.loadClass("io.ringrift.agent.state.Sink");
             Object writer = Proxy.newProxyInstance(released, new Class<?>[] {sink}, (proxy, method, arguments) -> {
                 bytes.write((byte[]) arguments[0], (int) arguments[1], (int) arguments[2]);
                 return null;

@@ -2,6 +2,9 @@ package io.ringrift.agent.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.WorkItem;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -3,10 +3,13 @@ package io.ringrift.agent.state;
 import static io.ringrift.agent.state.Replica.code;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringrift.agent.state.Answer.Code;
-import io.ringrift.agent.state.StateRequest.Once;
-import io.ringrift.agent.state.StateRequest.Once.Attempt;
-import io.ringrift.agent.state.StateRequest.Once.Key;
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Answer.Code;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.StateRequest;
+import io.ringrift.agent.state.model.StateRequest.Once;
+import io.ringrift.agent.state.model.StateRequest.Once.Attempt;
+import io.ringrift.agent.state.model.StateRequest.Once.Key;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -6,8 +6,16 @@ import static io.ringrift.agent.state.Replica.json;
 import static io.ringrift.agent.state.Replica.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringrift.agent.state.Answer.Code;
-import io.ringrift.agent.state.WorkItem.Status;
+import io.ringrift.agent.state.codec.Pieces;
+import io.ringrift.agent.state.forward.Outcome;
+import io.ringrift.agent.state.forward.StateBatch;
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Answer.Code;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.StateRequest;
+import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.model.WorkItem.Status;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

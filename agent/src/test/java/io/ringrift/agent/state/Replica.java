@@ -2,6 +2,10 @@ package io.ringrift.agent.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.StateRequest;
+import io.ringrift.agent.state.model.WorkItem;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -12,18 +16,18 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /** A replicated state as its leader sees it: every request is an entry of its own, of the kind that suits the state, at the time that the test says. */
-final class Replica {
-    static final byte[] NOTHING = json("null");
+public final class Replica {
+    public static final byte[] NOTHING = json("null");
 
-    final ReplicatedState state = new ReplicatedState();
+    public final ReplicatedState state = new ReplicatedState();
     long epoch = 1;
     long now = 1_000_000;
 
-    Replica() {
+    public Replica() {
         state.apply(ReplicatedState.begin(epoch, "n1"));
     }
 
-    static byte[] json(String text) {
+    public static byte[] json(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
@@ -49,7 +53,7 @@ final class Replica {
     }
 
     /** As a leader lets it pass, which writes an entry when something is due. */
-    void pass(long seconds) {
+    public void pass(long seconds) {
         long end = now + seconds * 1000;
         while (state.nextDeadlineMillis().orElse(end) < end) {
             now = state.nextDeadlineMillis().getAsLong();
@@ -67,7 +71,7 @@ final class Replica {
         return ask(new StateRequest(Optional.of(new StateRequest.Once.Key(key, false)), OptionalLong.empty(), command));
     }
 
-    Answer ask(StateRequest request) {
+    public Answer ask(StateRequest request) {
         Applied applied =
                 state.apply(ReplicatedState.batch(state.preferredKind(), epoch, now, List.of(request.encode())));
         assertThat(applied.accepted()).isTrue();
@@ -95,11 +99,11 @@ final class Replica {
         return ((Answer.Work) ask(new Command.GetWork(id))).item();
     }
 
-    byte[] snapshot() {
+    public byte[] snapshot() {
         return snapshot(state);
     }
 
-    static byte[] snapshot(ReplicatedState state) {
+    public static byte[] snapshot(ReplicatedState state) {
         var out = new ByteArrayOutputStream();
         try {
             state.snapshot().writeTo(out::write);
@@ -109,13 +113,13 @@ final class Replica {
         return out.toByteArray();
     }
 
-    static ReplicatedState restored(byte[] snapshot) throws IOException {
+    public static ReplicatedState restored(byte[] snapshot) throws IOException {
         ReplicatedState state = new ReplicatedState();
         state.readSnapshot(new ByteArrayInputStream(snapshot)::read);
         return state;
     }
 
-    static Answer.Code code(Answer answer) {
+    public static Answer.Code code(Answer answer) {
         return ((Answer.Refusal) answer).code();
     }
 }

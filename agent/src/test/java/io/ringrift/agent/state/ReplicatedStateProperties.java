@@ -2,6 +2,11 @@ package io.ringrift.agent.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Budget;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.StateRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;

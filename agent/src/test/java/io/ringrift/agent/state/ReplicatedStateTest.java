@@ -6,7 +6,14 @@ import static io.ringrift.agent.state.Replica.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringrift.agent.state.Answer.Code;
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Answer.Code;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.Job;
+import io.ringrift.agent.state.model.KeyValue;
+import io.ringrift.agent.state.model.StateRequest;
+import io.ringrift.agent.state.model.WorkItem;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

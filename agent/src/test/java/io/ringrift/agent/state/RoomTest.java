@@ -5,8 +5,12 @@ import static io.ringrift.agent.state.Replica.json;
 import static io.ringrift.agent.state.Replica.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringrift.agent.state.Answer.Code;
-import io.ringrift.agent.state.WorkItem.Status;
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Answer.Code;
+import io.ringrift.agent.state.model.Budget;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.WorkItem.Status;
+import io.ringrift.agent.state.tables.StateUse;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

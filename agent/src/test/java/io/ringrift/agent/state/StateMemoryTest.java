@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringrift.agent.state.model.Budget;
+import io.ringrift.agent.state.model.Command;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 

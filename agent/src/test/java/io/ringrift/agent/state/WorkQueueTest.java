@@ -5,8 +5,11 @@ import static io.ringrift.agent.state.Replica.code;
 import static io.ringrift.agent.state.Replica.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringrift.agent.state.Answer.Code;
-import io.ringrift.agent.state.WorkItem.Status;
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Answer.Code;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.model.WorkItem.Status;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -3,9 +3,9 @@ package io.ringrift.agent.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.config.ConfigStatus;
-import io.ringrift.agent.consensus.Leadership;
 import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.coordinator.FallbackState;
+import io.ringrift.agent.election.Leadership;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
 import java.lang.System.Logger.Level;

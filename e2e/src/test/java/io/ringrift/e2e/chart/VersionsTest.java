@@ -19,7 +19,7 @@ class VersionsTest {
         "clients/python/pyproject.toml, '^version = \\\"(.*)\\\"$'",
         "clients/python/Dockerfile, '/worker:(\\S+)'",
         "samples/worker.yaml, '/worker:(\\S+)'",
-        "agent/src/main/resources/io/ringrift/agent/rest/openapi.json, '^  \\\"version\\\": \\\"(.*)\\\"'"
+        "agent/src/main/resources/io/ringrift/agent/api/openapi.json, '^  \\\"version\\\": \\\"(.*)\\\"'"
     })
     void everythingHasTheVersionOfTheParentPom(String file, String line) throws IOException {
         assertThat(Pattern.compile(line, Pattern.MULTILINE)

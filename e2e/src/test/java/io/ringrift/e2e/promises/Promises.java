@@ -72,7 +72,8 @@ final class Promises {
     }
 
     private Set<String> rest() throws IOException {
-        JsonNode api = document("agent/src/main/resources/io/ringrift/agent/rest/openapi.json");
+        String before = "agent/src/main/resources/io/ringrift/agent/rest/openapi.json";
+        JsonNode api = document(Files.exists(tree.resolve(before)) ? before : before.replace("/rest/", "/api/"));
         Set<String> lines = new TreeSet<>();
         api.path("paths")
                 .properties()

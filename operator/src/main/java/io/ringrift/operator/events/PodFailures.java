@@ -3,10 +3,10 @@ package io.ringrift.operator.events;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.ringrift.operator.apply.Answers;
-import io.ringrift.operator.desired.ClusterModel;
-import io.ringrift.operator.observe.ClusterObservation;
-import io.ringrift.operator.observe.PodObservation;
+import io.ringrift.operator.kube.AnswerCache;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.observation.PodObservation;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -53,14 +53,14 @@ public final class PodFailures {
 
     private final KubernetesClient client;
     private final InstantSource clock;
-    private final Answers<String> answers;
+    private final AnswerCache<String> answerCache;
     private final PodLookup pods;
 
     /** @param client with the rights to list Events and to get pods; without them nothing is known */
     public PodFailures(KubernetesClient client, InstantSource clock) {
         this.client = client;
         this.clock = clock;
-        this.answers = new Answers<>(clock);
+        this.answerCache = new AnswerCache<>(clock);
         this.pods = new PodLookup(client);
     }
 
@@ -83,7 +83,8 @@ public final class PodFailures {
                             words -> without.forEach(member -> missing.put(member, words)),
                             () -> workload.ifPresent(set -> without.stream()
                                     .limit(MOST_PODS)
-                                    .forEach(member -> answers.to(
+                                    .forEach(member -> answerCache
+                                            .to(
                                                     "why " + namespace + "/" + member + " has no pod",
                                                     () -> pods.whyMissing(member, set))
                                             .ifPresent(words -> missing.put(member, words)))));
@@ -113,14 +114,14 @@ public final class PodFailures {
             return awaited.filter(words -> pod.created().plus(PROVISIONING).isBefore(clock.instant()));
         }
         return pod.trouble()
-                .or(() -> answers.to(
+                .or(() -> answerCache.to(
                         "which scheduler " + namespace + "/" + pod.name() + " waits for",
                         () -> pods.silentScheduler(namespace, pod.name())));
     }
 
     /** The scheduler says only that some claim is unbound. */
     private Optional<String> unboundClaim(String namespace, String pod, Set<String> reasons) {
-        return answers.to(
+        return answerCache.to(
                 "which claim of " + namespace + "/" + pod + " has " + reasons,
                 () -> pods.claims(namespace, pod).stream()
                         .flatMap(claim -> events(namespace, "PersistentVolumeClaim", claim, reasons)
@@ -168,7 +169,7 @@ public final class PodFailures {
     }
 
     private Optional<String> events(String namespace, String kind, String name, Set<String> reasons) {
-        return answers.to(
+        return answerCache.to(
                 "whether " + kind + " " + namespace + "/" + name + " has " + reasons,
                 () -> ofTheLatest(client.v1()
                                 .events()

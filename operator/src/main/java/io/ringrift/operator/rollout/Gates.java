@@ -54,7 +54,7 @@ final class Gates {
                 : Gate.wait(
                         Name.ACKNOWLEDGED,
                         there + " of " + spec.nodes().size() + " agents can be reached, " + majority + " are needed: "
-                                + Absences.describe(absent(), spec.absent()));
+                                + UnreachableMembers.describe(absent(), spec.absent()));
     }
 
     /** Everybody who can be reached runs what was handed out. */

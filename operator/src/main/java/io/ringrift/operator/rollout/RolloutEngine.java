@@ -167,8 +167,8 @@ public final class RolloutEngine {
     private String votersLater(RolloutState state) {
         return spec.voters().equals(state.voters())
                 ? ""
-                : "; Raft will begin with " + Absences.names(state.voters()) + ", where its log is, and then change to "
-                        + Absences.names(spec.voters());
+                : "; Raft will begin with " + UnreachableMembers.names(state.voters())
+                        + ", where its log is, and then change to " + UnreachableMembers.names(spec.voters());
     }
 
     private Decision soak(RolloutState state, int target) {
@@ -244,7 +244,7 @@ public final class RolloutEngine {
         List<String> missing =
                 state.voters().stream().filter(spec.absent()::containsKey).toList();
         return founds && !missing.isEmpty()
-                ? Optional.of("Raft needs every voter to begin; " + Absences.describe(missing, spec.absent()))
+                ? Optional.of("Raft needs every voter to begin; " + UnreachableMembers.describe(missing, spec.absent()))
                 : Optional.empty();
     }
 
@@ -316,7 +316,9 @@ public final class RolloutEngine {
 
     /** Why the next step may not be taken though everything else speaks for it; what has been taken stands meanwhile. */
     private Optional<Gate> withheld(RolloutState state) {
-        return spec.consent().map(consent -> consent.gate(state)).filter(gate -> gate.verdict() != Gate.Verdict.PASS);
+        return spec.consent()
+                .map(hookVerdict -> hookVerdict.gate(state))
+                .filter(gate -> gate.verdict() != Gate.Verdict.PASS);
     }
 
     private Optional<Instant> since(boolean holds, Optional<Instant> before) {
@@ -419,7 +421,7 @@ public final class RolloutEngine {
             return "every agent runs stage " + stage;
         }
         return (spec.nodes().size() - absent.size()) + " of " + spec.nodes().size() + " agents run stage " + stage
-                + "; " + Absences.names(absent)
+                + "; " + UnreachableMembers.names(absent)
                 + (absent.size() == 1 ? " gets it when it is back" : " get it when they are back");
     }
 

@@ -44,7 +44,7 @@ public record RolloutRequest(
         Duration progressDeadline,
         boolean automaticRollback,
         Directive directive,
-        Optional<Consent> consent) {
+        Optional<HookVerdict> consent) {
     public RolloutRequest {
         absent = Map.copyOf(absent);
     }

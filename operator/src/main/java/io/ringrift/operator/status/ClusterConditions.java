@@ -5,15 +5,15 @@ import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftCluster;
-import io.ringrift.operator.desired.ForeignWorkload;
-import io.ringrift.operator.desired.Obstacle;
-import io.ringrift.operator.observe.AgentReport;
-import io.ringrift.operator.observe.AgentReport.Refusal;
-import io.ringrift.operator.observe.ClusterObservation;
-import io.ringrift.operator.roll.Placement;
-import io.ringrift.operator.roll.RollProgress;
-import io.ringrift.operator.rollout.Absences;
+import io.ringrift.operator.injection.ForeignWorkload;
+import io.ringrift.operator.model.Obstacle;
+import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.AgentReport.Refusal;
+import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.podupdate.Placement;
+import io.ringrift.operator.podupdate.RollProgress;
 import io.ringrift.operator.rollout.Assignment;
+import io.ringrift.operator.rollout.UnreachableMembers;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,12 +139,14 @@ final class ClusterConditions {
         startTroubles().ifPresent(words -> troubles.add(new Reason("PodsDoNotStart", words)));
         List<String> failed = inState("FAILED");
         if (!failed.isEmpty()) {
-            troubles.add(new Reason("MembersFailed", Absences.names(failed) + " failed, as the other members see it."));
+            troubles.add(new Reason(
+                    "MembersFailed", UnreachableMembers.names(failed) + " failed, as the other members see it."));
         }
         if (!seen.silent().isEmpty()) {
             troubles.add(new Reason(
                     "AgentsSilent",
-                    "No answer from the agents of " + Absences.names(seen.silent()) + " though their pods are ready: "
+                    "No answer from the agents of " + UnreachableMembers.names(seen.silent())
+                            + " though their pods are ready: "
                             + reasonOfSilence(seen.silent().getFirst()) + "."
                             + MeshCondition.adviceForOperator(seen, httpPort())
                                     .map(advice -> " " + advice)
@@ -329,7 +331,9 @@ final class ClusterConditions {
     private Optional<String> described(Map<String, String> reasons) {
         List<String> affected =
                 seen.members().stream().filter(reasons::containsKey).toList();
-        return affected.isEmpty() ? Optional.empty() : Optional.of(sentence(Absences.describe(affected, reasons)));
+        return affected.isEmpty()
+                ? Optional.empty()
+                : Optional.of(sentence(UnreachableMembers.describe(affected, reasons)));
     }
 
     /** Only the user can tell a standby from a broken template, and a roll waits for either. */
@@ -386,7 +390,7 @@ final class ClusterConditions {
             return "All " + facts.replicas() + " agents run " + configuration + ".";
         }
         return (facts.replicas() - waiting.size()) + " of " + facts.replicas() + " agents run " + configuration
-                + "; waiting for " + Absences.names(waiting) + ".";
+                + "; waiting for " + UnreachableMembers.names(waiting) + ".";
     }
 
     private static String leadershipSentence(ClusterObservation seen) {
@@ -423,7 +427,7 @@ final class ClusterConditions {
             return Optional.empty();
         }
         return Optional.of(byRefusal.entrySet().stream()
-                .map(entry -> Absences.names(entry.getValue()) + " refused configuration "
+                .map(entry -> UnreachableMembers.names(entry.getValue()) + " refused configuration "
                         + generation(entry.getKey()) + ": "
                         + sentence(String.join("; ", entry.getKey().problems())))
                 .collect(Collectors.joining(" ")));
@@ -441,7 +445,7 @@ final class ClusterConditions {
     }
 
     private String reasonOfSilence(String member) {
-        return seen.replies().get(member) instanceof io.ringrift.operator.observe.AgentReply.Silent silent
+        return seen.replies().get(member) instanceof io.ringrift.operator.observation.AgentReply.Silent silent
                 ? silent.reason()
                 : "";
     }

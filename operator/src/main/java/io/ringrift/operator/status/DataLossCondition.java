@@ -4,8 +4,8 @@ import io.fabric8.kubernetes.api.model.Condition;
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
 import io.ringrift.operator.api.RingRiftCluster;
-import io.ringrift.operator.observe.ClusterObservation;
-import io.ringrift.operator.rollout.Absences;
+import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.rollout.UnreachableMembers;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +67,8 @@ final class DataLossCondition {
         int next = cluster.getSpec().consensus().recoveryGeneration() + 1;
         // The way out that agents name besides is that of a cluster without an operator.
         String said = losses.values().iterator().next().split("\\. ", 2)[0];
-        return Optional.of(Absences.names(List.copyOf(losses.keySet())) + ": " + ClusterConditions.sentence(said)
+        return Optional.of(UnreachableMembers.names(List.copyOf(losses.keySet())) + ": "
+                + ClusterConditions.sentence(said)
                 + " Bring the old disks back if they exist; else raise spec.consensus.recoveryGeneration to " + next
                 + ", which goes on from the newest log that is left.");
     }

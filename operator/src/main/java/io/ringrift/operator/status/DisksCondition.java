@@ -1,7 +1,7 @@
 package io.ringrift.operator.status;
 
-import io.ringrift.operator.observe.ClusterObservation;
-import io.ringrift.operator.rollout.Absences;
+import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.rollout.UnreachableMembers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +45,7 @@ final class DisksCondition {
                 .toList();
         return affected.isEmpty()
                 ? Optional.empty()
-                : Optional.of("The disk with Raft's log is " + what + ": " + Absences.names(affected)
+                : Optional.of("The disk with Raft's log is " + what + ": " + UnreachableMembers.names(affected)
                         + ". Enlarge the volumes, or remove what else lies on them; no restart is needed.");
     }
 }

@@ -1,8 +1,8 @@
 package io.ringrift.operator.status;
 
 import io.ringrift.operator.api.PortsSpec;
-import io.ringrift.operator.observe.AgentReport;
-import io.ringrift.operator.observe.ClusterObservation;
+import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.ClusterObservation;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,8 +2,8 @@ package io.ringrift.operator.status;
 
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
-import io.ringrift.operator.observe.AgentReport.RaftPeer;
-import io.ringrift.operator.observe.ClusterObservation;
+import io.ringrift.operator.observation.AgentReport.RaftPeer;
+import io.ringrift.operator.observation.ClusterObservation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Condition;
 import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
 import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.rollout.Decision;
 import java.util.ArrayList;
 import java.util.List;

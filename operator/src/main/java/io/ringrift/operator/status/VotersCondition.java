@@ -1,7 +1,7 @@
 package io.ringrift.operator.status;
 
-import io.ringrift.operator.observe.ClusterObservation;
-import io.ringrift.operator.rollout.Absences;
+import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.rollout.UnreachableMembers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,8 @@ final class VotersCondition {
         return reasons.isEmpty()
                 ? Optional.empty()
                 : Optional.of("Raft does not run at "
-                        + ClusterConditions.sentence(Absences.describe(List.copyOf(reasons.keySet()), reasons))
+                        + ClusterConditions.sentence(
+                                UnreachableMembers.describe(List.copyOf(reasons.keySet()), reasons))
                         + " The other voters go on as long as they are a majority.");
     }
 }

@@ -78,12 +78,12 @@ class RolloutEngineTest {
     void everyStepWaitsForConsentThatIsGivenToItAloneAndFailsForLackOfItNever() {
         script.settle();
         script.target = 1;
-        script.consent = Optional.of(Consent.UNASKED);
+        script.consent = Optional.of(HookVerdict.UNASKED);
         assertThat(script.step().message()).isEqualTo("stage 1 waits: spec.rollout.hooks.gate is being asked");
 
         for (int switched : List.of(1, 3, 5)) {
-            String question = Consent.question(script.last.state());
-            script.consent = Optional.of(new Consent(question, Optional.of("ci.example.com answered 503")));
+            String question = HookVerdict.question(script.last.state());
+            script.consent = Optional.of(new HookVerdict(question, Optional.of("ci.example.com answered 503")));
             for (int second = 0; second < 1_000; second++) {
                 script.step();
             }
@@ -91,7 +91,7 @@ class RolloutEngineTest {
             assertThat(script.last.gates())
                     .filteredOn(gate -> gate.name() == Gate.Name.CONSENT)
                     .hasSize(1);
-            script.consent = Optional.of(new Consent(question, Optional.empty()));
+            script.consent = Optional.of(new HookVerdict(question, Optional.empty()));
             script.step();
             assertThat(script.last.assignment().switched()).hasSize(switched);
         }
@@ -102,7 +102,7 @@ class RolloutEngineTest {
     @Test
     void nobodyIsAskedOnTheWayDown() {
         script.settleAt(2);
-        script.consent = Optional.of(Consent.UNASKED);
+        script.consent = Optional.of(HookVerdict.UNASKED);
         script.target = 0;
         assertThat(script.until(Phase.STABLE).state().stage()).isZero();
     }
@@ -640,7 +640,7 @@ class RolloutEngineTest {
         Duration soak = Duration.ZERO;
         boolean automaticRollback = true;
         Directive directive = Directive.NONE;
-        Optional<Consent> consent = Optional.empty();
+        Optional<HookVerdict> consent = Optional.empty();
         Decision last;
         List<NodeReport> lastReports = List.of();
         final List<String> story = new ArrayList<>();

@@ -1,16 +1,16 @@
 package io.ringrift.operator.status;
 
-import static io.ringrift.operator.observe.Reports.healthy;
-import static io.ringrift.operator.observe.Reports.three;
-import static io.ringrift.operator.observe.Reports.withRaft;
+import static io.ringrift.operator.observation.Reports.healthy;
+import static io.ringrift.operator.observation.Reports.three;
+import static io.ringrift.operator.observation.Reports.withRaft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
-import io.ringrift.operator.observe.AgentReport;
-import io.ringrift.operator.observe.AgentReport.RaftPeer;
-import io.ringrift.operator.observe.ClusterObservation;
-import io.ringrift.operator.observe.Reports;
+import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.AgentReport.RaftPeer;
+import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.observation.Reports;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
 package io.ringrift.agent.membership.swim;
 
-import io.ringrift.agent.config.HostForm;
+import io.ringrift.agent.config.keys.HostForm;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 

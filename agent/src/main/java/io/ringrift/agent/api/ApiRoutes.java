@@ -1,0 +1,15 @@
+package io.ringrift.agent.api;
+
+import io.ringrift.agent.api.state.StateRoutes;
+import io.ringrift.agent.http.RouteTable;
+import java.util.List;
+
+/** Joins the routes of all features into one table. */
+final class ApiRoutes {
+    private ApiRoutes() {}
+
+    /** The state's routes come first, because they are called thousands of times a second. */
+    static RouteTable of(AgentRoutes agent, SwimRoutes swim, StateRoutes state, RaftRoutes raft) {
+        return RouteTable.of(List.of(state.table(), agent.table(), swim.table(), raft.table()));
+    }
+}

@@ -1,0 +1,2 @@
+/** Server-sent events, {@code GET /events}. */
+package io.ringrift.agent.api.events;

@@ -1,0 +1,60 @@
+package io.ringrift.agent.api.state;
+
+import io.ringrift.agent.http.message.Reply;
+import io.ringrift.agent.http.message.Request;
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.StateRequest;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Completes work and claims the next piece, for a worker that would else wait for one after the other. Work that was only claimed is started as well. All three
+ * commands come to the log together, so they share an entry.
+ */
+final class NextWork {
+    private static final Answer NONE = new Answer.Claimed(List.of());
+
+    private final StateApi state;
+
+    NextWork(StateApi state) {
+        this.state = state;
+    }
+
+    /** Fails as completing alone does; then nothing stays claimed. */
+    Future<Reply> complete(Request request, OptionalLong epoch) {
+        Promise<Void> unwanted = Promise.promise();
+        request.client().get().onComplete(gone -> unwanted.tryComplete());
+        Future<Answer> started = ask(StateCommands.startWork(request), epoch);
+        Future<Answer> completed = ask(StateCommands.completeWork(request), epoch)
+                .compose(answer -> isEarly(answer)
+                        ? started.transform(over -> ask(StateCommands.completeWork(request), epoch))
+                        : Future.succeededFuture(answer));
+        Future<Answer> claimed = state.ask(
+                        asked(StateCommands.claimNext(request), epoch), Duration.ZERO, unwanted.future())
+                .map(StateDocuments::answer)
+                .otherwise(NONE);
+        return completed
+                .compose(done -> claimed.map(next -> StateDocuments.completed(done, next)))
+                .onFailure(refused -> unwanted.tryComplete());
+    }
+
+    /** Whether it came before the start, as can happen while the leader changes. */
+    private static boolean isEarly(Answer completed) {
+        return completed instanceof Answer.Refusal refusal
+                && refusal.code() == Answer.Code.WRONG_STATE
+                && "claimed".equals(refusal.details().get("status"));
+    }
+
+    private Future<Answer> ask(Command command, OptionalLong epoch) {
+        return state.ask(asked(command, epoch)).map(StateDocuments::answer);
+    }
+
+    private static StateRequest asked(Command command, OptionalLong epoch) {
+        return new StateRequest(Optional.empty(), epoch, command);
+    }
+}

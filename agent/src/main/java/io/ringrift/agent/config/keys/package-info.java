@@ -1,0 +1,2 @@
+/** Every configuration key, with the type of its value. Pure. */
+package io.ringrift.agent.config.keys;

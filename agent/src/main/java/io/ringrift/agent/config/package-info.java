@@ -1,0 +1,2 @@
+/** The agent's configuration as immutable values. Pure. */
+package io.ringrift.agent.config;

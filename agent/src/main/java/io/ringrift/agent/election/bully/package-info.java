@@ -1,0 +1,2 @@
+/** The Bully election, with promises and leases. Pure. */
+package io.ringrift.agent.election.bully;

@@ -1,0 +1,2 @@
+/** Stores the promised epoch on disk. */
+package io.ringrift.agent.election.io;

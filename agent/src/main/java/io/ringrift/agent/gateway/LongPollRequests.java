@@ -1,0 +1,115 @@
+package io.ringrift.agent.gateway;
+
+import io.ringrift.agent.state.forward.LongPollResult;
+import io.ringrift.agent.state.forward.StateBatch.How;
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.StateRequest;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/**
+ * Clients that wait for work, a lock or a result. They ask when there may be something to be had, and again as long as there was nothing after all: waiting itself
+ * writes nothing to the log. On one event loop only.
+ */
+final class LongPollRequests {
+    private static final long LOOK_AGAIN_MILLIS = 100;
+    static final byte[] NOTHING = new Answer.Claimed(List.of()).encode();
+
+    private final Vertx vertx;
+    private final Supplier<Duration> clock;
+    private final Supplier<Course> course;
+    private final Supplier<Duration> patience;
+    private final Waiters waiters;
+    private final RemoteLongPolls remoteLongPolls;
+    private final BiFunction<How, StateRequest, Future<byte[]>> ask;
+    private final LeaderOutage news = new LeaderOutage();
+
+    /**
+     * @param course where requests go now
+     * @param patience for how long it is news that nobody leads
+     * @param ask brings a request to whoever leads, under a number of its own
+     */
+    LongPollRequests(
+            Vertx vertx,
+            Supplier<Duration> clock,
+            Supplier<Course> course,
+            Supplier<Duration> patience,
+            Waiters waiters,
+            RemoteLongPolls remoteLongPolls,
+            BiFunction<How, StateRequest, Future<byte[]>> ask) {
+        this.vertx = vertx;
+        this.clock = clock;
+        this.course = course;
+        this.patience = patience;
+        this.waiters = waiters;
+        this.remoteLongPolls = remoteLongPolls;
+        this.ask = ask;
+    }
+
+    /** Is to hear of leaders that come and go. */
+    LeaderOutage news() {
+        return news;
+    }
+
+    /** Fails with a {@link io.ringrift.agent.state.StateLogException} where too many wait already, and as asking does. */
+    Future<byte[]> await(StateRequest request, Duration until, Future<Void> client) {
+        return prospect(request, until, client)
+                .compose(longPollResult -> switch (longPollResult) {
+                    case LongPollResult.InVain(byte[] answer) -> last(answer, request);
+                    case LongPollResult.Open() when client.isComplete() -> Future.succeededFuture(NOTHING);
+                    case LongPollResult.Open() when clock.get().compareTo(until) < 0 -> await(request, until, client);
+                    case LongPollResult.Ask _, LongPollResult.Open _ ->
+                        ask.apply(How.COMMITTED, request).compose(answer -> awaitMore(answer, request, until, client));
+                })
+                .recover(failure -> failure instanceof RemoteLongPolls.EarlierVersion
+                        ? ask.apply(How.AWAITED, request).compose(answer -> awaitMore(answer, request, until, client))
+                        : Future.failedFuture(failure));
+    }
+
+    private Future<byte[]> awaitMore(byte[] answer, StateRequest request, Duration until, Future<Void> client) {
+        if (!Receiver.isNothing(answer) || client.isComplete()) {
+            return Future.succeededFuture(answer);
+        }
+        return clock.get().compareTo(until) < 0 ? await(request, until, client) : last(answer, request);
+    }
+
+    private Future<LongPollResult> prospect(StateRequest request, Duration until, Future<Void> client) {
+        Course now = course.get();
+        if (!(now instanceof Course.Nowhere)) {
+            news.answered();
+        } else if (isNews()) {
+            return vertx.timer(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS).map(over -> new LongPollResult.Open());
+        }
+        return switch (now) {
+            case Course.Here() -> waiters.await(new Waiters.Wanted(request, until), client);
+            case Course.There(var to) -> remoteLongPolls.await(to, request, until, client);
+            // Who asks is told that nobody leads.
+            case Course.Nowhere _, Course.Off _ -> Future.succeededFuture(new LongPollResult.Ask());
+        };
+    }
+
+    /** Whoever waits goes on with that while the leader changes: all of them would else ask through the log at once. */
+    private boolean isNews() {
+        Duration now = clock.get();
+        news.missed(now);
+        return news.isNews(now, patience.get());
+    }
+
+    /**
+     * There is nothing to be had, and that is what the client is told. Under a key of his it is asked once more, as one who does not wait, and
+     * then remembered: no attempt of an earlier round, which comes late, is granted anything. What is remembered already is the answer, whatever it is.
+     */
+    private Future<byte[]> last(byte[] answer, StateRequest request) {
+        return request.once().orElse(null) instanceof StateRequest.Once.Key key
+                ? ask.apply(
+                        How.COMMITTED,
+                        new StateRequest(Optional.of(key.withoutWaiting()), request.epoch(), request.command()))
+                : Future.succeededFuture(answer);
+    }
+}

@@ -1,0 +1,164 @@
+package io.ringrift.agent.gateway;
+
+import io.ringrift.agent.membership.Address;
+import io.ringrift.agent.peers.PeerTransport;
+import io.ringrift.agent.peers.PeerTransport.Answer;
+import io.ringrift.agent.peers.PeerTransport.Ask;
+import io.ringrift.agent.state.forward.LongPollBatch;
+import io.ringrift.agent.state.forward.LongPollBatch.Want;
+import io.ringrift.agent.state.forward.LongPollResult;
+import io.ringrift.agent.state.model.StateRequest;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * What clients of this agent wait for while another one leads. One message has all of it and is answered when one of them is to be told something; another client
+ * that begins to wait has it sent anew, which ends the one before. On one event loop only.
+ */
+final class RemoteLongPolls {
+    static final String PATH = "/cluster/waits";
+
+    private static final String CONTENT_TYPE = "application/octet-stream";
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    /** Between two messages: those who come together share one. */
+    private static final long GATHER_MILLIS = 5;
+
+    /** Each message has all who wait here: the more they are, the fewer messages, or the cost would grow with their square. */
+    private static final int WAITERS_A_MILLI = 5;
+
+    private static final long TRY_AGAIN_MILLIS = 100;
+
+    private final Vertx vertx;
+    private final PeerTransport transport;
+    private final Supplier<Duration> clock;
+    private final String agent;
+    private List<Waiter> waiting = new ArrayList<>();
+    private Address leader;
+    private boolean scheduled;
+    private long newest;
+
+    private record Waiter(byte[] request, Duration until, Promise<LongPollResult> told, Future<Void> gone) {}
+
+    /** The leader runs a version that does not know how to wait without the log. */
+    static final class EarlierVersion extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private EarlierVersion() {
+            super("the leader runs an earlier version", null, false, false);
+        }
+    }
+
+    /** @param agent names this run of this process */
+    RemoteLongPolls(Vertx vertx, PeerTransport transport, Supplier<Duration> clock, String agent) {
+        this.vertx = vertx;
+        this.transport = transport;
+        this.clock = clock;
+        this.agent = agent;
+    }
+
+    /** {@link LongPollResult.Open} where the leader did not answer, or leads no more. Fails with {@link EarlierVersion}. */
+    Future<LongPollResult> await(Address to, StateRequest request, Duration until, Future<Void> gone) {
+        if (!to.equals(leader)) {
+            List<Waiter> before = waiting;
+            waiting = new ArrayList<>();
+            leader = to;
+            tell(before, new LongPollResult.Open());
+        }
+        Waiter waiter = new Waiter(request.encode(), until, Promise.promise(), gone);
+        waiting.add(waiter);
+        schedule();
+        return waiter.told.future();
+    }
+
+    private void schedule() {
+        if (!scheduled) {
+            scheduled = true;
+            vertx.setTimer(Math.max(GATHER_MILLIS, waiting.size() / WAITERS_A_MILLI), fired -> send());
+        }
+    }
+
+    private void send() {
+        scheduled = false;
+        tell(waiting.stream().filter(waiter -> waiter.gone.isComplete()).toList(), new LongPollResult.Open());
+        waiting.removeIf(waiter -> waiter.told.future().isComplete());
+        if (waiting.isEmpty()) {
+            return;
+        }
+        long number = ++newest;
+        Address to = leader;
+        List<Waiter> asked = List.copyOf(waiting);
+        Duration now = clock.get();
+        List<Want> wants = asked.stream()
+                .map(waiter -> new Want(Math.max(0, waiter.until.minus(now).toMillis()), waiter.request))
+                .toList();
+        long longest = wants.stream().mapToLong(Want::waitMillis).min().orElse(0);
+        Buffer message = Buffer.buffer(LongPollBatch.encode(new LongPollBatch.Asked(agent, wants)));
+        transport
+                .exchange(to, Ask.post(PATH, CONTENT_TYPE, message), TIMEOUT.plusMillis(longest))
+                .map(answer -> prospects(answer, asked.size()))
+                .onSuccess(prospects -> heard(number, asked, prospects))
+                .onFailure(failure -> failed(asked, failure));
+    }
+
+    private static List<LongPollResult> prospects(Answer answer, int count) {
+        if (answer.status() == 404) {
+            throw new EarlierVersion();
+        }
+        try {
+            List<LongPollResult> prospects =
+                    LongPollBatch.decodeProspects(answer.body().getBytes());
+            if (answer.status() == 200 && prospects.size() == count) {
+                return prospects;
+            }
+        } catch (IOException unreadable) {
+            throw new IllegalStateException("an answer that cannot be read", unreadable);
+        }
+        throw new IllegalStateException("HTTP status " + answer.status());
+    }
+
+    private void heard(long number, List<Waiter> asked, List<LongPollResult> prospects) {
+        for (int i = 0; i < asked.size(); i++) {
+            if (!(prospects.get(i) instanceof LongPollResult.Open)) {
+                asked.get(i).told.tryComplete(prospects.get(i));
+            }
+        }
+        if (number != newest) {
+            return;
+        }
+        waiting.removeIf(waiter -> waiter.told.future().isComplete());
+        if (prospects.stream().allMatch(LongPollResult.Open.class::isInstance)) {
+            // Whoever was asked does not lead any more.
+            leaveLater(asked);
+        } else if (!waiting.isEmpty()) {
+            schedule();
+        }
+    }
+
+    private void failed(List<Waiter> asked, Throwable failure) {
+        if (failure instanceof EarlierVersion) {
+            asked.forEach(waiter -> waiter.told.tryFail(failure));
+            waiting.removeIf(waiter -> waiter.told.future().isComplete());
+        } else {
+            leaveLater(asked);
+        }
+    }
+
+    /** They look for the leader again, a moment later. */
+    private void leaveLater(List<Waiter> asked) {
+        vertx.setTimer(TRY_AGAIN_MILLIS, fired -> {
+            tell(asked, new LongPollResult.Open());
+            waiting.removeIf(waiter -> waiter.told.future().isComplete());
+        });
+    }
+
+    private static void tell(List<Waiter> waiters, LongPollResult longPollResult) {
+        waiters.forEach(waiter -> waiter.told.tryComplete(longPollResult));
+    }
+}

@@ -1,0 +1,2 @@
+/** Listeners, and the limits and timeouts of HTTP connections. */
+package io.ringrift.agent.http.connections;

@@ -1,0 +1,2 @@
+/** Checks request bodies and query parameters. */
+package io.ringrift.agent.http.validation;

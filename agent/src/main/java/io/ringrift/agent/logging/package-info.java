@@ -1,0 +1,2 @@
+/** The promised names of loggers. */
+package io.ringrift.agent.logging;

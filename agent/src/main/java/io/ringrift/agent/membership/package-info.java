@@ -1,0 +1,2 @@
+/** Members, their states, and the table that every failure detector feeds. Pure. */
+package io.ringrift.agent.membership;

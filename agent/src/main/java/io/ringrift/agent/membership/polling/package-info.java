@@ -1,0 +1,2 @@
+/** Failure detection by HTTP polling. Pure. */
+package io.ringrift.agent.membership.polling;

@@ -1,0 +1,2 @@
+/** Failure detection by SWIM, and its packets. Pure. */
+package io.ringrift.agent.membership.swim;

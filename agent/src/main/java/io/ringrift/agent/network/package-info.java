@@ -1,0 +1,2 @@
+/** Name lookups, local addresses and event loops. */
+package io.ringrift.agent.network;

@@ -1,0 +1,62 @@
+package io.ringrift.agent.peers;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientResponse;
+import java.util.Optional;
+
+/** An answer of any size, which is taken piece by piece. On the event loop that asked. */
+public final class Download {
+    private final HttpClientResponse response;
+    private Promise<Buffer> wanted = Promise.promise();
+    /** How it ended; empty until then. */
+    private Optional<Future<Buffer>> end = Optional.empty();
+
+    /** @param over called once when nothing more comes */
+    Download(HttpClientResponse response, Runnable over) {
+        this.response = response.pause();
+        response.handler(piece -> wanted.tryComplete(piece));
+        response.endHandler(whole -> end(Future.succeededFuture(Buffer.buffer()), over));
+        response.exceptionHandler(broken -> end(Future.failedFuture(broken), over));
+    }
+
+    private void end(Future<Buffer> how, Runnable over) {
+        if (end.isEmpty()) {
+            end = Optional.of(how);
+            how.onSuccess(wanted::tryComplete).onFailure(wanted::tryFail);
+            over.run();
+        }
+    }
+
+    /** HTTP's. */
+    public int status() {
+        return response.statusCode();
+    }
+
+    /** The next bytes; none at the end. To be asked for one after the other. Fails where it was cut. */
+    public Future<Buffer> next() {
+        return end.orElseGet(() -> {
+            wanted = Promise.promise();
+            Future<Buffer> next = wanted.future();
+            response.fetch(1);
+            return next;
+        });
+    }
+
+    /** All that is left. @param most bytes; it fails beyond */
+    public Future<Buffer> all(int most) {
+        return collect(Buffer.buffer(), most);
+    }
+
+    private Future<Buffer> collect(Buffer before, int most) {
+        return next().compose(piece -> {
+            if (piece.length() == 0) {
+                return Future.succeededFuture(before);
+            }
+            return before.length() + piece.length() > most
+                    ? Future.failedFuture("the answer is larger than " + most + " bytes")
+                    : collect(before.appendBuffer(piece), most);
+        });
+    }
+}

@@ -1,0 +1,75 @@
+package io.ringrift.agent.peers;
+
+import io.ringrift.agent.membership.Address;
+import java.lang.System.Logger.Level;
+import java.net.UnknownHostException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Says once why a peer cannot be talked to, where waiting will not help: its name is not known, or whoever answers at its address
+ * refuses (another credential, another cluster) or is not trusted (its certificate). Silence is no such trouble: membership tells who is silent. On the loop's thread only.
+ */
+public final class PeerTroubles {
+    private static final int MOST = 1024;
+    private static final String UNKNOWN = "cannot be resolved to an address";
+    private static final String DISTRUST = "certificate";
+
+    private final System.Logger log;
+    private final Map<String, String> told = new LinkedHashMap<>() {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, String> eldest) {
+            return size() > MOST;
+        }
+    };
+
+    public PeerTroubles(System.Logger log) {
+        this.log = log;
+    }
+
+    /** @param failure what came instead of an answer; empty: an answer came */
+    public void note(Address address, Optional<Throwable> failure) {
+        if (failure.isEmpty()) {
+            clear(address.toString());
+            return;
+        }
+        switch (failure.get()) {
+            case PeerRefusal refusal
+            when !refusal.passes() ->
+                tell(address.toString(), "does not take this agent's messages: " + refusal.getMessage());
+            case PeerTransport.NotSent unsent
+            when unsent.isDistrust() -> tell(address.toString(), DISTRUST, "is not trusted: " + unsent.getMessage());
+            case PeerTransport.NotSent unsent
+            when unsent.isUnresolved() -> tell(address.toString(), UNKNOWN, UNKNOWN + ": " + unsent.getMessage());
+            case UnknownHostException unknown -> tell(address.toString(), UNKNOWN);
+            default -> log.log(Level.DEBUG, "[Peers] {0}: {1}", address, failure.get());
+        }
+    }
+
+    /** A name was looked up. */
+    public void looked(String host, boolean found) {
+        if (found) {
+            clear(host);
+        } else {
+            tell(host, UNKNOWN);
+        }
+    }
+
+    private void tell(String where, String sentence) {
+        tell(where, sentence, sentence);
+    }
+
+    /** @param trouble what stays the same while the sentence changes, for example with the time */
+    private void tell(String where, String trouble, String sentence) {
+        if (!trouble.equals(told.put(where, trouble))) {
+            log.log(Level.WARNING, "[Peers] {0} {1}", where, sentence);
+        }
+    }
+
+    private void clear(String where) {
+        if (told.remove(where) != null) {
+            log.log(Level.INFO, "[Peers] {0} is all right again", where);
+        }
+    }
+}

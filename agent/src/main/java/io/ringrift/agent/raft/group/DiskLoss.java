@@ -1,0 +1,78 @@
+package io.ringrift.agent.raft.group;
+
+import io.ringrift.agent.raft.PeerId;
+import io.ringrift.agent.raft.RaftReport;
+import io.ringrift.agent.raft.Streak;
+import io.ringrift.agent.raft.VoterStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Whether a majority of the group's disks is gone, so that nobody can tell what was acknowledged. Pure; of one node. */
+public final class DiskLoss {
+    /** A peer that is started again from its disk says that it holds the log once it runs; on a busy machine that takes seconds. */
+    static final Duration STARTING = Duration.ofSeconds(10);
+
+    /** The same for nodes that are not to vote any more: they wait until they are needed, see {@link FormerVoter}. */
+    static final Duration FORMER = Duration.ofSeconds(30);
+
+    private final Streak nobody = new Streak();
+
+    /**
+     * Why the group cannot go on, in a sentence; empty while it may.
+     *
+     * @param self this node's peer
+     * @param report of a peer that runs
+     * @param heard what each other member said last, to this run
+     */
+    public static Optional<String> found(PeerId self, RaftReport report, Map<String, VoterStatus> heard) {
+        List<PeerId> voters = report.voters();
+        List<String> gone = voters.stream()
+                .filter(voter -> !voter.equals(self))
+                .filter(voter -> Optional.ofNullable(heard.get(voter.nodeId()))
+                        .flatMap(VoterStatus::peer)
+                        .filter(present -> !present.equals(voter))
+                        .isPresent())
+                .map(PeerId::nodeId)
+                .toList();
+        boolean majority = !voters.isEmpty() && gone.size() > voters.size() / 2;
+        return majority && report.leader().isEmpty() ? Optional.of(sentence(gone)) : Optional.empty();
+    }
+
+    /**
+     * What a node says that waits to join a group which lost its disks: one that holds the log has found it, or all voters have Raft on and nobody has
+     * run a peer with the log for {@link #STARTING}. Call it as long as the node waits, and else {@link #reset}.
+     *
+     * @param heard what each other member said last, to this run
+     * @param voters node ids of the other voters
+     */
+    public Optional<String> told(Map<String, VoterStatus> heard, List<String> voters, Duration now) {
+        nobody.look(nobodyHolds(heard, voters), now);
+        Duration patience = heard.values().stream().anyMatch(VoterStatus::log) ? FORMER : STARTING;
+        boolean told = heard.values().stream().anyMatch(VoterStatus::lost);
+        return told || nobody.hasLasted(patience, now) ? Optional.of(sentence(List.of())) : Optional.empty();
+    }
+
+    private static boolean nobodyHolds(Map<String, VoterStatus> heard, List<String> voters) {
+        boolean allHaveRaftOn = voters.stream()
+                .allMatch(voter -> Optional.ofNullable(heard.get(voter))
+                        .flatMap(VoterStatus::peer)
+                        .isPresent());
+        return allHaveRaftOn
+                && heard.values().stream()
+                        .noneMatch(said ->
+                                said.holds() || said.log() && said.peer().isEmpty());
+    }
+
+    /** This node does not wait to join. */
+    public void reset() {
+        nobody.end();
+    }
+
+    private static String sentence(List<String> gone) {
+        return "Data loss: a majority of the Raft group's disks is gone"
+                + (gone.isEmpty() ? "" : " (" + String.join(", ", gone) + ")")
+                + ". The group does not start afresh by itself; raise the recovery generation to go on from the newest log that is left.";
+    }
+}

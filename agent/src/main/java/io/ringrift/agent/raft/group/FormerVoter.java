@@ -1,0 +1,103 @@
+package io.ringrift.agent.raft.group;
+
+import io.ringrift.agent.raft.PeerDisk;
+import io.ringrift.agent.raft.PeerId;
+import io.ringrift.agent.raft.RaftReport;
+import io.ringrift.agent.raft.Streak;
+import io.ringrift.agent.raft.VoterStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Whether a node that is not to vote runs its peer all the same: until its group has let it go, and where the wanted voters need its log. They do where
+ * others were named while no peer ran, so that no leader could change the group. Pure; of one node.
+ */
+public final class FormerVoter {
+    /** Wanted voters that can elect somebody have done so by then. */
+    static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    /** Who was let go while it was away never hears of it; a leader that counts on a peer has reached it by then. */
+    static final Duration LEFT_OUT = Duration.ofSeconds(10);
+
+    private final String self;
+    private final Streak leaderless = new Streak();
+    private final Streak leftOut = new Streak();
+    private boolean runs;
+    private boolean letGo;
+    private boolean asks;
+
+    public FormerVoter(String self) {
+        this.self = self;
+    }
+
+    /**
+     * Whether the peer is to run. Call it as long as the node is no wanted voter and Raft is on, and else {@link #reset}.
+     *
+     * @param disk what the disk remembers
+     * @param incarnation of the group that is wanted
+     * @param voters node ids that are to vote
+     * @param heard what each other member said last, to this run
+     */
+    public boolean isNeeded(
+            PeerDisk disk,
+            long incarnation,
+            List<String> voters,
+            RaftReport report,
+            Map<String, VoterStatus> heard,
+            Duration now) {
+        boolean member = names(report.voters()) || names(report.listeners());
+        letGo = !member && (letGo || !report.voters().isEmpty());
+        if (disk.incarnation() != incarnation) {
+            boolean holdsOlder = disk.incarnation() > 0 && disk.incarnation() < incarnation;
+            runs = member || (holdsOlder && !isFounded(incarnation, heard));
+            asks = runs;
+            // From the former group, if from any.
+            letGo = false;
+            return runs;
+        }
+        boolean led = heard.values().stream().anyMatch(VoterStatus::led);
+        asks = !led && !letGo;
+        if (member || runs) {
+            leaderless.end();
+            leftOut.look(led && report.leader().isEmpty(), now);
+            runs = !letGo && !leftOut.hasLasted(LEFT_OUT, now);
+        } else {
+            leaderless.look(asks && areOn(voters, heard), now);
+            runs = leaderless.hasLasted(PATIENCE, now);
+        }
+        return runs;
+    }
+
+    /** Whether the voters are to be asked how they do: they tell nobody else by themselves. */
+    public boolean asks() {
+        return asks;
+    }
+
+    /** The node is to vote, has no log, or Raft is off. */
+    public void reset() {
+        leaderless.end();
+        leftOut.end();
+        runs = false;
+        asks = false;
+    }
+
+    private boolean names(List<PeerId> peers) {
+        return peers.stream().anyMatch(peer -> peer.nodeId().equals(self));
+    }
+
+    /** Until then the newest log that is left may be this node's. */
+    private static boolean isFounded(long incarnation, Map<String, VoterStatus> heard) {
+        return heard.values().stream()
+                .flatMap(said -> said.own().stream())
+                .anyMatch(own -> own.incarnation() >= incarnation);
+    }
+
+    private static boolean areOn(List<String> voters, Map<String, VoterStatus> heard) {
+        long on = voters.stream()
+                .filter(voter ->
+                        heard.getOrDefault(voter, VoterStatus.NONE).peer().isPresent())
+                .count();
+        return on > voters.size() / 2;
+    }
+}

@@ -1,0 +1,92 @@
+package io.ringrift.agent.ratis;
+
+import io.ringrift.agent.raft.DiskUse.Room;
+import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.forward.Outcome;
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.StateRequest;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** What a leader does with requests while the disks are full: it refuses what would fill them further, and lets the rest into the log as long as that can be written. */
+final class FullDisk {
+    private final Function<List<byte[]>, CompletionStage<List<Outcome>>> log;
+    private final Function<Function<ReplicatedState, Answer>, Answer> applied;
+
+    /**
+     * @param log takes requests and tells what became of each
+     * @param applied reads what was applied here: while this node may act as leader, that is all that was acknowledged
+     */
+    FullDisk(
+            Function<List<byte[]>, CompletionStage<List<Outcome>>> log,
+            Function<Function<ReplicatedState, Answer>, Answer> applied) {
+        this.log = log;
+        this.applied = applied;
+    }
+
+    CompletionStage<List<Outcome>> submit(List<byte[]> requests, Room room) {
+        List<Optional<Outcome>> known = new ArrayList<>();
+        List<byte[]> rest = new ArrayList<>();
+        for (byte[] request : requests) {
+            Optional<Outcome> answer = withoutLog(request, room);
+            known.add(answer);
+            if (answer.isEmpty()) {
+                rest.add(request);
+            }
+        }
+        CompletionStage<List<Outcome>> logged =
+                rest.isEmpty() ? CompletableFuture.completedFuture(List.of()) : log.apply(rest);
+        return logged.thenApply(outcomes -> {
+            Iterator<Outcome> next = outcomes.iterator();
+            return known.stream().map(answer -> answer.orElseGet(next::next)).toList();
+        });
+    }
+
+    private Optional<Outcome> withoutLog(byte[] encoded, Room room) {
+        try {
+            StateRequest request = StateRequest.decode(encoded);
+            if (request.command() instanceof Command.Read read) {
+                return room == Room.NONE
+                        ? Optional.of(answered(applied.apply(state -> state.read(read, request.epoch()))))
+                        : Optional.empty();
+            }
+            return room == Room.NONE || adds(request.command())
+                    ? Optional.of(answered(refusal(room)))
+                    : Optional.empty();
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
+    }
+
+    /** Work that ends, locks that are renewed and whatever goes have to be written down too, and take little. */
+    private static boolean adds(Command command) {
+        return switch (command) {
+            case Command.Restore restore -> restore.content().length > 0;
+            case Command.PutKey _, Command.AddWork _, Command.AssignJob _, Command.RestoreLarge _ -> true;
+            default -> false;
+        };
+    }
+
+    /** Not remembered for a retry, which may find room. */
+    private static Answer refusal(Room room) {
+        return new Answer.Refusal(
+                Answer.Code.LIMIT_EXCEEDED,
+                "The disks of Raft's voters are full: "
+                        + (room == Room.NONE ? "nothing can be changed" : "nothing can be added")
+                        + ". Make room on the volumes that hold RINGRIFT_DATA_DIR, or enlarge them; then this is taken again"
+                        + " without a restart. Nothing was applied.",
+                Map.of("disk", room.token()));
+    }
+
+    private static Outcome answered(Answer answer) {
+        return new Outcome.Answered(answer.encode());
+    }
+}

@@ -1,0 +1,175 @@
+package io.ringrift.agent.ratis;
+
+import io.ringrift.agent.raft.DiskUse;
+import io.ringrift.agent.raft.RaftReport;
+import io.ringrift.agent.state.Applied;
+import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.StateLog;
+import io.ringrift.agent.state.forward.Outcome;
+import io.ringrift.agent.state.forward.StateLogException;
+import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.telemetry.Metrics;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** What is asked of the Raft peer that runs here, where one does: commands, reads, hand-over, snapshots. Thread-safe; nothing here blocks. */
+public final class LocalLog implements StateLog {
+    private final Supplier<Optional<Peer>> peer;
+    private final Supplier<RaftReport> latest;
+    private final Runnable changed;
+    private final GroupCommit commands;
+    private final HandOver handOver;
+    private final FullDisk fullDisk;
+    private volatile Optional<Long> acting = Optional.empty();
+    private volatile DiskUse.Room roomOfMajority = DiskUse.Room.ENOUGH;
+
+    /**
+     * @param self this node's id
+     * @param latest what the peer said last
+     * @param changed called when something was done that a report may show
+     */
+    LocalLog(String self, Supplier<Optional<Peer>> peer, Supplier<RaftReport> latest, Runnable changed) {
+        this.peer = peer;
+        this.latest = latest;
+        this.changed = changed;
+        this.commands = new GroupCommit(
+                this::entryMillis,
+                () -> peer.get().map(Peer::newestEntry).orElse(EntryKinds.FIRST),
+                () -> peer.get().map(Peer::preferredEntry).orElse(EntryKinds.FIRST),
+                this::propose,
+                (wait, what) -> CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+                        .execute(what));
+        this.handOver = new HandOver(self, commands);
+        this.fullDisk = new FullDisk(commands::submit, this::readLocal);
+    }
+
+    /** This node acts as leader under that epoch from now on, or no longer. */
+    void act(Optional<Long> epoch) {
+        acting = epoch;
+        commands.act(epoch);
+    }
+
+    /** What room a majority of the voters' disks has; it counts while this node leads. */
+    void room(DiskUse.Room ofMajority) {
+        roomOfMajority = ofMajority;
+    }
+
+    @Override
+    public CompletionStage<List<Outcome>> submit(List<byte[]> batch) {
+        DiskUse.Room room = room();
+        return room.refuses() && mayAct() ? fullDisk.submit(batch, room) : commands.submit(batch);
+    }
+
+    /** The log goes to this disk, and to those of a majority. */
+    private DiskUse.Room room() {
+        DiskUse.Room here = peer.get().map(Peer::diskUse).map(DiskUse::room).orElse(DiskUse.Room.ENOUGH);
+        return here.compareTo(roomOfMajority) >= 0 ? here : roomOfMajority;
+    }
+
+    @Override
+    public boolean mayAct() {
+        return acting.isPresent() && peer.get().flatMap(Peer::leaseLeft).isPresent();
+    }
+
+    @Override
+    public boolean isLeaseLapsed() {
+        return acting.isPresent() && !mayAct();
+    }
+
+    @Override
+    public long nowMillis() {
+        return running().clock().millis();
+    }
+
+    @Override
+    public <T> T readLocal(Function<ReplicatedState, T> read) {
+        return running().read(read);
+    }
+
+    /**
+     * Hands leadership over; who leads then. Fails with {@link IllegalArgumentException} where {@code to} is no voter.
+     *
+     * @param to who is asked for; empty: nobody in particular
+     * @param best who is taken then
+     */
+    public CompletionStage<String> handOver(Optional<String> to, Optional<String> best) {
+        return handOver.begin(peer.get().orElse(null), latest.get(), to, best)
+                .whenComplete((done, failure) -> changed.run());
+    }
+
+    /** Takes a snapshot now; the log index that it holds. */
+    public CompletionStage<Long> snapshot() {
+        return withPeer(Peer::snapshot);
+    }
+
+    /** How many requests the running peer has applied; 0 if none runs. */
+    public long appliedRequests() {
+        return peer.get().map(Peer::appliedRequests).orElse(0L);
+    }
+
+    /** Lets the metrics read what is counted here. */
+    public void observe(Metrics metrics) {
+        commands.observe(metrics);
+        metrics.gauge(
+                "ringrift_raft_disk_free_bytes",
+                "What can still be written to the disk with Raft's log.",
+                () -> disk(DiskUse::freeBytes));
+        metrics.gauge(
+                "ringrift_raft_disk_used_bytes", "What Raft's log and snapshots take.", () -> disk(DiskUse::usedBytes));
+        metrics.gauge(
+                "ringrift_raft_disk_low",
+                "1 while the disk has too little room for what Raft may need.",
+                () -> disk(use -> use.room() == DiskUse.Room.ENOUGH ? 0L : 1L));
+        metrics.gauge(
+                "ringrift_state_clock_ahead_seconds",
+                "How far this node's clock is ahead of the replicated state's time.",
+                this::clockAheadSeconds);
+        List.of("keys", "work", "jobs", "locks", "bytes")
+                .forEach(what -> metrics.gauge(
+                        "ringrift_state_" + what,
+                        "What the replicated state holds, as applied here.",
+                        () -> peer.get()
+                                .map(running ->
+                                        running.read(ReplicatedState::sizes).get(what))
+                                .orElse(0L)));
+    }
+
+    private long disk(Function<DiskUse, Long> what) {
+        return latest.get().diskUse().map(what).orElse(0L);
+    }
+
+    /** Where no peer runs, no entry comes about. */
+    private long entryMillis() {
+        return peer.get().map(running -> running.clock().millis()).orElse(0L);
+    }
+
+    private double clockAheadSeconds() {
+        return peer.get()
+                .map(running -> running.clock().ahead().toMillis() / 1000.0)
+                .orElse(0.0);
+    }
+
+    private CompletionStage<Applied> propose(byte[] entry) {
+        return withPeer(running -> running.propose(entry));
+    }
+
+    private <T> CompletionStage<T> withPeer(Function<Peer, CompletionStage<T>> ask) {
+        try {
+            return ask.apply(running());
+        } catch (StateLogException noneHere) {
+            return CompletableFuture.failedFuture(noneHere);
+        }
+    }
+
+    private Peer running() {
+        return peer.get()
+                .orElseThrow(() -> new StateLogException(
+                        StateLogException.Kind.NOT_LEADER,
+                        "This node runs no Raft peer, so it holds no replicated state."));
+    }
+}

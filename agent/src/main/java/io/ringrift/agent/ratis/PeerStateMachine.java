@@ -1,0 +1,322 @@
+package io.ringrift.agent.ratis;
+
+import io.ringrift.agent.ratis.storage.DiskShare;
+import io.ringrift.agent.ratis.storage.SnapshotKeeper;
+import io.ringrift.agent.state.Applied;
+import io.ringrift.agent.state.NewerEntryException;
+import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.StateMemory;
+import io.ringrift.agent.state.model.EntryKinds;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.util.LifeCycle;
+
+/** Applies committed entries to the replicated state, keeps its snapshots, and says when something changed. */
+final class PeerStateMachine extends BaseStateMachine {
+    private static final long CLOSING_SECONDS = 5;
+
+    private final SnapshotKeeper snapshots;
+    private final ReplicatedState state = new ReplicatedState();
+    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+    private final Map<Long, Pending> proposed = new ConcurrentHashMap<>();
+    private final AtomicLong requests = new AtomicLong();
+    private final Runnable changed;
+    private final java.util.function.Consumer<String> failed;
+    private final EntryClock clock;
+    private volatile long leaderSince = System.nanoTime();
+    private volatile int newestApplied = EntryKinds.FIRST;
+    private volatile int preferredEntry = EntryKinds.FIRST;
+    private volatile long stateBytes;
+
+    /**
+     * @param clock what time it is for entries
+     * @param changed called, from Ratis' threads, after anything that a report shows has changed
+     * @param failed called with a sentence when the log cannot go on
+     * @param purge removes the log up to an entry; does not block for long
+     */
+    PeerStateMachine(
+            EntryClock clock, Runnable changed, java.util.function.Consumer<String> failed, LongConsumer purge) {
+        this.snapshots = new SnapshotKeeper(purge);
+        this.clock = clock;
+        this.changed = changed;
+        this.failed = failed;
+    }
+
+    /** Reads the applied state; return quickly, nothing is applied meanwhile. */
+    <T> T read(Function<ReplicatedState, T> how) {
+        lock.readLock().lock();
+        try {
+            return how.apply(state);
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    /** Expects the entry that is about to be sent under this call id. */
+    Pending expect(long callId) {
+        Pending pending = new Pending();
+        proposed.put(callId, pending);
+        return pending;
+    }
+
+    void forget(long callId) {
+        proposed.remove(callId);
+    }
+
+    /** What time it is for entries. */
+    EntryClock clock() {
+        return clock;
+    }
+
+    /** {@link System#nanoTime()} at the last election of any leader. */
+    long leaderSinceNanos() {
+        return leaderSince;
+    }
+
+    /** The highest kind of entry that was applied: whoever cannot read it is lost anyway. */
+    int newestApplied() {
+        return newestApplied;
+    }
+
+    /** The kind of entry in which requests come to most now; waits for nobody. */
+    int preferredEntry() {
+        return preferredEntry;
+    }
+
+    long appliedRequests() {
+        return requests.get();
+    }
+
+    // ---- Ratis
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {
+        super.initialize(server, groupId, raftStorage);
+        getLifeCycle()
+                .startAndTransition(
+                        () -> {
+                            snapshots.open(raftStorage);
+                            snapshots.load(this::load);
+                        },
+                        IOException.class);
+    }
+
+    /** Before a snapshot that a leader has sent takes its place. */
+    @Override
+    public void pause() {
+        snapshots.received();
+        getLifeCycle().transition(LifeCycle.State.PAUSING);
+        getLifeCycle().transition(LifeCycle.State.PAUSED);
+    }
+
+    @Override
+    public void reinitialize() throws IOException {
+        snapshots.load(this::load);
+        if (getLifeCycleState() == LifeCycle.State.PAUSED) {
+            getLifeCycle().transition(LifeCycle.State.STARTING);
+            getLifeCycle().transition(LifeCycle.State.RUNNING);
+        }
+        changed.run();
+    }
+
+    @Override
+    public SimpleStateMachineStorage getStateMachineStorage() {
+        return snapshots.files();
+    }
+
+    /** Ratis asks once more when a received snapshot has taken its place, before it purges the log behind that. */
+    @Override
+    public SnapshotInfo getLatestSnapshot() {
+        if (getLifeCycleState() == LifeCycle.State.PAUSED) {
+            snapshots.placed();
+        }
+        return snapshots.files().getLatestSnapshot();
+    }
+
+    @Override
+    public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
+        TransactionContext transaction = super.startTransaction(request);
+        Pending pending = proposed.get(request.getCallId());
+        if (pending != null) {
+            transaction.setStateMachineContext(pending);
+        }
+        return transaction;
+    }
+
+    /** The last step before it is in the log: what was refused before surely is not. */
+    @Override
+    public TransactionContext preAppendTransaction(TransactionContext transaction) {
+        if (transaction.getStateMachineContext() instanceof Pending pending) {
+            pending.taken = true;
+        }
+        return transaction;
+    }
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        LogEntryProto entry = transaction.getLogEntry();
+        byte[] data = entry.getStateMachineLogEntry().getLogData().toByteArray();
+        Applied applied;
+        boolean wasEmpty = stateBytes == 0;
+        lock.writeLock().lock();
+        try {
+            applied = state.apply(data);
+            noteKinds();
+            stateBytes = state.bytes();
+            updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+            // One without requests, which begins an epoch, bears no time.
+            if (!applied.results().isEmpty()) {
+                clock.applied(state.nowMillis(), transaction.getStateMachineContext() != null);
+            }
+        } catch (NewerEntryException newer) {
+            failed.accept(newer.getMessage());
+            // Ratis closes the peer.
+            throw newer;
+        } finally {
+            lock.writeLock().unlock();
+        }
+        requests.addAndGet(applied.results().size());
+        if (snapshots.applied(data.length)) {
+            snapshot();
+        }
+        if (transaction.getStateMachineContext() instanceof Pending pending) {
+            pending.applied.complete(applied);
+        }
+        if (applied.results().isEmpty() || (wasEmpty && stateBytes > 0)) {
+            changed.run();
+        }
+        return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    /** Ratis asks when the peer stops. Returns up to where the log may go. */
+    @Override
+    public long takeSnapshot() throws IOException {
+        try {
+            snapshot().join();
+        } catch (CompletionException failed) {
+            throw new IOException(failed.getCause());
+        }
+        return snapshots.purgeable();
+    }
+
+    @Override
+    public void close() throws IOException {
+        snapshots
+                .idle()
+                .completeOnTimeout(null, CLOSING_SECONDS, TimeUnit.SECONDS)
+                .join();
+        super.close();
+    }
+
+    /** Takes a snapshot, which is written while the state goes on to change; its index when it is on the disk. */
+    CompletableFuture<Long> snapshot() {
+        return snapshots.idle().thenCompose(free -> {
+            lock.readLock().lock();
+            try {
+                TermIndex applied = getLastAppliedTermIndex();
+                return applied.getIndex() < 0
+                        ? CompletableFuture.completedFuture(applied.getIndex())
+                        : snapshots.write(applied, state.snapshot(), stateBytes);
+            } finally {
+                lock.readLock().unlock();
+            }
+        });
+    }
+
+    /** How much room there is on the disk; looks at it. */
+    DiskShare lookAtDisk() {
+        DiskShare now = snapshots.look(stateBytes);
+        if (snapshots.makesRoom(stateBytes)) {
+            snapshot();
+        }
+        return now;
+    }
+
+    /** The same for the state as it is now, on the disk as it was seen last. */
+    DiskShare disk() {
+        return snapshots.share(stateBytes);
+    }
+
+    private long load(Path file, TermIndex index) throws IOException {
+        StateMemory.requireRoom(Files.size(file), Runtime.getRuntime().maxMemory());
+        lock.writeLock().lock();
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+            state.readSnapshot(in::read);
+            noteKinds();
+            stateBytes = state.bytes();
+            setLastAppliedTermIndex(index);
+            clock.applied(state.nowMillis(), false);
+            return stateBytes;
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    private void noteKinds() {
+        newestApplied = state.newestKind();
+        preferredEntry = state.preferredKind();
+    }
+
+    // ---- events
+
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+        leaderSince = System.nanoTime();
+        changed.run();
+    }
+
+    @Override
+    public void notifyLeaderReady() {
+        changed.run();
+    }
+
+    @Override
+    public void notifyNotLeader(Collection<TransactionContext> pending) {
+        changed.run();
+    }
+
+    /** Counts nothing as applied: while a snapshot is taken over, Ratis tells of a configuration that is ahead of it. */
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        changed.run();
+    }
+
+    @Override
+    public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
+        failed.accept("Raft's log cannot be written: " + cause);
+    }
+
+    @Override
+    public void notifyServerShutdown(RoleInfoProto role, boolean all) {
+        changed.run();
+    }
+}

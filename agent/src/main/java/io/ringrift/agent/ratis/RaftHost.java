@@ -1,0 +1,523 @@
+package io.ringrift.agent.ratis;
+
+import io.ringrift.agent.config.AgentConfig;
+import io.ringrift.agent.coordinator.io.RaftPort;
+import io.ringrift.agent.logging.LoggerNames;
+import io.ringrift.agent.membership.Address;
+import io.ringrift.agent.network.TcpPort;
+import io.ringrift.agent.raft.DiskUse;
+import io.ringrift.agent.raft.PeerDisk;
+import io.ringrift.agent.raft.PeerId;
+import io.ringrift.agent.raft.PeerPlan;
+import io.ringrift.agent.raft.RaftOrder;
+import io.ringrift.agent.raft.RaftReport;
+import io.ringrift.agent.raft.RaftReport.State;
+import io.ringrift.agent.raft.RaftRole;
+import io.ringrift.agent.raft.authority.Supervision;
+import io.ringrift.agent.ratis.settings.RaftTls;
+import io.ringrift.agent.ratis.storage.DamagedStateException;
+import io.ringrift.agent.ratis.storage.DiskObstacle;
+import io.ringrift.agent.ratis.storage.PeerDiskStore;
+import io.ringrift.agent.ratis.storage.RaftDirectory;
+import io.ringrift.agent.ratis.transport.Sockets;
+import io.ringrift.agent.security.TlsWatch;
+import io.ringrift.agent.state.ReplicatedState;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.FileSystemException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
+
+/**
+ * Runs this node's Raft peer as it is told, and watches over it. Everything that may block happens on one thread of its own, which
+ * there is only once Raft was wanted.
+ */
+public final class RaftHost implements RaftPort {
+    private static final Duration LOOK = Duration.ofMillis(500);
+    /**
+     * The log is closed long before. Ratis goes on to wait, for two seconds and more, that nothing comes any more over connections which end with
+     * the process anyway.
+     */
+    private static final Duration CLOSING = Duration.ofMillis(500);
+
+    /** An election takes less, where one can be won. */
+    private static final Duration UNTIL_ELECTED = Duration.ofSeconds(1);
+
+    private final System.Logger log = System.getLogger(LoggerNames.RAFT_HOST);
+    private final RaftDirectory directory;
+    private final PeerMaker maker;
+    private final Supplier<Optional<String>> obstacle;
+    private final ScheduledThreadPoolExecutor thread;
+    private final List<Consumer<RaftReport>> followers = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean reporting = new AtomicBoolean();
+    private final Supervision supervision = new Supervision();
+    private final LocalLog localLog;
+    private final PeerDiskStore disk;
+    private final DiskWatch diskWatch;
+    private final LeaderDeath death;
+    private final WarmUp warmUp;
+    private final long startNanos = System.nanoTime();
+
+    private Optional<PeerPlan> plan = Optional.empty();
+    private Map<PeerId, Address> addresses = Map.of();
+    private Optional<ScheduledFuture<?>> looking = Optional.empty();
+    private volatile Optional<String> trouble = Optional.empty();
+    private volatile Peer peer;
+    private boolean abstains;
+    private boolean damaged;
+    private boolean blocked;
+    private volatile RaftReport latest = RaftReport.off();
+
+    /** Makes a running peer; blocks. */
+    @FunctionalInterface
+    public interface PeerMaker {
+        Peer make(PeerPlan plan, Map<PeerId, Address> addresses, Runnable changed, Consumer<String> failed)
+                throws IOException;
+    }
+
+    public RaftHost(RaftDirectory directory, PeerMaker maker) {
+        this(directory, maker, Optional::empty, () -> {});
+    }
+
+    /**
+     * @param obstacle why no peer can be started now, in a sentence; asked twice a second while there is one
+     * @param rehearsal leads where nobody sees it; blocks
+     */
+    RaftHost(RaftDirectory directory, PeerMaker maker, Supplier<Optional<String>> obstacle, Runnable rehearsal) {
+        this.directory = directory;
+        this.maker = maker;
+        this.obstacle = obstacle;
+        this.localLog = new LocalLog(directory.nodeId(), () -> Optional.ofNullable(peer), () -> latest, this::tellSoon);
+        this.disk = new PeerDiskStore(directory);
+        this.diskWatch = new DiskWatch(directory.root());
+        this.warmUp = new WarmUp(rehearsal);
+        this.thread = new ScheduledThreadPoolExecutor(
+                1, run -> Thread.ofPlatform().daemon().name("ringrift-raft").unstarted(run));
+        this.death = new LeaderDeath(
+                directory.nodeId(), this::report, (after, step) -> later(after, step::run), this::stand);
+    }
+
+    /**
+     * A host that runs no peer yet.
+     *
+     * @param tls how peers prove to each other who they are; empty: anybody may speak to this one
+     */
+    public static RaftHost of(AgentConfig config, Optional<TlsWatch> tls) {
+        RaftDirectory directory = directory(config);
+        TcpPort port =
+                new TcpPort(config.network().listenHost(), config.network().raftPort());
+        Sockets sockets = tls.map(RaftTls::of).orElseGet(Sockets::plain);
+        EntryClock clock = new EntryClock(System::currentTimeMillis, System::nanoTime);
+        return new RaftHost(
+                directory,
+                (plan, addresses, changed, failed) -> new RatisPeer(
+                        plan,
+                        new RatisPeer.Place(directory, port.host(), port.number(), sockets, clock),
+                        addresses,
+                        changed,
+                        failed),
+                () -> port.obstacle()
+                        .map(why -> "TCP port " + port.number() + " cannot be bound: " + why
+                                + ". It is tried again until it can; RINGRIFT_RAFT_PORT sets another."),
+                () -> Rehearsal.run(directory.rehearsal(), config, RandomGenerator.getDefault()));
+    }
+
+    /** The peer that the disk makes this node, where it holds a group's log. Blocks on the disk, and writes nothing. */
+    public static Optional<PeerDisk> remembered(AgentConfig config) {
+        return directory(config).remembered();
+    }
+
+    private static RaftDirectory directory(AgentConfig config) {
+        return new RaftDirectory(config.dataDir(), config.clusterName(), config.nodeId(), new SecureRandom());
+    }
+
+    // ---- the loop's side
+
+    @Override
+    public void follow(Consumer<RaftReport> follower) {
+        followers.add(follower);
+    }
+
+    @Override
+    public Optional<Duration> leaseLeft() {
+        Peer running = peer;
+        return running == null ? Optional.empty() : running.leaseLeft();
+    }
+
+    @Override
+    public void carryOut(RaftOrder order) {
+        run(() -> {
+            switch (order) {
+                case RaftOrder.OpenDisk _ -> openDisk();
+                case RaftOrder.ReadLog _ -> readLog();
+                case RaftOrder.Forget(PeerId known) -> forget(known);
+                case RaftOrder.Run(Optional<PeerPlan> wanted) -> change(wanted);
+                case RaftOrder.Addresses(Map<PeerId, Address> byPeer) -> move(byPeer);
+                case RaftOrder.Begin(long term, long epoch) -> begin(term, epoch);
+                case RaftOrder.Act(Optional<Long> epoch) -> act(epoch);
+                case RaftOrder.Reconfigure reconfigure -> reconfigure(reconfigure);
+                case RaftOrder.Abstain(boolean wanted) -> abstain(wanted);
+                case RaftOrder.Room(DiskUse.Room ofMajority) -> localLog.room(ofMajority);
+                case RaftOrder.Transfer(String nodeId) -> localLog.handOver(Optional.of(nodeId), Optional.empty());
+            }
+        });
+    }
+
+    /** Ends the peer with the process, which may end then even where Ratis is not done. Blocks for half a second at most. */
+    public void close() {
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        run(() -> {
+            change(Optional.empty());
+            closed.complete(null);
+        });
+        closed.completeOnTimeout(null, CLOSING.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        thread.shutdownNow();
+    }
+
+    /** What is asked of the peer, by others than the loop. */
+    public LocalLog localLog() {
+        return localLog;
+    }
+
+    // ---- on the one thread
+
+    private void openDisk() throws IOException {
+        if (disk.remembered().isEmpty()) {
+            try {
+                disk.open();
+                trouble = Optional.empty();
+            } catch (IOException unusable) {
+                fail("Raft cannot use " + directory.root() + ": " + reason(unusable));
+                later(LOOK, this::openDisk);
+            }
+        }
+        tell();
+    }
+
+    private void readLog() {
+        if (disk.remembered().isEmpty() || plan.isPresent()) {
+            return;
+        }
+        try {
+            if (disk.readLog()) {
+                trouble = Optional.empty();
+            }
+        } catch (IOException | RuntimeException unreadable) {
+            fail("The log under " + directory.root() + " cannot be read, so no group is founded from it: "
+                    + reason(unreadable));
+        }
+        tell();
+    }
+
+    private void forget(PeerId known) {
+        if (!disk.isOf(known)) {
+            return;
+        }
+        if (!damaged) {
+            log.log(Level.INFO, "[Raft] Peer {0} is given up: the group that it waited for is gone", known);
+        }
+        change(Optional.empty());
+        try {
+            disk.forget(damaged);
+            damaged = false;
+        } catch (IOException unusable) {
+            fail("Raft cannot use " + directory.root() + ": " + reason(unusable));
+            later(LOOK, () -> forget(known));
+        }
+        tell();
+    }
+
+    private void change(Optional<PeerPlan> wanted) {
+        if (wanted.equals(plan)) {
+            return;
+        }
+        plan = wanted;
+        supervision.reset();
+        trouble = Optional.empty();
+        blocked = false;
+        stop();
+        looking.ifPresent(timer -> timer.cancel(false));
+        looking = wanted.map(some -> thread.scheduleWithFixedDelay(
+                () -> run(this::look), LOOK.toMillis(), LOOK.toMillis(), TimeUnit.MILLISECONDS));
+        wanted.ifPresent(this::start);
+        tell();
+    }
+
+    private void start(PeerPlan wanted) {
+        // Ratis binds the port last, when the peer may have stood for election already.
+        Optional<String> now = obstacle.get().or(() -> disk.remembered().flatMap(directory::obstacle));
+        if (now.isPresent()) {
+            blocked = true;
+            fail(now.get());
+            return;
+        }
+        if (blocked) {
+            blocked = false;
+            log.log(Level.INFO, "[Raft] Nothing keeps the peer from starting any more");
+        }
+        try {
+            peer = maker.make(disk.prepare(wanted), addresses, this::tellSoon, this::fail);
+            if (abstains) {
+                peer.abstain(true);
+            }
+            trouble = Optional.empty();
+            damaged = false;
+        } catch (IOException | RuntimeException failure) {
+            damaged = Stream.iterate((Throwable) failure, Objects::nonNull, Throwable::getCause)
+                    .anyMatch(DamagedStateException.class::isInstance);
+            fail("Raft's peer does not start: " + reason(failure));
+        }
+    }
+
+    /** What went wrong, without what threads and libraries have wrapped it in. */
+    private static String reason(Throwable failure) {
+        Throwable reason = failure;
+        while (reason.getCause() != null
+                && (reason instanceof CompletionException
+                        || reason instanceof UncheckedIOException
+                        || reason instanceof IllegalStateException)) {
+            reason = reason.getCause();
+        }
+        return switch (reason) {
+            case FileSystemException refused -> refused.getFile() + ": " + DiskObstacle.reason(refused);
+            case Throwable other when other.getMessage() != null -> other.getMessage();
+            default -> reason.toString();
+        };
+    }
+
+    private void stop() {
+        act(Optional.empty());
+        death.end();
+        Peer running = peer;
+        peer = null;
+        if (running != null) {
+            running.close();
+        }
+    }
+
+    /** What counts for the peers that are started after this one too. */
+    private void abstain(boolean wanted) {
+        abstains = wanted;
+        if (peer != null) {
+            Peer same = peer;
+            same.abstain(wanted);
+            later(UNTIL_ELECTED, () -> standAgain(same));
+        }
+    }
+
+    /**
+     * Of a peer that hears no leader while it abstains Ratis makes a candidate that does nothing, and goes on to do nothing when it may stand again:
+     * until another leads, or it is started again.
+     */
+    private void standAgain(Peer same) {
+        if (peer == same && !abstains && same.report().role() == RaftRole.CANDIDATE) {
+            log.log(Level.INFO, "[Raft] Starting the peer again: it would have stood while it abstained");
+            startAgain();
+        }
+    }
+
+    private void move(Map<PeerId, Address> byPeer) {
+        addresses = byPeer;
+        Peer running = peer;
+        if (running != null) {
+            running.addresses(byPeer);
+        }
+    }
+
+    private void begin(long term, long epoch) {
+        Peer running = peer;
+        if (running == null || latest.term() != term) {
+            return;
+        }
+        running.propose(ReplicatedState.begin(epoch, directory.nodeId())).whenComplete((applied, failure) -> {
+            if (failure != null) {
+                log.log(Level.DEBUG, "[Raft] Epoch {0} was not begun: {1}", epoch, failure.getMessage());
+            }
+            tellSoon();
+        });
+    }
+
+    private void act(Optional<Long> epoch) {
+        epoch.ifPresent(begun ->
+                log.log(Level.INFO, "[Raft] Became leader for term {0} (epoch {1})", text(latest.term()), text(begun)));
+        localLog.act(epoch);
+    }
+
+    private void reconfigure(RaftOrder.Reconfigure order) {
+        Peer running = peer;
+        if (running == null) {
+            return;
+        }
+        running.reconfigure(order.from(), order.voters()).whenComplete((done, failure) -> {
+            if (failure == null) {
+                log.log(Level.INFO, "[Raft] Voters are now {0}", order.voters());
+            } else {
+                log.log(
+                        // The order is repeated while a newcomer catches up.
+                        failure.getCause() instanceof ReconfigurationInProgressException ? Level.DEBUG : Level.WARNING,
+                        "[Raft] The voters could not be changed to {0}: {1}",
+                        order.voters(),
+                        failure.getMessage());
+            }
+            tellSoon();
+        });
+    }
+
+    /** Looks after the peer twice a second: Ratis closes one by itself in several situations, and the process lives on. */
+    private void look() {
+        if (blocked) {
+            plan.ifPresent(this::start);
+            tell();
+            return;
+        }
+        switch (supervision.look(report(), now())) {
+            case LEAVE -> {}
+            case START_AGAIN -> {
+                log.log(
+                        Level.WARNING,
+                        "[Raft] Starting the peer again (failed {0} times in a row)",
+                        supervision.failures());
+                startAgain();
+            }
+            case START_AS_VOTER -> {
+                log.log(Level.INFO, "[Raft] Taken into the group; starting as a voter");
+                startAgain();
+            }
+            case GIVE_UP_LEAD ->
+                giveUp("Raft's peer was elected and never began to lead: it was stopped, so that another can be");
+            case ELECTED_IN_VAIN ->
+                giveUp(
+                        "Raft's voters elect one leader after the other and nothing is committed: the peer starts again");
+        }
+        tell();
+    }
+
+    /** It is started again as one that failed by itself is. */
+    private void giveUp(String why) {
+        stop();
+        fail(why);
+    }
+
+    private void startAgain() {
+        stop();
+        plan.ifPresent(this::start);
+    }
+
+    private void fail(String why) {
+        if (!trouble.equals(Optional.of(why))) {
+            log.log(Level.ERROR, "[Raft] {0}", why);
+        }
+        trouble = Optional.of(why);
+        tellSoon();
+    }
+
+    private void tellSoon() {
+        if (reporting.compareAndSet(false, true)) {
+            run(this::tell);
+        }
+    }
+
+    private void tell() {
+        reporting.set(false);
+        RaftReport now = report();
+        supervise(now);
+        death.follow(now, addresses);
+        Optional.ofNullable(peer).ifPresent(running -> warmUp.follow(running, now, now()));
+        tellStall(now);
+        latest = now;
+        followers.forEach(follower -> follower.accept(now));
+    }
+
+    private void tellStall(RaftReport now) {
+        if (now.isStalled() && !latest.isStalled()) {
+            log.log(Level.ERROR, "[Raft] {0}", now.trouble().orElseThrow());
+        } else if (latest.isStalled() && now.trouble().isEmpty()) {
+            log.log(Level.INFO, "[Raft] The disk writes again");
+        }
+    }
+
+    private RaftReport report() {
+        Peer running = peer;
+        if (running == null || trouble.isPresent()) {
+            State state = trouble.isPresent() ? State.FAILED : plan.isPresent() ? State.STARTING : State.OFF;
+            return RaftReport.without(disk.remembered(), state, trouble)
+                    .withDiskUse(plan.flatMap(wanted -> diskWatch.look(Optional.empty())))
+                    .withDamaged(damaged);
+        }
+        return running.report().withDisk(disk.remembered()).withDiskUse(diskWatch.look(Optional.of(running)));
+    }
+
+    private void supervise(RaftReport now) {
+        if (plan.isEmpty() || blocked) {
+            return;
+        }
+        if (now.state() == State.FAILED) {
+            if (supervision.failed(now()) && trouble.isEmpty()) {
+                now.trouble().ifPresent(why -> log.log(Level.WARNING, "[Raft] {0}", why));
+            }
+        } else {
+            supervision.started(now());
+        }
+    }
+
+    /** Without the separators that a log's formatter would put into a number. */
+    private static String text(long number) {
+        return Long.toString(number);
+    }
+
+    private Duration now() {
+        return Duration.ofNanos(System.nanoTime() - startNanos);
+    }
+
+    private void stand(PeerId leader) {
+        Peer running = peer;
+        if (running != null) {
+            running.stand(leader);
+        }
+    }
+
+    private void later(Duration after, Step step) {
+        if (after.isZero()) {
+            run(step);
+        } else {
+            thread.schedule(() -> run(step), after.toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private void run(Step step) {
+        try {
+            thread.execute(() -> {
+                try {
+                    step.run();
+                } catch (IOException | RuntimeException defect) {
+                    log.log(Level.ERROR, "[Raft] Unexpected", defect);
+                }
+            });
+        } catch (RejectedExecutionException closed) {
+            log.log(Level.DEBUG, "[Raft] Closed already");
+        }
+    }
+}

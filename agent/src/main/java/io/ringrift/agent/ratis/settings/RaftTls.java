@@ -1,0 +1,156 @@
+package io.ringrift.agent.ratis.settings;
+
+import io.ringrift.agent.config.keys.HostForm;
+import io.ringrift.agent.logging.LoggerNames;
+import io.ringrift.agent.ratis.transport.Sockets;
+import io.ringrift.agent.security.TlsWatch;
+import io.ringrift.agent.telemetry.RateLimitedLog;
+import java.lang.System.Logger.Level;
+import java.net.Socket;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * Mutual TLS between peers, with the certificate that is in use at the moment of each handshake: a renewed one counts for the next connection.
+ * Names are not verified, as everywhere between agents: the authority is private to the cluster.
+ */
+public final class RaftTls {
+    private RaftTls() {}
+
+    public static Sockets of(TlsWatch watch) {
+        return Sockets.tls(new Keys(watch), new Trust(watch));
+    }
+
+    private static final class Keys extends X509ExtendedKeyManager {
+        private static final String ALIAS = "ringrift";
+        private final TlsWatch watch;
+
+        private Keys(TlsWatch watch) {
+            this.watch = watch;
+        }
+
+        @Override
+        public String[] getClientAliases(String type, Principal[] issuers) {
+            return new String[] {ALIAS};
+        }
+
+        @Override
+        public String chooseClientAlias(String[] types, Principal[] issuers, Socket socket) {
+            return ALIAS;
+        }
+
+        @Override
+        public String chooseEngineClientAlias(String[] types, Principal[] issuers, SSLEngine engine) {
+            return ALIAS;
+        }
+
+        @Override
+        public String[] getServerAliases(String type, Principal[] issuers) {
+            return new String[] {ALIAS};
+        }
+
+        @Override
+        public String chooseServerAlias(String type, Principal[] issuers, Socket socket) {
+            return fits(type);
+        }
+
+        @Override
+        public String chooseEngineServerAlias(String type, Principal[] issuers, SSLEngine engine) {
+            return fits(type);
+        }
+
+        /** The kind of key that a cipher wants is asked for by name; only ours can be had. */
+        private String fits(String type) {
+            String algorithm = watch.current().privateKey().getAlgorithm();
+            return type.startsWith(algorithm) ? ALIAS : null;
+        }
+
+        @Override
+        public X509Certificate[] getCertificateChain(String alias) {
+            return watch.current().chain().toArray(X509Certificate[]::new);
+        }
+
+        @Override
+        public PrivateKey getPrivateKey(String alias) {
+            return watch.current().privateKey();
+        }
+    }
+
+    /** What it refuses it says, because the other side learns no more than that it was refused. */
+    private static final class Trust extends X509ExtendedTrustManager {
+        private static final int LINES_A_MINUTE = 2;
+
+        private final TlsWatch watch;
+        private final RateLimitedLog log = new RateLimitedLog(
+                System.getLogger(LoggerNames.RAFT_TLS), () -> Duration.ofNanos(System.nanoTime()), LINES_A_MINUTE);
+
+        private Trust(TlsWatch watch) {
+            this.watch = watch;
+        }
+
+        private void check(X509Certificate[] chain, String peer) throws CertificateException {
+            try {
+                watch.current().checkPeer(chain);
+            } catch (CertificateException refused) {
+                log.log(
+                        Level.WARNING,
+                        "certificate",
+                        () -> "[Raft] " + peer + " is not trusted: " + refused.getMessage());
+                throw refused;
+            }
+        }
+
+        private void check(X509Certificate[] chain, Socket socket) throws CertificateException {
+            check(chain, "The peer at " + HostForm.text(socket.getInetAddress()));
+        }
+
+        private void check(X509Certificate[] chain) throws CertificateException {
+            check(chain, "A peer");
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+                throws CertificateException {
+            check(chain, socket);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+                throws CertificateException {
+            check(chain, socket);
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+                throws CertificateException {
+            check(chain);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+                throws CertificateException {
+            check(chain);
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+            check(chain);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+            check(chain);
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return watch.current().authorities().toArray(X509Certificate[]::new);
+        }
+    }
+}

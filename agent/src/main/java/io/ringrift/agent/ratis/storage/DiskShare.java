@@ -1,0 +1,63 @@
+package io.ringrift.agent.ratis.storage;
+
+import io.ringrift.agent.raft.DiskUse;
+import io.ringrift.agent.raft.DiskUse.Room;
+import io.ringrift.agent.ratis.settings.RaftSettings;
+
+/**
+ * How Raft's log and snapshots share a disk. All of it follows from bytes, and from what they could take together, which stays the same while the log grows
+ * and is purged again. Pure; everything is in bytes.
+ *
+ * @param free what can still be written
+ * @param own what log and snapshots take now
+ * @param snapshot what the next snapshot takes, about
+ */
+public record DiskShare(long free, long own, long snapshot) {
+    private static final long MEBI = 1L << 20;
+
+    /** A log as long as this is read within a second at the next start. */
+    private static final long LOG = 8 * MEBI;
+
+    private static final long LEAST_LOG = 2 * MEBI;
+
+    /** The open segment, and the one before it that is purged only when all of it may go. */
+    private static final long SEGMENTS = 2L * RaftSettings.SEGMENT;
+
+    /** For elections, which have to be written too, and for what else the agent keeps. */
+    private static final long RESERVE = 6 * MEBI;
+
+    /** How much log may come before the next snapshot. Never less than a snapshot, where there is room, so that those cost no more than the log. */
+    long logLimit() {
+        return Math.max(LEAST_LOG, Math.min(Math.max(LOG, snapshot), total() / 8));
+    }
+
+    /**
+     * Whether there is room for two snapshots and the log behind the older one: then a damaged one costs nothing, and a follower that was away for a moment gets
+     * entries.
+     */
+    boolean keepsTwo() {
+        return needed(2) <= total();
+    }
+
+    /** The same in the words of a report. */
+    public DiskUse use() {
+        return new DiskUse(room(), free, own);
+    }
+
+    Room room() {
+        if (free < RESERVE / 2) {
+            return Room.NONE;
+        }
+        long needed = needed(1);
+        return needed > total() ? Room.SHORT : needed + needed / 2 > total() ? Room.LOW : Room.ENOUGH;
+    }
+
+    /** With so many snapshots kept, at the worst moment: when the next one is written beside them. */
+    private long needed(int snapshots) {
+        return (snapshots + 1) * snapshot + snapshots * logLimit() + SEGMENTS + RESERVE;
+    }
+
+    private long total() {
+        return free + own;
+    }
+}

@@ -1,0 +1,96 @@
+package io.ringrift.agent.ratis.storage;
+
+import io.ringrift.agent.logging.LoggerNames;
+import io.ringrift.agent.raft.LogEnd;
+import io.ringrift.agent.raft.PeerDisk;
+import io.ringrift.agent.raft.PeerId;
+import io.ringrift.agent.raft.PeerPlan;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
+
+/** What this node's disk remembers between one peer and the next, and the changes to it. Blocks; on the host's one thread only. */
+public final class PeerDiskStore {
+    // The name is part of log lines in JSON.
+    private final System.Logger log = System.getLogger(LoggerNames.RAFT_HOST);
+    private final RaftDirectory directory;
+    private Optional<PeerDisk> disk = Optional.empty();
+
+    public PeerDiskStore(RaftDirectory directory) {
+        this.directory = directory;
+    }
+
+    /** Empty until it is opened. */
+    public Optional<PeerDisk> remembered() {
+        return disk;
+    }
+
+    public boolean isOf(PeerId peer) {
+        return disk.filter(present -> present.self().equals(peer)).isPresent();
+    }
+
+    public void open() throws IOException {
+        disk = Optional.of(directory.open());
+    }
+
+    /** Finds where the log ends, and returns whether it is whole. A damaged one counts as empty. */
+    public boolean readLog() throws IOException {
+        PeerDisk known = opened();
+        try {
+            LogEnd end = directory.end(known);
+            log.log(Level.INFO, "[Raft] The log on this disk ends with {0}", end);
+            disk = Optional.of(known.withEnd(Optional.of(end)));
+            return true;
+        } catch (DamagedStateException damaged) {
+            log.log(Level.ERROR, "[Raft] No group can be founded from this disk: {0}", damaged.getMessage());
+            disk = Optional.of(known.withEnd(Optional.of(LogEnd.NONE)));
+            return false;
+        }
+    }
+
+    /** Makes it the disk of a new peer. */
+    public void forget(boolean damaged) throws IOException {
+        disk = Optional.of(damaged ? directory.replace(opened()) : directory.renew(opened()));
+    }
+
+    /** Makes it ready for a peer, and returns how that is to start: one that founded or joined before goes on from its disk. */
+    public PeerPlan prepare(PeerPlan wanted) throws IOException {
+        PeerDisk before = opened();
+        disk = Optional.of(
+                wanted.way() == PeerPlan.Way.RESUME
+                        ? before.withEnd(Optional.empty())
+                        : directory.begin(before, wanted));
+        tellOrigin(before, wanted);
+        return before.incarnation() == wanted.incarnation() ? wanted.resumed() : wanted;
+    }
+
+    private PeerDisk opened() throws IOException {
+        return disk.orElseThrow(() -> new IOException("the disk was not opened"));
+    }
+
+    /** Says from what a group was founded, and of a log that is set aside for it what that one held. */
+    private void tellOrigin(PeerDisk before, PeerPlan wanted) {
+        if (before.incarnation() == wanted.incarnation() || wanted.origin().isEmpty()) {
+            return;
+        }
+        LogEnd origin = wanted.origin().get();
+        if (wanted.way() == PeerPlan.Way.RECOVER) {
+            log.log(
+                    Level.WARNING,
+                    "[Raft] Recovery generation {0}: the group is founded from the log on this disk, the newest that is left; it ends with {1}, and what was acknowledged later is lost",
+                    Long.toString(wanted.incarnation() - 1),
+                    origin);
+            return;
+        }
+        LogEnd own = before.end().orElse(LogEnd.NONE);
+        if (own.holdsEntries()) {
+            log.log(
+                    own.compareTo(origin) > 0 ? Level.WARNING : Level.INFO,
+                    "[Raft] The log on this disk ends with {0}, {1} that from which the group was founded ({2}); it is kept in {3}",
+                    own,
+                    own.compareTo(origin) > 0 ? "later than" : "no later than",
+                    origin,
+                    directory.root().resolve("set-aside-" + before.incarnation()));
+        }
+    }
+}

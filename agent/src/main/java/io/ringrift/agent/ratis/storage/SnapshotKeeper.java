@@ -1,0 +1,215 @@
+package io.ringrift.agent.ratis.storage;
+
+import io.ringrift.agent.logging.LoggerNames;
+import io.ringrift.agent.state.Snapshot;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+
+/**
+ * When a snapshot is taken, how many are kept and how much of the log goes: all by bytes, see {@link DiskShare}. It is written on a thread of its own, for nothing is
+ * applied by the one that asks for it meanwhile. Thread-safe.
+ */
+public final class SnapshotKeeper {
+    /** What an entry costs beside its bytes, in memory and when the log is read again. */
+    private static final int ENTRY = 512;
+
+    /** So much more log until one that could not be written is tried again. */
+    private static final long AGAIN = 1 << 20;
+
+    /** So often at most one is taken because there is no room. */
+    private static final long FOR_ROOM_NANOS = Duration.ofSeconds(30).toNanos();
+
+    private final System.Logger log = System.getLogger(LoggerNames.SNAPSHOT_KEEPER);
+    private final SnapshotFiles files = new SnapshotFiles();
+    private final LongConsumer purge;
+    private final AtomicLong fresh = new AtomicLong();
+    private volatile GroupDirectory directory;
+    private volatile DiskShare share = new DiskShare(Long.MAX_VALUE / 2, 0, 0);
+    private volatile long purgeable = -1;
+    private CompletableFuture<Long> writing = CompletableFuture.completedFuture(-1L);
+    /** How much larger a snapshot is than what users have put into it. */
+    private volatile long beside;
+
+    private long forRoomNanos = System.nanoTime() - FOR_ROOM_NANOS;
+
+    /** Reads a snapshot, and says what users have put into it, in bytes; nothing has changed where it fails. */
+    @FunctionalInterface
+    public interface Reader {
+        long read(Path file, TermIndex index) throws IOException;
+    }
+
+    /** @param purge removes the log up to an entry */
+    public SnapshotKeeper(LongConsumer purge) {
+        this.purge = purge;
+    }
+
+    public SnapshotFiles files() {
+        return files;
+    }
+
+    public void open(RaftStorage storage) throws IOException {
+        directory = new GroupDirectory(storage.getStorageDir().getRoot().toPath());
+        directory.tidy();
+        files.init(storage);
+    }
+
+    /**
+     * Reads the newest snapshot that is whole and that the log goes on from.
+     *
+     * @throws IOException what there was is not in them, or not all of it
+     */
+    public void load(Reader reader) throws IOException {
+        List<SingleFileSnapshotInfo> found = files.newestFirst();
+        IOException damage = null;
+        for (SingleFileSnapshotInfo snapshot : found) {
+            if (damage != null && !followsInLog(snapshot.getIndex())) {
+                break;
+            }
+            Path file = snapshot.getFile().getPath();
+            try {
+                long state = reader.read(file, snapshot.getTermIndex());
+                beside = Math.max(0, snapshot.getFile().getFileSize() - state);
+                files.use(snapshot);
+                return;
+            } catch (IOException damaged) {
+                log.log(Level.WARNING, "[Raft] The snapshot {0} is damaged: {1}", file, damaged.getMessage());
+                damage = damage == null ? damaged : damage;
+            }
+        }
+        if (damage != null && !followsInLog(-1)) {
+            throw new DamagedStateException(
+                    "the snapshot " + found.getFirst().getFile().getPath() + " is damaged (" + damage.getMessage()
+                            + "), and what it held is not in the log any more. Other voters give it back where they are"
+                            + " a majority; else move " + directory.root() + " away and restore a backup",
+                    damage);
+        }
+    }
+
+    private boolean followsInLog(long index) throws IOException {
+        OptionalLong first = directory.firstEntry();
+        return first.isPresent() && first.getAsLong() <= index + 1;
+    }
+
+    /** An entry of so many bytes was applied. Returns whether a snapshot is due. */
+    public boolean applied(int bytes) {
+        return fresh.addAndGet(bytes + ENTRY) >= share.logLimit() && idle().isDone();
+    }
+
+    /** Done, however that went, when none is being written. */
+    public synchronized CompletableFuture<Void> idle() {
+        return writing.handle((index, failure) -> null);
+    }
+
+    /** Up to which entry the log may go. */
+    public long purgeable() {
+        return purgeable;
+    }
+
+    /**
+     * Writes a snapshot, or makes room for the next one where it does not fit; of several that are asked for at a time only one.
+     *
+     * @param state what users have put into it, in bytes
+     * @return its index, when it is on the disk
+     */
+    public synchronized CompletableFuture<Long> write(TermIndex applied, Snapshot content, long state) {
+        if (writing.isDone()) {
+            SingleFileSnapshotInfo before = files.getLatestSnapshot();
+            if (before != null && before.getIndex() >= applied.getIndex()) {
+                return CompletableFuture.completedFuture(before.getIndex());
+            }
+            CompletableFuture<Long> begun = new CompletableFuture<>();
+            writing = begun;
+            fresh.set(0);
+            Thread.ofPlatform().daemon().name("ringrift-snapshot").start(() -> {
+                try {
+                    take(applied, content, state);
+                    begun.complete(applied.getIndex());
+                } catch (IOException | RuntimeException failed) {
+                    log.log(Level.WARNING, "[Raft] No snapshot was written: {0}", failed.getMessage());
+                    begun.completeExceptionally(failed);
+                }
+            });
+        }
+        return writing;
+    }
+
+    private void take(TermIndex applied, Snapshot content, long state) throws IOException {
+        int kept = look(state).keepsTwo() ? 2 : 1;
+        files.keep(kept);
+        Optional<SingleFileSnapshotInfo> before = Optional.ofNullable(files.getLatestSnapshot());
+        try {
+            files.write(applied, content);
+            directory.syncNames();
+        } catch (IOException noRoom) {
+            // What is before the last one makes some room, perhaps enough for the next.
+            files.keep(1);
+            before.ifPresent(last -> purge(last.getIndex()));
+            fresh.addAndGet(share.logLimit() - AGAIN);
+            throw noRoom;
+        }
+        files.keep(kept);
+        beside = Math.max(0, files.getLatestSnapshot().getFile().getFileSize() - state);
+        if (kept == 1) {
+            purge(applied.getIndex());
+        } else {
+            before.ifPresent(last -> purge(last.getIndex()));
+        }
+        look(state);
+    }
+
+    private void purge(long index) {
+        purgeable = index;
+        purge.accept(index);
+    }
+
+    /** A received snapshot is whole, and takes its place next. */
+    public void received() {
+        directory.syncReceived();
+    }
+
+    /** It has taken its place. */
+    public void placed() {
+        directory.syncNames();
+    }
+
+    /** Whether a snapshot may make some, where something is refused: of what was removed since the last one, and of the log. */
+    public synchronized boolean makesRoom(long state) {
+        boolean worthIt =
+                share(state).room().refuses() && fresh.get() > 0 && System.nanoTime() - forRoomNanos >= FOR_ROOM_NANOS;
+        if (worthIt) {
+            forRoomNanos = System.nanoTime();
+        }
+        return worthIt;
+    }
+
+    /** Sees how much room there is. */
+    public DiskShare look(long state) {
+        GroupDirectory here = directory;
+        if (here != null) {
+            try {
+                here.removeAbandoned(System.currentTimeMillis());
+                share = new DiskShare(here.free(), here.bytes(), state + beside);
+            } catch (IOException unreadable) {
+                log.log(Level.DEBUG, "[Raft] The disk cannot be looked at: {0}", unreadable.toString());
+            }
+        }
+        return share;
+    }
+
+    /** What was seen last, for a state that is so large now. */
+    public DiskShare share(long state) {
+        DiskShare seen = share;
+        return new DiskShare(seen.free(), seen.own(), state + beside);
+    }
+}

@@ -1,0 +1,66 @@
+package io.ringrift.agent.ratis.transport;
+
+import io.ringrift.agent.state.model.EntryKinds;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * What a connection begins with. It says in which version of the protocol the one who asks begins, which is one that everybody reads, and which is the highest
+ * that it reads itself. From {@value #ANSWERED} on it is answered by a greeting too, before anything else; who hears none speaks to an older peer.
+ *
+ * @param from which peer asks, of which there is one connection at a time
+ * @param to which peer is meant: where another has come in its place, because the disk was lost, nobody must answer in its name
+ */
+record Hello(String from, String to) {
+    /** The version in which connections begin; in the place of a call's number. */
+    static final long VERSION = 2;
+
+    /** The version that answers greetings. */
+    static final long ANSWERED = 3;
+
+    /** The highest version that is read here; in the place of the time, where earlier versions have 0. */
+    static final long NEWEST = ANSWERED;
+
+    /** The longest, in bytes: two names of peers. */
+    static final int MAX_BODY = 600;
+
+    private static final String BETWEEN = "\n";
+
+    Frame frame() {
+        return new Frame(Frame.Kind.HELLO, VERSION, NEWEST, (from + BETWEEN + to).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Fails where a frame is no greeting, or one of a version that is not read here. */
+    static Hello of(Frame frame) throws IOException {
+        String[] names = frame.words().split(BETWEEN, -1);
+        if (frame.kind() != Frame.Kind.HELLO || names.length != 2 || names[0].isEmpty()) {
+            throw new IOException("a connection begins with who asks whom, not with " + frame.kind());
+        }
+        if (frame.call() < VERSION || frame.call() > NEWEST) {
+            throw new IOException("version " + frame.call() + " of the protocol between Raft's peers, here it is "
+                    + VERSION + " to " + NEWEST + ": an agent of another version");
+        }
+        return new Hello(names[0], names[1]);
+    }
+
+    /** Whether who sent this greeting waits for one. */
+    static boolean isAnswered(Frame frame) {
+        return frame.time() >= ANSWERED;
+    }
+
+    /** The answer: the highest version of the protocol, and in four bytes the highest kind of log entry that are read here. Later versions put more behind. */
+    static Frame answer() {
+        byte[] body =
+                ByteBuffer.allocate(Integer.BYTES).putInt(EntryKinds.NEWEST).array();
+        return new Frame(Frame.Kind.HELLO, NEWEST, 0, body);
+    }
+
+    /** The highest kind of log entry that the sender of an answer reads. */
+    static int newestEntry(Frame answer) throws IOException {
+        if (answer.body().length < Integer.BYTES) {
+            throw new IOException("a greeting that does not say which log entries are read");
+        }
+        return ByteBuffer.wrap(answer.body()).getInt();
+    }
+}

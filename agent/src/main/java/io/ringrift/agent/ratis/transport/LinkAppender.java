@@ -1,0 +1,402 @@
+package io.ringrift.agent.ratis.transport;
+
+import io.ringrift.agent.logging.LoggerNames;
+import io.ringrift.agent.raft.DiskStall;
+import io.ringrift.agent.raft.PeerId;
+import io.ringrift.agent.security.CertificateTrouble;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.Comparator;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.Timestamp;
+
+/**
+ * Sends a leader's log to one follower: entries one message after the other, because those that come meanwhile share the next one, and heartbeats whatever becomes of
+ * those, so that a follower whose disk is slow is still heard. A small entry is sent by the thread that appended it, heartbeats to a follower at rest by the {@link Pulse}, all else by
+ * its own thread; answers are taken in on the connection's. It wakes as seldom as it can: at rest that is most of what a leader costs.
+ */
+final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
+    /** A follower hears this often what is committed, and applies all of it in one go. */
+    private static final long NEWS_MILLIS = 10;
+
+    /** So often it sees to a follower that is left to the pulse: should the pulse have stopped, the follower's own thread goes on. */
+    private static final long LOOK_MILLIS = 500;
+
+    /** So long a heartbeat is sent again as it is, while nothing of what counts in it changes: how far the others are stands in it too. */
+    private static final long SAME_MILLIS = 1_000;
+
+    /** An entry of more bytes is left to this one's own thread: whoever appends it may be an event loop, and TLS takes its time. */
+    private static final int SMALL_BYTES = 16 << 10;
+
+    private final System.Logger log = System.getLogger(LoggerNames.LINK_APPENDER);
+    private final AtomicLong calls = new AtomicLong();
+    private final AtomicBoolean wanted = new AtomicBoolean();
+    private final DiskStall ownDisk = new DiskStall();
+    private final PeerRpc rpc;
+    private final int heartbeatMillis;
+    private final SnapshotSender snapshots;
+    private final ThriftyReplication.Follower thrift;
+
+    /** Ratis' own signal is lost if nobody waits at that moment. */
+    private final Semaphore signal = new Semaphore(0);
+
+    /** Held from before entries are read until they are answered: by one thread at a time, which alone touches the two fields below. */
+    private final AtomicBoolean turn = new AtomicBoolean();
+
+    private long toldCommitted = RaftLog.INVALID_LOG_INDEX;
+    private long toldNanos = System.nanoTime();
+
+    /** Its thread looks again within {@link #NEWS_MILLIS}, without a signal. */
+    private volatile boolean looksSoon;
+
+    private volatile boolean entriesUnderWay;
+    private volatile boolean silent;
+    private volatile boolean relieved;
+    private volatile long sentNanos = System.nanoTime();
+    private Heartbeat last = new Heartbeat(AppendEntriesRequestProto.getDefaultInstance(), -1, -1, 0);
+
+    /** What was said last, and of what; {@code nanos} is when it was made. */
+    private record Heartbeat(AppendEntriesRequestProto message, long next, long committed, long nanos) {
+        boolean saysThat(long nextIndex, long commitIndex) {
+            return next == nextIndex
+                    && committed == commitIndex
+                    && System.nanoTime() - nanos < TimeUnit.MILLISECONDS.toNanos(SAME_MILLIS);
+        }
+    }
+
+    LinkAppender(PeerRpc rpc, RaftServer.Division server, LeaderState state, FollowerInfo follower) {
+        super(server, state, follower);
+        this.rpc = rpc;
+        this.heartbeatMillis = server.properties().minRpcTimeoutMs() / 2;
+        this.snapshots = new SnapshotSender(rpc, this);
+        String peer = follower.getId().toString();
+        this.thrift =
+                rpc.thrift().follower(PeerId.parse(peer).map(PeerId::nodeId).orElse(peer));
+    }
+
+    @Override
+    public long getCallId() {
+        return calls.get();
+    }
+
+    @Override
+    public Comparator<Long> getCallIdComparator() {
+        return Long::compare;
+    }
+
+    @Override
+    public boolean hasPendingDataRequests() {
+        return entriesUnderWay;
+    }
+
+    // ---- when to send
+
+    /** Ratis counts from the last answer, and again from the last heartbeat; for that it has to wake twice as often. */
+    @Override
+    public long getHeartbeatWaitTimeMs() {
+        return wanted.get() ? 0 : heartbeatMillis - sinceSentMillis();
+    }
+
+    private long sinceSentMillis() {
+        return getFollower().getLastRpcSendTime().elapsedTimeMs();
+    }
+
+    @Override
+    public boolean shouldSendAppendEntries() {
+        return hasAppendEntries() || getHeartbeatWaitTimeMs() <= 0;
+    }
+
+    @Override
+    public void triggerHeartbeat() {
+        if (wanted.compareAndSet(false, true)) {
+            signal.release();
+        }
+    }
+
+    /** Called with every change of any index; most are of no interest here. */
+    @Override
+    public void notifyLogAppender() {
+        if (turn.get() || !hasAppendEntries()) {
+            return;
+        }
+        boolean seenTo = thrift.delayNanos(System.nanoTime()) > 0 || sendsAtOnce();
+        if (!seenTo || !looksSoon) {
+            signal.release();
+        }
+    }
+
+    /** Sends the newest entry on the caller's thread, if that is all it lacks: the entry is in memory, and waking a thread costs more than sending it. */
+    private boolean sendsAtOnce() {
+        try {
+            long newest = getRaftLog().getNextIndex() - 1;
+            if (silent
+                    || getFollower().getMatchIndex() != newest - 1
+                    || !isRunning()
+                    || getLeaderState().isFollowerBootstrapping(getFollower())) {
+                return false;
+            }
+            LogEntryProto entry = getRaftLog().get(newest);
+            return entry != null && entry.getSerializedSize() <= SMALL_BYTES && sendEntries();
+        } catch (RaftLogIOException | RuntimeException steppedDown) {
+            // Not the caller's failure: its entry is in the log. This one's own thread tries again, or ends.
+            log.log(Level.DEBUG, "[Raft] Not sent at once: {0}", steppedDown.toString());
+            return false;
+        }
+    }
+
+    // ---- left to the pulse
+
+    @Override
+    public long beat() {
+        boolean left = isAtRest();
+        boolean givenBack = relieved && !left;
+        relieved = left;
+        if (givenBack) {
+            signal.release();
+        }
+        // A quarter is soon: so all are sent one after the other, and the pulse wakes once for them.
+        if (left && sinceSentMillis() >= heartbeatMillis / 4) {
+            sendHeartbeat();
+        }
+        return left ? heartbeatMillis - sinceSentMillis() : heartbeatMillis;
+    }
+
+    /** It has everything and answers: one that does not could fill its connection, and the pulse must not wait. */
+    private boolean isAtRest() {
+        return isRunning()
+                && !entriesUnderWay
+                && !wanted.get()
+                && !hasAppendEntries()
+                && getFollower().getLastRpcResponseTime().elapsedTimeMs() < 2L * heartbeatMillis;
+    }
+
+    private boolean isLeftToThePulse() {
+        return relieved && sinceSentMillis() < 2L * heartbeatMillis;
+    }
+
+    private long waitMillis() {
+        long heartbeat = isLeftToThePulse() ? LOOK_MILLIS : getHeartbeatWaitTimeMs();
+        long news = getFollower().getCommitIndex() < getRaftLog().getNextIndex() - 1
+                ? NEWS_MILLIS - sinceSentMillis()
+                : heartbeat;
+        return Math.max(1, news > 0 ? Math.min(news, heartbeat) : heartbeat);
+    }
+
+    private boolean hasNews() {
+        return sinceSentMillis() >= NEWS_MILLIS
+                && getFollower().getCommitIndex()
+                        < Math.min(
+                                getRaftLog().getLastCommittedIndex(),
+                                getFollower().getMatchIndex());
+    }
+
+    @Override
+    public void run() throws InterruptedException {
+        rpc.pulse().join(this);
+        thrift.join();
+        try {
+            while (isRunning()) {
+                looksSoon = false;
+                signal.drainPermits();
+                long wait = sendWhatIsDue();
+                looksSoon = wait <= NEWS_MILLIS;
+                signal.tryAcquire(wait, TimeUnit.MILLISECONDS);
+                getLeaderState().checkHealth(getFollower());
+            }
+        } finally {
+            thrift.leave();
+            rpc.pulse().leave(this);
+        }
+    }
+
+    /** Returns in how many milliseconds to look again. */
+    private long sendWhatIsDue() {
+        boolean whole = entriesUnderWay || !shouldSendAppendEntries() || snapshots.sendIfNeeded();
+        // First, because Ratis puts no entries into a message while a heartbeat is due.
+        if (getHeartbeatWaitTimeMs() <= 0) {
+            sendHeartbeat();
+        }
+        long delay = thrift.delayNanos(System.nanoTime());
+        if (whole && delay == 0 && hasAppendEntries()) {
+            sendEntries();
+        }
+        if (hasNews()) {
+            sendHeartbeat();
+        }
+        return delay > 0 ? Math.min(waitMillis(), Math.ceilDiv(delay, 1_000_000)) : waitMillis();
+    }
+
+    // ---- entries and heartbeats
+
+    private void sendHeartbeat() {
+        try {
+            AppendEntriesRequestProto heartbeat = heartbeat();
+            Timestamp sent = sending(true);
+            if (isInTheWay()) {
+                unheard(new IOException("the leader's disk " + DiskStall.WORDS + ", so another is to be elected"));
+            } else {
+                rpc.beat(heartbeat).whenComplete((reply, failure) -> settle(heartbeat, sent, reply, failure));
+            }
+        } catch (RaftLogIOException purged) {
+            unreadable(purged);
+        }
+    }
+
+    /**
+     * Ratis commits nothing that the leader's own disk lacks, however many others have it. Such a leader falls silent towards each follower whose disk
+     * does better: a hand-over would take threads and locks that may be waiting for the disk themselves.
+     */
+    private boolean isInTheWay() {
+        return ownDisk.look(getRaftLog().getFlushIndex(), getFollower().getMatchIndex(), System.nanoTime());
+    }
+
+    /** The one before, where it says the same: then it is sent in a few bytes, and neither side makes, writes or reads it once more. */
+    private synchronized AppendEntriesRequestProto heartbeat() throws RaftLogIOException {
+        long next = getFollower().getNextIndex();
+        long committed = getRaftLog().getLastCommittedIndex();
+        // First: what is wanted from now on is another one, with a call's number of its own.
+        boolean counted =
+                wanted.getAndSet(false) || entriesUnderWay || getLeaderState().isFollowerBootstrapping(getFollower());
+        if (counted || !last.saysThat(next, committed)) {
+            AppendEntriesRequestProto message = newAppendEntriesRequest(calls.getAndIncrement(), true);
+            last = new Heartbeat(message, counted ? -1 : next, committed, System.nanoTime());
+        }
+        return last.message;
+    }
+
+    /** Whether entries went. Any thread may try. */
+    private boolean sendEntries() {
+        if (!turn.compareAndSet(false, true)) {
+            return false;
+        }
+        boolean went = false;
+        try {
+            AppendEntriesRequestProto request = newAppendEntriesRequest(calls.getAndIncrement(), false);
+            if (request != null && request.getEntriesCount() > 0) {
+                entriesUnderWay = true;
+                Timestamp sent = sending(false);
+                thrift.sent(sentNanos);
+                rpc.append(lean(request)).whenComplete((reply, failure) -> settle(request, sent, reply, failure));
+                went = true;
+            }
+        } catch (RaftLogIOException purged) {
+            unreadable(purged);
+        } finally {
+            if (!went) {
+                endTurn();
+            }
+        }
+        return went;
+    }
+
+    private void endTurn() {
+        entriesUnderWay = false;
+        turn.set(false);
+    }
+
+    /** Without how far the other peers are, which nothing reads, and with news of what is committed only when that is due. A lower index is always true. */
+    private AppendEntriesRequestProto lean(AppendEntriesRequestProto request) {
+        if (request.getEntriesCount() > 1 || sentNanos - toldNanos >= TimeUnit.MILLISECONDS.toNanos(NEWS_MILLIS)) {
+            toldCommitted = request.getLeaderCommit();
+            toldNanos = sentNanos;
+        }
+        return request.toBuilder()
+                .clearCommitInfos()
+                .setLeaderCommit(Math.min(toldCommitted, request.getLeaderCommit()))
+                .build();
+    }
+
+    private Timestamp sending(boolean heartbeat) {
+        Timestamp now = Timestamp.currentTime();
+        long nanos = System.nanoTime();
+        // Due every few milliseconds: where it is late this process stood still, and may do so again.
+        rpc.lateness().ended(nanos - sentNanos, nanos);
+        sentNanos = nanos;
+        getFollower().updateLastRpcSendTime(heartbeat);
+        return now;
+    }
+
+    /**
+     * The next look finds that a snapshot is needed. To fail here would take this follower out of Ratis' sight for a moment, and a newcomer would count as up to date.
+     */
+    private void unreadable(RaftLogIOException purged) {
+        log.log(Level.INFO, "[Raft] An entry for {0} cannot be read: {1}", getFollowerId(), purged.getMessage());
+    }
+
+    private void settle(
+            AppendEntriesRequestProto request, Timestamp sent, AppendEntriesReplyProto reply, Throwable failure) {
+        try {
+            if (failure != null) {
+                unheard(failure);
+            } else {
+                heard(request, sent, reply);
+            }
+        } catch (RuntimeException defect) {
+            log.log(Level.ERROR, "[Raft] Unexpected, of an answer from " + getFollowerId(), defect);
+        }
+        if (request.getEntriesCount() > 0) {
+            if (failure == null
+                    && reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
+                    && !request.getInitializing()) {
+                thrift.stored(request.getEntriesCount(), System.nanoTime());
+            } else {
+                thrift.missed();
+            }
+            endTurn();
+        }
+        if (failure == null) {
+            notifyLogAppender();
+        }
+    }
+
+    private void heard(AppendEntriesRequestProto request, Timestamp sent, AppendEntriesReplyProto reply) {
+        silent = false;
+        FollowerInfo follower = getFollower();
+        follower.updateLastRespondedAppendEntriesSendTime(sent);
+        follower.updateLastRpcResponseTime();
+        if (!isRunning()) {
+            return;
+        }
+        switch (reply.getResult()) {
+            case SUCCESS -> {
+                getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
+                if (follower.updateMatchIndex(reply.getMatchIndex())) {
+                    follower.updateNextIndex(reply.getMatchIndex() + 1);
+                    getLeaderState().onFollowerSuccessAppendEntries(follower);
+                }
+            }
+            case INCONSISTENCY -> {
+                long first =
+                        request.getEntriesCount() > 0 ? request.getEntries(0).getIndex() : RaftLog.INVALID_LOG_INDEX;
+                follower.setNextIndex(getNextIndexForInconsistency(first, reply.getNextIndex()));
+            }
+            case NOT_LEADER -> onFollowerTerm(reply.getTerm());
+            case UNRECOGNIZED -> log.log(Level.WARNING, "[Raft] {0} answers what is not known here", getFollowerId());
+        }
+        getLeaderState().onAppendEntriesReply(this, reply);
+    }
+
+    /** It is tried again with the next heartbeat. */
+    private void unheard(Throwable why) {
+        if (!silent && isRunning() && !rpc.isClosed()) {
+            silent = true;
+            log.log(
+                    Level.INFO,
+                    "[Raft] {0} does not hear its leader: {1}",
+                    getFollowerId(),
+                    CertificateTrouble.ofPeer(why).orElseGet(why::getMessage));
+        }
+    }
+}

@@ -1,0 +1,314 @@
+package io.ringrift.agent.ratis.transport;
+
+import io.ringrift.agent.raft.DiskStall;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.apache.ratis.util.ProtoUtils;
+
+/** Ratis' questions to other peers and theirs to it, over {@link PeerLink} and {@link PeerPort}. Thread-safe. */
+final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites {
+    private static final Duration ANSWERED = Duration.ofSeconds(1);
+
+    /** The last part of a snapshot is answered when the state was read anew from it. */
+    private static final Duration INSTALLED = Duration.ofSeconds(10);
+
+    private static final String EARLY = "its leader is late, not gone";
+
+    private final RpcType type;
+    private final RaftServer server;
+    private final WireSettings settings;
+    private final PeerPort port;
+    private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
+    private final Pulse pulse = new Pulse();
+    private final ThriftyReplication thriftyReplication = new ThriftyReplication();
+    private final LeaderSilence leader;
+    private final StoredEntries stored = new StoredEntries();
+    private final DiskStall entries = new DiskStall();
+    private final DiskStall questions = new DiskStall();
+    private final AtomicLong taken = new AtomicLong();
+    private volatile long due;
+    private volatile Beat heard = new Beat(new byte[0], AppendEntriesRequestProto.getDefaultInstance());
+    private volatile boolean closed;
+
+    /** What was read from the body of a beat: the very same comes again and again. */
+    private record Beat(byte[] body, AppendEntriesRequestProto request) {}
+
+    PeerRpc(RpcType type, RaftServer server, WireSettings settings) {
+        this.type = type;
+        this.server = server;
+        this.settings = settings;
+        this.leader = new LeaderSilence(settings.lateness());
+        try {
+            this.port = new PeerPort(settings.self(), this::take, settings.sockets(), settings.clock());
+        } catch (IOException noSocket) {
+            throw new UncheckedIOException(noSocket);
+        }
+    }
+
+    @Override
+    public RpcType getRpcType() {
+        return type;
+    }
+
+    @Override
+    public void start() {
+        try {
+            port.open(settings.at());
+        } catch (IOException taken) {
+            // After an IOException Ratis could be started again, and would close nothing.
+            throw new UncheckedIOException(taken);
+        }
+    }
+
+    @Override
+    public InetSocketAddress getInetSocketAddress() {
+        return port.address();
+    }
+
+    @Override
+    public void addRaftPeers(Collection<RaftPeer> peers) {
+        // There is a link once there is something to ask.
+    }
+
+    @Override
+    public void handleException(RaftPeerId peer, Exception failure, boolean reconnect) {
+        // A link sees to that itself.
+    }
+
+    // ---- this peer asks
+
+    @Override
+    public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        if (isEarly(request)) {
+            throw new IOException(EARLY);
+        }
+        RequestVoteReplyProto vote = answered(
+                ANSWERED, Frame.Kind.VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
+        if (!request.getPreVote() && vote.getServerReply().getSuccess()) {
+            settings.leases().granted(request.getCandidateTerm(), VoteSilence.of(vote), System.nanoTime());
+        }
+        return vote;
+    }
+
+    @Override
+    public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
+        return answered(
+                ANSWERED, Frame.Kind.APPEND, request.getServerRequest(), request, AppendEntriesReplyProto.parser());
+    }
+
+    CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
+        return ask(Frame.Kind.APPEND, request.getServerRequest(), request, AppendEntriesReplyProto.parser());
+    }
+
+    /** Sends a heartbeat, which costs next to nothing where it is the same object as the one before. */
+    CompletableFuture<AppendEntriesReplyProto> beat(AppendEntriesRequestProto heartbeat) {
+        return ask(Frame.Kind.BEAT, heartbeat.getServerRequest(), heartbeat, AppendEntriesReplyProto.parser());
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    AdaptiveElectionTimeout lateness() {
+        return settings.lateness();
+    }
+
+    /** Which followers get entries at once when this peer leads. */
+    ThriftyReplication thrift() {
+        return thriftyReplication;
+    }
+
+    /** What sends the heartbeats of this peer when it leads. */
+    Pulse pulse() {
+        return pulse;
+    }
+
+    @Override
+    public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
+        return answered(
+                INSTALLED,
+                Frame.Kind.SNAPSHOT,
+                request.getServerRequest(),
+                request,
+                InstallSnapshotReplyProto.parser());
+    }
+
+    @Override
+    public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
+            throws IOException {
+        return answered(
+                ANSWERED,
+                Frame.Kind.STAND,
+                request.getServerRequest(),
+                request,
+                StartLeaderElectionReplyProto.parser());
+    }
+
+    private <R extends MessageLite> CompletableFuture<R> ask(
+            Frame.Kind kind, RaftRpcRequestProto to, MessageLite request, Parser<R> parser) {
+        if (closed) {
+            return CompletableFuture.failedFuture(new IOException("this peer was closed"));
+        }
+        if (kind != Frame.Kind.VOTE) {
+            settings.leases().contact(System.nanoTime());
+        }
+        return links.computeIfAbsent(to.getReplyId().toStringUtf8(), this::link).ask(kind, request, parser);
+    }
+
+    @Override
+    public OptionalInt newestEntry(String peer) {
+        PeerLink link = links.get(peer);
+        return link == null ? OptionalInt.empty() : link.newestEntry();
+    }
+
+    private PeerLink link(String peer) {
+        return new PeerLink(new Hello(settings.self(), peer), settings.where(), settings.sockets(), settings.clock());
+    }
+
+    /** Asks, and waits for so long at most. */
+    private <R extends MessageLite> R answered(
+            Duration most, Frame.Kind kind, RaftRpcRequestProto to, MessageLite request, Parser<R> parser)
+            throws IOException {
+        try {
+            return ask(kind, to, request, parser).get(most.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for an answer");
+        } catch (TimeoutException silent) {
+            throw new IOException(to.getReplyId().toStringUtf8() + " has not answered for " + most, silent);
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof IOException known ? known : new IOException(failed.getCause());
+        }
+    }
+
+    // ---- this peer is asked
+
+    @Override
+    public boolean isStalled(RaftLog log) {
+        long now = System.nanoTime();
+        return entries.look(stored.index(log), log.getNextIndex() - 1, now) || questions.look(taken.get(), due, now);
+    }
+
+    private CompletableFuture<? extends MessageLite> take(Frame question) throws IOException {
+        // A large snapshot takes its time on a sound disk too.
+        if (question.kind() != Frame.Kind.SNAPSHOT) {
+            due = taken.get() + 1;
+        }
+        try {
+            return answer(question);
+        } finally {
+            taken.incrementAndGet();
+        }
+    }
+
+    private CompletableFuture<? extends MessageLite> answer(Frame question) throws IOException {
+        byte[] body = question.body();
+        return switch (question.kind()) {
+            case VOTE -> done(vote(RequestVoteRequestProto.parseFrom(body)));
+            case APPEND -> store(AppendEntriesRequestProto.parseFrom(body));
+            case BEAT -> follow(beat(body));
+            case SNAPSHOT -> done(install(InstallSnapshotRequestProto.parseFrom(body)));
+            case STAND -> done(server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(body)));
+            case HELLO, ANSWER, REFUSAL, AGAIN, SAME -> throw new IOException(question.kind() + " is no question");
+        };
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> follow(AppendEntriesRequestProto request) throws IOException {
+        heard(request.getServerRequest(), request.getLeaderTerm());
+        return server.appendEntriesAsync(request);
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> store(AppendEntriesRequestProto request) throws IOException {
+        CompletableFuture<AppendEntriesReplyProto> reply = follow(request);
+        RaftLog log = log(request.getServerRequest());
+        return reply.thenCompose(said -> stored.whenStored(said, log));
+    }
+
+    private RaftLog log(RaftRpcRequestProto asked) throws IOException {
+        return server.getDivision(ProtoUtils.toRaftGroupId(asked.getRaftGroupId()))
+                .getRaftLog();
+    }
+
+    private InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
+        heard(request.getServerRequest(), request.getLeaderTerm());
+        InstallSnapshotReplyProto reply = server.installSnapshot(request);
+        if (reply.getResult() == InstallSnapshotResult.SUCCESS
+                && request.getSnapshotChunk().getDone()) {
+            stored.snapshotInstalled(log(request.getServerRequest()));
+        }
+        return reply;
+    }
+
+    private void heard(RaftRpcRequestProto from, long term) {
+        long now = System.nanoTime();
+        leader.heard(peer(from), term, now);
+        settings.leases().contact(now);
+    }
+
+    private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+        if (isEarly(request)) {
+            throw new IOException(EARLY);
+        }
+        RequestVoteReplyProto vote = server.requestVote(request);
+        return VoteSilence.add(vote, settings.leases().silence(System.nanoTime()));
+    }
+
+    /** Whether it asks if an election could be won while the leader is late as it was before. Term 0 only keeps a connection, and whoever asks for the vote itself knows better. */
+    private boolean isEarly(RequestVoteRequestProto request) {
+        return request.getPreVote()
+                && request.getCandidateTerm() > 0
+                && leader.isBorne(peer(request.getServerRequest()), request.getCandidateTerm(), System.nanoTime());
+    }
+
+    private static String peer(RaftRpcRequestProto from) {
+        return from.getRequestorId().toStringUtf8();
+    }
+
+    private AppendEntriesRequestProto beat(byte[] body) throws IOException {
+        if (heard.body != body) {
+            heard = new Beat(body, AppendEntriesRequestProto.parseFrom(body));
+        }
+        return heard.request;
+    }
+
+    private static <T> CompletableFuture<T> done(T answer) {
+        return CompletableFuture.completedFuture(answer);
+    }
+
+    @Override
+    public void close() throws IOException {
+        closed = true;
+        links.values().forEach(PeerLink::close);
+        port.close();
+    }
+}

@@ -1,0 +1,74 @@
+package io.ringrift.agent.ratis.transport;
+
+import io.ringrift.agent.logging.LoggerNames;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.UUID;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.statemachine.SnapshotInfo;
+
+/** Sends a leader's snapshot to one follower whose next entries are purged. On the appender's own thread only, which it blocks meanwhile. */
+final class SnapshotSender {
+    private final System.Logger log = System.getLogger(LoggerNames.SNAPSHOT_SENDER);
+    private final PeerRpc rpc;
+    private final LogAppender appender;
+    private boolean snapshotDelayed;
+
+    SnapshotSender(PeerRpc rpc, LogAppender appender) {
+        this.rpc = rpc;
+        this.appender = appender;
+    }
+
+    /** Whether entries can follow: the follower needs no snapshot, or has it now. */
+    boolean sendIfNeeded() {
+        SnapshotInfo snapshot = appender.shouldInstallSnapshot();
+        return snapshot == null || install(snapshot);
+    }
+
+    private boolean install(SnapshotInfo snapshot) {
+        FollowerInfo follower = appender.getFollower();
+        try {
+            String id = UUID.randomUUID().toString();
+            for (InstallSnapshotRequestProto part : appender.newInstallSnapshotRequests(id, snapshot)) {
+                follower.updateLastRpcSendTime(false);
+                InstallSnapshotReplyProto reply = rpc.installSnapshot(part);
+                follower.updateLastRpcResponseTime();
+                if (!reply.getServerReply().getSuccess()) {
+                    refused(reply);
+                    return false;
+                }
+            }
+            follower.setSnapshotIndex(snapshot.getTermIndex().getIndex());
+            follower.setAttemptedToInstallSnapshot();
+            snapshotDelayed = false;
+            log.log(
+                    Level.INFO,
+                    "[Raft] {0} has the snapshot of {1}",
+                    appender.getFollowerId(),
+                    snapshot.getTermIndex());
+            return true;
+        } catch (IOException | RuntimeException failed) {
+            delayed(failed.getMessage());
+            return false;
+        }
+    }
+
+    /** It is tried again with the next heartbeat. */
+    private void delayed(String why) {
+        if (!snapshotDelayed) {
+            snapshotDelayed = true;
+            log.log(Level.INFO, "[Raft] {0} has not got the snapshot yet: {1}", appender.getFollowerId(), why);
+        }
+    }
+
+    private void refused(InstallSnapshotReplyProto reply) {
+        delayed("it answers " + reply.getResult());
+        if (reply.getResult() == InstallSnapshotResult.NOT_LEADER) {
+            appender.onFollowerTerm(reply.getTerm());
+        }
+    }
+}

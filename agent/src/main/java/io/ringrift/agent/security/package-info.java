@@ -1,0 +1,2 @@
+/** TLS, the credential, and the encryption of gossip. */
+package io.ringrift.agent.security;

@@ -1,0 +1,2 @@
+/** The binary encoding of entries, answers and snapshots. Pure. */
+package io.ringrift.agent.state.codec;

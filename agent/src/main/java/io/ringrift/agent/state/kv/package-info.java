@@ -1,0 +1,2 @@
+/** Keys with versions. Pure. */
+package io.ringrift.agent.state.kv;

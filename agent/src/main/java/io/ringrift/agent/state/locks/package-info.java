@@ -1,0 +1,2 @@
+/** Locks with a time to live and fencing tokens. Pure. */
+package io.ringrift.agent.state.locks;

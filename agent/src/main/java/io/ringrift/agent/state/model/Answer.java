@@ -1,0 +1,110 @@
+package io.ringrift.agent.state.model;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/** What became of one request on the replicated state. */
+public sealed interface Answer {
+    /** What a leader says of a request that it cannot read begins so; leaders of every version do. */
+    String UNREADABLE = "The leader cannot read this request: ";
+
+    record Value(KeyValue value) implements Answer {}
+
+    /** The key alone, where its value is what the asker has handed in. */
+    record Version(String key, long version) implements Answer {}
+
+    /** @param more whether there are keys behind the last one here */
+    record Values(List<KeyValue> values, boolean more) implements Answer {}
+
+    record Added(List<WorkItem> items) implements Answer {}
+
+    record Claimed(List<WorkItem> items) implements Answer {}
+
+    record Work(WorkItem item) implements Answer {}
+
+    /** @param more whether there are items behind the last one here */
+    record WorkPage(List<WorkItem> items, boolean more) implements Answer {}
+
+    /** @param counts in the order of {@link WorkItem.Status} */
+    record WorkCounts(List<Long> counts) implements Answer {}
+
+    /** @param orphaned its node is FAILED or LEFT: somebody should give it to another */
+    record JobState(Job job, boolean orphaned) implements Answer {}
+
+    /** @param more whether there are jobs behind the last one here */
+    record Jobs(List<JobState> jobs, boolean more) implements Answer {}
+
+    /** @param expiresInMillis from when it was answered on */
+    record Held(Lock lock, long expiresInMillis) implements Answer {}
+
+    /**
+     * To a heartbeat.
+     *
+     * @param attempt of the claim that lives
+     * @param cancelled whoever holds the work is to stop
+     * @param expiresInMillis the claim, without another heartbeat
+     */
+    record Beat(String id, int attempt, boolean cancelled, long expiresInMillis) implements Answer {}
+
+    record Done() implements Answer {}
+
+    /**
+     * Nothing was changed.
+     *
+     * @param details texts by name, for programs
+     */
+    record Refusal(Code code, String message, Map<String, String> details) implements Answer {
+        public static Refusal of(Code code, String message) {
+            return new Refusal(code, message, Map.of());
+        }
+    }
+
+    /** Why nothing was changed, in the order of their numbers on the log: new ones go to the end. */
+    enum Code {
+        NOT_FOUND,
+        VERSION_CONFLICT,
+        NOT_CLAIMANT,
+        WRONG_STATE,
+        LOCKED,
+        NOT_OWNER,
+        ALREADY_EXISTS,
+        STALE_EPOCH,
+        KEY_REUSED,
+        LIMIT_EXCEEDED,
+        INVALID_REQUEST,
+        FORGOTTEN,
+        STALE_ATTEMPT
+    }
+
+    /** Whether agents cannot read it that read no entries of a kind with leases. */
+    static boolean isOfLeases(byte[] encoded) {
+        return AnswerCodec.isOfLeases(encoded);
+    }
+
+    /** The same answer for such agents, without what they do not know. */
+    static byte[] withoutLeases(byte[] encoded) throws IOException {
+        return AnswerCodec.withoutLeases(decode(encoded)).encode();
+    }
+
+    /** Whether a leader could not read the request, and nothing has changed. */
+    static boolean isUnreadable(byte[] encoded) {
+        try {
+            return decode(encoded) instanceof Refusal refusal
+                    && refusal.code() == Code.INVALID_REQUEST
+                    && refusal.message().startsWith(UNREADABLE);
+        } catch (IOException newer) {
+            return false;
+        }
+    }
+
+    /** As the result of a command on the log. */
+    default byte[] encode() {
+        return AnswerCodec.encode(this);
+    }
+
+    /** Reads the result of a command. @throws IOException for anything else */
+    static Answer decode(byte[] bytes) throws IOException {
+        return AnswerCodec.decode(bytes);
+    }
+}

@@ -1,0 +1,174 @@
+package io.ringrift.agent.state.model;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** What can be asked of the replicated state. JSON documents are bytes here: nobody on the log looks into them. */
+public sealed interface Command {
+
+    /** Changes nothing, so that it may be answered from what was applied here, where that is good enough. */
+    sealed interface Read extends Command {}
+
+    // ---------------------------------------------------------------- key-value
+
+    /** @param ifVersion the version that the key must have; 0: it must not exist */
+    record PutKey(String key, byte[] value, OptionalLong ifVersion) implements Command {}
+
+    /** @param ifVersion the version that the key must have */
+    record DeleteKey(String key, OptionalLong ifVersion) implements Command {}
+
+    record GetKey(String key) implements Read {}
+
+    /** @param after the last key of the page before; keys come in the order of their UTF-16 code units */
+    record ListKeys(String prefix, Optional<String> after, int limit) implements Read {}
+
+    // ---------------------------------------------------------------- work
+
+    /** All of them or none. */
+    record AddWork(List<NewWork> items) implements Command {}
+
+    /** @param id empty: one is made up */
+    record NewWork(
+            Optional<String> id,
+            String type,
+            byte[] config,
+            int priority,
+            int maxAttempts,
+            long timeoutMillis,
+            Terms terms) {
+        public NewWork(
+                Optional<String> id, String type, byte[] config, int priority, int maxAttempts, long timeoutMillis) {
+            this(id, type, config, priority, maxAttempts, timeoutMillis, Terms.NONE);
+        }
+    }
+
+    /**
+     * What may be agreed for a piece of work.
+     *
+     * @param heartbeatMillis how long a claim lasts after each claim, start or heartbeat; 0: as long as its time-out
+     * @param notBeforeMillis when it can be claimed, in milliseconds since 1970; 0: at once
+     * @param retryMillis the pause before the second attempt, doubled with every further one; 0: none
+     * @param dependsOn the ids of the work that has to be completed first
+     */
+    record Terms(long heartbeatMillis, long notBeforeMillis, long retryMillis, List<String> dependsOn) {
+        public static final Terms NONE = new Terms(0, 0, 0, List.of());
+
+        boolean isNone() {
+            return equals(NONE);
+        }
+    }
+
+    /** @param types empty: whatever there is */
+    /** @param max as many at most; fewer where they are large */
+    record ClaimWork(String node, Set<String> types, int max) implements Command {}
+
+    /** @param attempt of a claim, here and below: refused where that is over, though the same node may hold the work again */
+    record StartWork(String id, String node, OptionalInt attempt) implements Command {
+        public StartWork(String id, String node) {
+            this(id, node, OptionalInt.empty());
+        }
+    }
+
+    record CompleteWork(String id, String node, OptionalInt attempt, byte[] result) implements Command {
+        public CompleteWork(String id, String node, byte[] result) {
+            this(id, node, OptionalInt.empty(), result);
+        }
+    }
+
+    /**
+     * @param retry false: for good
+     * @param pauseMillis before the next attempt; empty: as was agreed
+     */
+    record FailWork(String id, String node, OptionalInt attempt, byte[] error, boolean retry, OptionalLong pauseMillis)
+            implements Command {
+        public FailWork(String id, String node, byte[] error) {
+            this(id, node, OptionalInt.empty(), error, true, OptionalLong.empty());
+        }
+    }
+
+    /** @param progress empty: as it was */
+    record HeartbeatWork(String id, String node, OptionalInt attempt, Optional<byte[]> progress) implements Command {}
+
+    record CancelWork(String id) implements Command {}
+
+    /** Nobody took the answer to a claim. */
+    record ReturnWork(String id, String node, int attempt) implements Command {}
+
+    /** What nobody holds. */
+    record DeleteWork(String id) implements Command {}
+
+    record GetWork(String id) implements Read {}
+
+    /** @param after the last id of the page before */
+    record ListWork(
+            Optional<WorkItem.Status> status,
+            Optional<String> node,
+            Optional<String> type,
+            Optional<String> after,
+            int limit)
+            implements Read {
+        public ListWork(Optional<WorkItem.Status> status, Optional<String> node, Optional<String> after, int limit) {
+            this(status, node, Optional.empty(), after, limit);
+        }
+    }
+
+    record CountWork() implements Read {}
+
+    // ---------------------------------------------------------------- jobs
+
+    record AssignJob(String id, String node, byte[] details) implements Command {}
+
+    /** @param node who says so; empty: whoever it was given to */
+    record StartJob(String id, Optional<String> node) implements Command {}
+
+    record EndJob(String id, Optional<String> node, boolean success, byte[] outcome) implements Command {}
+
+    /** What is finished. */
+    record DeleteJob(String id) implements Command {}
+
+    /** @param after the last id of the page before */
+    record ListJobs(Optional<String> node, Optional<String> after, int limit) implements Read {}
+
+    // ---------------------------------------------------------------- locks
+
+    /** @param holder tells apart who asks in the name of one owner; empty: whoever does */
+    record AcquireLock(String name, String owner, Optional<String> holder, long ttlMillis) implements Command {
+        public AcquireLock(String name, String owner, long ttlMillis) {
+            this(name, owner, Optional.empty(), ttlMillis);
+        }
+    }
+
+    record RenewLock(String name, String owner, long token) implements Command {}
+
+    record ReleaseLock(String name, String owner, long token) implements Command {}
+
+    record GetLock(String name) implements Read {}
+
+    // ---------------------------------------------------------------- housekeeping, by the leader
+
+    /** Nothing but the time that comes with its entry: what is overdue ends. */
+    record Tick() implements Command {}
+
+    /** Who is FAILED or LEFT, all of them: what they hold goes back to pending. */
+    record NodesDown(Set<String> nodes) implements Command {}
+
+    /** How much the state may hold from now on, in bytes: what the voter with the least memory can. */
+    record LimitState(long bytes) implements Command {}
+
+    /** One piece of a backup, in order; the last one replaces keys, work, jobs and locks. */
+    record Restore(long id, int piece, boolean last, byte[] content) implements Command {}
+
+    /** What ends a restore that is under way, and is refused itself. */
+    static Command endOfRestore() {
+        return new Restore(0, 0, true, new byte[0]);
+    }
+
+    /** The same of a backup that is larger than {@link Restore} takes. */
+    record RestoreLarge(long id, int piece, boolean last, byte[] content) implements Command {}
+
+    /** The same of any backup that the voters have memory for, and of what came with leases. */
+    record RestoreAny(long id, int piece, boolean last, byte[] content) implements Command {}
+}

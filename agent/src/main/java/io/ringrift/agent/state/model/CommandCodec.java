@@ -1,0 +1,218 @@
+package io.ringrift.agent.state.model;
+
+import io.ringrift.agent.state.codec.Decoder;
+import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.model.Command.NewWork;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Commands on the log. The numbers are part of every log that exists: they are never given to another command, and what stands in an entry of a kind that does
+ * not have the command yet is unreadable, as it is to the agents of that time ({@link EntryKinds}).
+ */
+final class CommandCodec {
+    private static final int MAX_PAGE = 10_000;
+
+    private CommandCodec() {}
+
+    static void write(Encoder out, Command command) throws IOException {
+        switch (command) {
+            case Command.PutKey(var key, var value, var version) ->
+                out.tag(1).text(key).bytes(value).optional(version);
+            case Command.DeleteKey(var key, var version)
+            when version.isEmpty() -> out.tag(2).text(key);
+            case Command.DeleteKey(var key, var version) -> out.tag(5).text(key).number(version.getAsLong());
+            case Command.GetKey(var key) -> out.tag(3).text(key);
+            case Command.ListKeys(var prefix, var after, var limit) ->
+                out.tag(4).text(prefix).optional(after).number(limit);
+            case Command.AddWork(var items)
+            when EntryKinds.of(command) == EntryKinds.FIRST -> out.tag(10).many(items, CommandCodec::write);
+            case Command.AddWork(var items) -> out.tag(50).many(items, (to, work) -> write(to, work, work.terms()));
+            case Command.ClaimWork(var node, var types, var max) ->
+                out.tag(11).text(node).texts(types).number(max);
+            case Command.StartWork(var id, var node, var attempt)
+            when attempt.isEmpty() -> out.tag(12).text(id).text(node);
+            case Command.StartWork(var id, var node, var attempt) ->
+                out.tag(51).text(id).text(node).number(attempt.getAsInt());
+            case Command.CompleteWork(var id, var node, var attempt, var result)
+            when attempt.isEmpty() -> out.tag(13).text(id).text(node).bytes(result);
+            case Command.CompleteWork(var id, var node, var attempt, var result) ->
+                out.tag(52).text(id).text(node).number(attempt.getAsInt()).bytes(result);
+            case Command.FailWork fail
+            when EntryKinds.of(fail) == EntryKinds.FIRST ->
+                out.tag(14).text(fail.id()).text(fail.node()).bytes(fail.error());
+            case Command.FailWork(var id, var node, var attempt, var error, var retry, var pause) ->
+                attempt(out.tag(53).text(id).text(node), attempt)
+                        .bytes(error)
+                        .tag(retry ? 1 : 0)
+                        .optional(pause);
+            case Command.HeartbeatWork(var id, var node, var attempt, var progress) ->
+                attempt(out.tag(54).text(id).text(node), attempt)
+                        .many(progress.stream().toList(), Encoder::bytes);
+            case Command.CancelWork(var id) -> out.tag(55).text(id);
+            case Command.ReturnWork(var id, var node, var attempt) ->
+                out.tag(56).text(id).text(node).number(attempt);
+            case Command.GetWork(var id) -> out.tag(15).text(id);
+            case Command.ListWork list when EntryKinds.of(list) == EntryKinds.FIRST -> page(list, out.tag(16));
+            case Command.ListWork list -> page(list, out.tag(57).optional(list.type()));
+            case Command.CountWork() -> out.tag(17);
+            case Command.DeleteWork(var id) -> out.tag(18).text(id);
+            case Command.AssignJob(var id, var node, var details) ->
+                out.tag(20).text(id).text(node).bytes(details);
+            case Command.StartJob(var id, var node) -> out.tag(21).text(id).optional(node);
+            case Command.EndJob(var id, var node, var success, var outcome) ->
+                out.tag(22).text(id).optional(node).tag(success ? 1 : 0).bytes(outcome);
+            case Command.ListJobs(var node, var after, var limit) ->
+                out.tag(23).optional(node).optional(after).number(limit);
+            case Command.DeleteJob(var id) -> out.tag(24).text(id);
+            case Command.AcquireLock(var name, var owner, var holder, var ttl)
+            when holder.isEmpty() -> out.tag(30).text(name).text(owner).number(ttl);
+            case Command.AcquireLock(var name, var owner, var holder, var ttl) ->
+                out.tag(58).text(name).text(owner).text(holder.get()).number(ttl);
+            case Command.RenewLock(var name, var owner, var token) ->
+                out.tag(31).text(name).text(owner).number(token);
+            case Command.ReleaseLock(var name, var owner, var token) ->
+                out.tag(32).text(name).text(owner).number(token);
+            case Command.GetLock(var name) -> out.tag(33).text(name);
+            case Command.Tick() -> out.tag(40);
+            case Command.LimitState(var bytes) -> out.tag(60).number(bytes);
+            case Command.NodesDown(var nodes) -> out.tag(41).texts(nodes);
+            case Command.Restore(var id, var piece, var last, var content) ->
+                piece(out.tag(42), id, piece, last, content);
+            case Command.RestoreLarge(var id, var piece, var last, var content) ->
+                piece(out.tag(43), id, piece, last, content);
+            case Command.RestoreAny(var id, var piece, var last, var content) ->
+                piece(out.tag(59), id, piece, last, content);
+        }
+    }
+
+    /** @param kind of the entry that it stands in */
+    static Command read(Decoder in, int kind) throws IOException {
+        Command command = read(in);
+        if (EntryKinds.of(command) > kind) {
+            throw Decoder.malformed("a command that entries of kind " + kind + " do not have");
+        }
+        return command;
+    }
+
+    private static Command read(Decoder in) throws IOException {
+        int tag = in.tag();
+        return switch (tag) {
+            case 1 -> new Command.PutKey(in.text(), in.bytes(), in.optionalNumber());
+            case 2 -> new Command.DeleteKey(in.text(), OptionalLong.empty());
+            case 3 -> new Command.GetKey(in.text());
+            case 4 -> new Command.ListKeys(in.text(), in.optionalText(), in.number(MAX_PAGE));
+            case 5 -> new Command.DeleteKey(in.text(), OptionalLong.of(in.number()));
+            case 10 -> new Command.AddWork(in.many(each -> newWork(each, false)));
+            case 11 -> new Command.ClaimWork(in.text(), set(in), in.number(MAX_PAGE));
+            case 12 -> new Command.StartWork(in.text(), in.text());
+            case 13 -> new Command.CompleteWork(in.text(), in.text(), in.bytes());
+            case 14 -> new Command.FailWork(in.text(), in.text(), in.bytes());
+            case 15 -> new Command.GetWork(in.text());
+            case 16 -> page(Optional.empty(), in);
+            case 17 -> new Command.CountWork();
+            case 18 -> new Command.DeleteWork(in.text());
+            case 20 -> new Command.AssignJob(in.text(), in.text(), in.bytes());
+            case 21 -> new Command.StartJob(in.text(), in.optionalText());
+            case 22 -> new Command.EndJob(in.text(), in.optionalText(), in.flag(), in.bytes());
+            case 23 -> new Command.ListJobs(in.optionalText(), in.optionalText(), in.number(MAX_PAGE));
+            case 24 -> new Command.DeleteJob(in.text());
+            case 30 -> new Command.AcquireLock(in.text(), in.text(), in.number());
+            case 31 -> new Command.RenewLock(in.text(), in.text(), in.number());
+            case 32 -> new Command.ReleaseLock(in.text(), in.text(), in.number());
+            case 33 -> new Command.GetLock(in.text());
+            case 40 -> new Command.Tick();
+            case 41 -> new Command.NodesDown(set(in));
+            case 42 -> new Command.Restore(in.number(), in.number(Integer.MAX_VALUE), in.flag(), in.bytes());
+            case 43 -> new Command.RestoreLarge(in.number(), in.number(Integer.MAX_VALUE), in.flag(), in.bytes());
+            case 50 -> new Command.AddWork(in.many(each -> newWork(each, true)));
+            case 51 -> new Command.StartWork(in.text(), in.text(), number(in));
+            case 52 -> new Command.CompleteWork(in.text(), in.text(), number(in), in.bytes());
+            case 53 ->
+                new Command.FailWork(in.text(), in.text(), attempt(in), in.bytes(), in.flag(), in.optionalNumber());
+            case 54 ->
+                new Command.HeartbeatWork(
+                        in.text(),
+                        in.text(),
+                        attempt(in),
+                        in.many(Decoder::bytes).stream().findFirst());
+            case 55 -> new Command.CancelWork(in.text());
+            case 56 -> new Command.ReturnWork(in.text(), in.text(), in.number(Integer.MAX_VALUE));
+            case 57 -> page(in.optionalText(), in);
+            case 58 -> new Command.AcquireLock(in.text(), in.text(), Optional.of(in.text()), in.number());
+            case 59 -> new Command.RestoreAny(in.number(), in.number(Integer.MAX_VALUE), in.flag(), in.bytes());
+            case 60 -> new Command.LimitState(in.number());
+            default -> throw Decoder.malformed("command " + tag);
+        };
+    }
+
+    private static void piece(Encoder out, long id, int piece, boolean last, byte[] content) throws IOException {
+        out.number(id).number(piece).tag(last ? 1 : 0).bytes(content);
+    }
+
+    private static void write(Encoder out, NewWork work) throws IOException {
+        out.optional(work.id()).text(work.type()).bytes(work.config());
+        out.number(work.priority()).number(work.maxAttempts()).number(work.timeoutMillis());
+    }
+
+    private static void write(Encoder out, NewWork work, Command.Terms terms) throws IOException {
+        write(out, work);
+        out.number(terms.heartbeatMillis())
+                .number(terms.notBeforeMillis())
+                .number(terms.retryMillis())
+                .texts(terms.dependsOn());
+    }
+
+    private static void page(Command.ListWork list, Encoder out) throws IOException {
+        out.tag(list.status().map(one -> one.ordinal() + 1).orElse(0))
+                .optional(list.node())
+                .optional(list.after())
+                .number(list.limit());
+    }
+
+    private static Command page(Optional<String> type, Decoder in) throws IOException {
+        return new Command.ListWork(status(in), in.optionalText(), type, in.optionalText(), in.number(MAX_PAGE));
+    }
+
+    private static Encoder attempt(Encoder out, OptionalInt attempt) throws IOException {
+        return attempt.isPresent() ? out.tag(1).number(attempt.getAsInt()) : out.tag(0);
+    }
+
+    private static OptionalInt attempt(Decoder in) throws IOException {
+        return in.flag() ? number(in) : OptionalInt.empty();
+    }
+
+    private static OptionalInt number(Decoder in) throws IOException {
+        return OptionalInt.of(in.number(Integer.MAX_VALUE));
+    }
+
+    /** @param terms whether they follow */
+    private static NewWork newWork(Decoder in, boolean terms) throws IOException {
+        return new NewWork(
+                in.optionalText(),
+                in.text(),
+                in.bytes(),
+                in.number(Integer.MAX_VALUE),
+                in.number(Integer.MAX_VALUE),
+                in.number(),
+                terms ? new Command.Terms(in.number(), in.number(), in.number(), in.texts()) : Command.Terms.NONE);
+    }
+
+    private static Optional<WorkItem.Status> status(Decoder in) throws IOException {
+        int number = in.tag();
+        WorkItem.Status[] all = WorkItem.Status.values();
+        if (number > all.length) {
+            throw Decoder.malformed("status " + number);
+        }
+        return number == 0 ? Optional.empty() : Optional.of(all[number - 1]);
+    }
+
+    /** Sorted: what is done in its order is the same on every node. */
+    private static Set<String> set(Decoder in) throws IOException {
+        return new TreeSet<>(in.texts());
+    }
+}

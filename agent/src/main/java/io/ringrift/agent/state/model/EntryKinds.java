@@ -1,0 +1,101 @@
+package io.ringrift.agent.state.model;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What entries of the log may hold. Voters of several versions apply the same log, and each must make the same state of it: so what an entry of a known kind
+ * does never changes. A new command, or another outcome of an old one, belongs to a higher kind, which a leader writes once every voter says that it reads it.
+ */
+public final class EntryKinds {
+    /** Makes somebody the leader. */
+    public static final int BEGIN = 1;
+
+    /** Requests, with the commands of the first version that agents ran: what an agent reads that says nothing of kinds. */
+    public static final int FIRST = 2;
+
+    /** Deletes of a key in one version only. */
+    private static final int CONDITIONAL_DELETES = 3;
+
+    /**
+     * What is finished makes room, its end is always taken, and work and jobs can be deleted. Older commands come to more in such an entry than in an earlier one, so
+     * a leader writes it for them too where that makes a difference, and nowhere else: what holds none can be opened by earlier versions.
+     */
+    public static final int ROOM = 4;
+
+    /** Pieces of backups that are larger than what the first version takes. */
+    private static final int LARGE_RESTORES = 5;
+
+    /** Leases of work, work that waits for a time or for other work, holders of locks, and a limit that follows the voters' memory. */
+    public static final int LEASES = 6;
+
+    /** The newest that is read here. */
+    public static final int NEWEST = LEASES;
+
+    /** What came with each kind above the first, for people who wait for it. */
+    private static final Map<Integer, String> FEATURES = new TreeMap<>(Map.of(
+            CONDITIONAL_DELETES, "conditional deletes",
+            ROOM, "deletes of work and jobs",
+            LARGE_RESTORES, "restoring backups above 16 MiB",
+            LEASES, "leases of work"));
+
+    private EntryKinds() {}
+
+    /** What is read here that the first version does not read, in the words that a resource's status uses. */
+    public static List<String> features() {
+        return List.copyOf(FEATURES.values());
+    }
+
+    /** Of an entry as it stands on the log. */
+    public static int kind(byte[] entry) {
+        return entry.length == 0 ? 0 : entry[0] & 0xFF;
+    }
+
+    /** The lowest kind whose entries may hold a command. */
+    static int of(Command command) {
+        return switch (command) {
+            case Command.DeleteKey(var key, var version) when version.isPresent() -> CONDITIONAL_DELETES;
+            case Command.DeleteWork _, Command.DeleteJob _ -> ROOM;
+            case Command.RestoreLarge _ -> LARGE_RESTORES;
+            case Command.AddWork(var items) ->
+                items.stream().allMatch(work -> work.terms().isNone()) ? FIRST : LEASES;
+            case Command.StartWork start -> start.attempt().isEmpty() ? FIRST : LEASES;
+            case Command.CompleteWork complete -> complete.attempt().isEmpty() ? FIRST : LEASES;
+            case Command.FailWork fail ->
+                fail.attempt().isEmpty() && fail.retry() && fail.pauseMillis().isEmpty() ? FIRST : LEASES;
+            case Command.HeartbeatWork _, Command.CancelWork _, Command.ReturnWork _ -> LEASES;
+            case Command.LimitState _, Command.RestoreAny _ -> LEASES;
+            case Command.ListWork list -> {
+                boolean cancelled = list.status().equals(Optional.of(WorkItem.Status.CANCELLED));
+                yield list.type().isEmpty() && !cancelled ? FIRST : LEASES;
+            }
+            case Command.AcquireLock acquire -> acquire.holder().isEmpty() ? FIRST : LEASES;
+            default -> FIRST;
+        };
+    }
+
+    /**
+     * The same for voters of the first version, without what later ones guard besides; empty where there is no such command.
+     *
+     * @param command of a later kind
+     */
+    static Optional<Command> older(Command command) {
+        return switch (command) {
+            case Command.StartWork(var id, var node, var attempt) -> Optional.of(new Command.StartWork(id, node));
+            case Command.CompleteWork(var id, var node, var attempt, var result) ->
+                Optional.of(new Command.CompleteWork(id, node, result));
+            case Command.FailWork(var id, var node, var attempt, var error, var retry, var pause)
+            when retry && pause.isEmpty() -> Optional.of(new Command.FailWork(id, node, error));
+            default -> Optional.empty();
+        };
+    }
+
+    /** The kind of an entry with these encoded requests; one that is not known here makes none that would not be either. */
+    public static int of(Collection<byte[]> requests) {
+        return Math.min(
+                NEWEST, requests.stream().mapToInt(StateRequest::kind).max().orElse(FIRST));
+    }
+}

@@ -1,0 +1,259 @@
+package io.ringrift.agent.state.model;
+
+import io.ringrift.agent.state.codec.Decoder;
+import io.ringrift.agent.state.codec.Encoder;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A piece of work.
+ *
+ * @param config a JSON document, as it was handed in
+ * @param priority higher is claimed first
+ * @param sequence the order in which work was added, across all of it
+ * @param attempts how often it was claimed
+ * @param claimant who holds it, or held it last
+ * @param createdMillis by the leader's clock, in milliseconds since 1970, as all times here
+ * @param deadlineMillis when the claim times out; 0 while nobody holds it
+ * @param outcome a JSON document: the result of what is completed, else the last error; {@code null} in JSON where there is none
+ * @param lease what else was agreed
+ */
+public record WorkItem(
+        String id,
+        String type,
+        byte[] config,
+        int priority,
+        int maxAttempts,
+        long timeoutMillis,
+        long sequence,
+        long createdMillis,
+        Status status,
+        int attempts,
+        Optional<String> claimant,
+        long changedMillis,
+        long deadlineMillis,
+        byte[] outcome,
+        WorkLease lease) {
+
+    /** In the order of their numbers on the log. */
+    public enum Status {
+        PENDING,
+        CLAIMED,
+        RUNNING,
+        COMPLETED,
+        FAILED,
+        CANCELLED;
+
+        /** Whether somebody holds it. */
+        public boolean isHeld() {
+            return this == CLAIMED || this == RUNNING;
+        }
+
+        /** Whether nothing more happens to it. */
+        public boolean isFinished() {
+            return this == COMPLETED || this == FAILED || this == CANCELLED;
+        }
+    }
+
+    private static final List<Status> STATUSES = List.of(Status.values());
+    private static final int OVERHEAD = 400;
+
+    /** What it takes, in bytes, estimated. */
+    public long size() {
+        return OVERHEAD + 2L * (id.length() + type.length()) + config.length + outcome.length + lease.size();
+    }
+
+    /** Names the present claim, or the last one: no two claims of one piece of work have the same. */
+    public int attempt() {
+        return attempts + lease.untaken();
+    }
+
+    /** Whether the first version's work can be all of this. */
+    public boolean isPlain() {
+        return status != Status.CANCELLED && lease.isNone();
+    }
+
+    /** Whether nothing has to happen before it can be claimed. */
+    public boolean isReady() {
+        return lease.notBeforeMillis() == 0 && lease.dependsOn().isEmpty();
+    }
+
+    public WorkItem claimed(String by, long now) {
+        return with(Status.CLAIMED, attempts + 1, Optional.of(by), now, deadline(now, now), outcome, lease);
+    }
+
+    /** The time that it may take counts from here anew. */
+    public WorkItem started(long now) {
+        return with(Status.RUNNING, attempts, claimant, now, deadline(now, now), outcome, lease);
+    }
+
+    /** Its claimant lives. */
+    public WorkItem beaten(byte[] progress, long now) {
+        WorkLease latest = progress == lease.progress() ? lease : lease.withProgress(progress);
+        return with(status, attempts, claimant, changedMillis, deadline(changedMillis, now), outcome, latest);
+    }
+
+    public WorkItem completed(byte[] result, long now) {
+        return lease.cancelled()
+                ? with(Status.CANCELLED, attempts, claimant, now, 0, result, lease.cancelled(true))
+                : with(Status.COMPLETED, attempts, claimant, now, 0, result, lease);
+    }
+
+    /** Back to pending after the pause that was agreed, or failed for good where it has no attempt left. */
+    public WorkItem released(byte[] error, long now) {
+        return released(error, now, attempts < maxAttempts, lease.pauseMillis(attempts));
+    }
+
+    /** @param again whether there is another attempt */
+    public WorkItem released(byte[] error, long now, boolean again, long pauseMillis) {
+        if (lease.cancelled()) {
+            return with(Status.CANCELLED, attempts, claimant, now, 0, error, lease);
+        }
+        return again
+                ? with(
+                        Status.PENDING,
+                        attempts,
+                        claimant,
+                        now,
+                        0,
+                        error,
+                        pauseMillis == 0 ? lease : lease.notBefore(now + pauseMillis))
+                : with(Status.FAILED, attempts, claimant, now, 0, error, lease);
+    }
+
+    /** Back to pending, as if it had not been claimed. */
+    public WorkItem untaken(long now) {
+        return lease.cancelled()
+                ? with(Status.CANCELLED, attempts, claimant, now, 0, outcome, lease)
+                : with(Status.PENDING, attempts - 1, claimant, now, 0, outcome, lease.withUntaken());
+    }
+
+    /** Nobody holds it: it ends; else its claimant is told. */
+    public WorkItem cancelled(long now) {
+        return status.isHeld()
+                ? with(status, attempts, claimant, changedMillis, deadlineMillis, outcome, lease.cancelled(false))
+                : with(Status.CANCELLED, attempts, claimant, now, 0, outcome, lease.cancelled(false));
+    }
+
+    public WorkItem failed(byte[] error, long now) {
+        return with(Status.FAILED, attempts, claimant, now, 0, error, lease);
+    }
+
+    public WorkItem with(WorkLease other) {
+        return with(
+                status,
+                attempts,
+                claimant,
+                changedMillis,
+                deadlineMillis,
+                outcome,
+                other.isNone() ? WorkLease.NONE : other);
+    }
+
+    private long deadline(long since, long now) {
+        long end = since + timeoutMillis;
+        return lease.heartbeatMillis() == 0 ? end : Math.min(end, now + lease.heartbeatMillis());
+    }
+
+    private WorkItem with(
+            Status next,
+            int tries,
+            Optional<String> by,
+            long changed,
+            long deadline,
+            byte[] newOutcome,
+            WorkLease newLease) {
+        return new WorkItem(
+                id,
+                type,
+                config,
+                priority,
+                maxAttempts,
+                timeoutMillis,
+                sequence,
+                createdMillis,
+                next,
+                tries,
+                by,
+                changed,
+                deadline,
+                newOutcome,
+                newLease);
+    }
+
+    /** The same with other documents. */
+    public WorkItem with(byte[] otherConfig, byte[] otherOutcome) {
+        return new WorkItem(
+                id,
+                type,
+                otherConfig,
+                priority,
+                maxAttempts,
+                timeoutMillis,
+                sequence,
+                createdMillis,
+                status,
+                attempts,
+                claimant,
+                changedMillis,
+                deadlineMillis,
+                otherOutcome,
+                lease);
+    }
+
+    /** As the first version knows it: cancelled work has failed there. */
+    WorkItem plain() {
+        Status known = status == Status.CANCELLED ? Status.FAILED : status;
+        return with(known, attempts, claimant, changedMillis, deadlineMillis, outcome, WorkLease.NONE);
+    }
+
+    /** What is plain, as the first version writes it. */
+    public void write(Encoder out) throws IOException {
+        out.text(id)
+                .text(type)
+                .bytes(config)
+                .number(priority)
+                .number(maxAttempts)
+                .number(timeoutMillis);
+        out.number(sequence)
+                .number(createdMillis)
+                .tag(status.ordinal())
+                .number(attempts)
+                .optional(claimant);
+        out.number(changedMillis).number(deadlineMillis).bytes(outcome);
+    }
+
+    public void writeWhole(Encoder out) throws IOException {
+        write(out);
+        lease.write(out);
+    }
+
+    public static WorkItem read(Decoder in) throws IOException {
+        return read(in, Status.FAILED);
+    }
+
+    public static WorkItem readWhole(Decoder in) throws IOException {
+        return read(in, Status.CANCELLED).with(WorkLease.read(in));
+    }
+
+    /** @param last the highest status that there may be */
+    private static WorkItem read(Decoder in, Status last) throws IOException {
+        return new WorkItem(
+                in.text(),
+                in.text(),
+                in.bytes(),
+                in.number(Integer.MAX_VALUE),
+                in.number(Integer.MAX_VALUE),
+                in.number(),
+                in.number(),
+                in.number(),
+                STATUSES.get(in.tag(last.ordinal() + 1, "status")),
+                in.number(Integer.MAX_VALUE),
+                in.optionalText(),
+                in.number(),
+                in.number(),
+                in.bytes(),
+                WorkLease.NONE);
+    }
+}

@@ -1,0 +1,19 @@
+package io.ringrift.agent.state.tables;
+
+import io.ringrift.agent.state.model.WorkItem.Status;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.Map;
+
+/**
+ * How full the replicated state is, as applied on one node.
+ *
+ * @param bytes what takes room until somebody ends or deletes it: what is finished makes room by itself
+ * @param limitBytes where that much is taken nothing new is
+ * @param work how many pieces there are in each status, zeros included
+ */
+public record StateUse(long bytes, long limitBytes, Map<Status, Long> work) {
+    public StateUse {
+        work = Collections.unmodifiableMap(new EnumMap<>(work));
+    }
+}

@@ -1,0 +1,107 @@
+package io.ringrift.agent.state.tables;
+
+import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.codec.TableReader;
+import io.ringrift.agent.state.jobs.JobTable;
+import io.ringrift.agent.state.kv.KeyValues;
+import io.ringrift.agent.state.locks.Locks;
+import io.ringrift.agent.state.model.Budget;
+import io.ringrift.agent.state.model.Job;
+import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.work.WorkQueue;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
+
+/** What users put into the replicated state: what a backup holds and a restore replaces. */
+public final class Tables {
+    private final Budget budget = new Budget();
+    public final KeyValues keys = new KeyValues(budget);
+    public final WorkQueue work = new WorkQueue(budget);
+    public final JobTable jobs = new JobTable(budget);
+    public final Locks locks = new Locks(budget);
+
+    /** Whether a snapshot of the first version can hold all of them. */
+    public boolean isPlain() {
+        return work.isPlain() && locks.isPlain();
+    }
+
+    /** What reads each table into these empty ones, in the order of a snapshot. @param plain as in the first version's */
+    public List<TableReader> rows(boolean plain) {
+        return List.of(keys.rows(), work.rows(plain), jobs.rows(), locks.rows(plain));
+    }
+
+    public void write(Encoder out, boolean plain) throws IOException {
+        keys.write(out);
+        work.write(out, plain);
+        jobs.write(out);
+        locks.write(out, plain);
+    }
+
+    /** Versions, numbers and tokens go on where these ended, and the limit stays. */
+    public void continueFrom(Tables before) {
+        budget.limit(before.limit());
+        keys.continueFrom(before.keys);
+        work.continueFrom(before.work);
+        locks.continueFrom(before.locks);
+    }
+
+    public void advance(long now) {
+        locks.advance(now);
+        work.advance(now);
+        jobs.advance(now);
+    }
+
+    /** Does as entries of that kind say. */
+    public void follow(int kind) {
+        budget.follow(kind);
+    }
+
+    public boolean isNearlyFull() {
+        return budget.isNearlyFull();
+    }
+
+    /** Forgets what was finished first, until the rest has its room. */
+    public void makeRoom() {
+        while (budget.makesRoom() && budget.isCrowded()) {
+            Optional<WorkItem> item = work.oldestFinished();
+            Optional<Job> job = jobs.oldestFinished();
+            boolean isWork = item.isPresent()
+                    && job.filter(other -> other.changedMillis() < item.get().changedMillis())
+                            .isEmpty();
+            if (isWork) {
+                work.remove(item.get());
+            } else {
+                jobs.remove(job.orElseThrow());
+            }
+        }
+    }
+
+    public OptionalLong nextDeadline() {
+        return LongStream.concat(work.nextDeadline().stream(), locks.nextDeadline().stream())
+                .min();
+    }
+
+    public StateUse use() {
+        return new StateUse(budget.unfinished(), budget.limit(), work.counts());
+    }
+
+    /** What everything that is not finished may take from now on. */
+    public void limit(long bytes) {
+        budget.limit(bytes);
+    }
+
+    public long limit() {
+        return budget.limit();
+    }
+
+    public long unfinished() {
+        return budget.unfinished();
+    }
+
+    public long bytes() {
+        return budget.used();
+    }
+}

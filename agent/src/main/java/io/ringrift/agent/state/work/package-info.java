@@ -1,0 +1,2 @@
+/** The work queue. Pure. */
+package io.ringrift.agent.state.work;

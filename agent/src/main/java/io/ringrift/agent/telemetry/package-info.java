@@ -1,0 +1,2 @@
+/** Log lines and metrics. */
+package io.ringrift.agent.telemetry;

@@ -1,0 +1,115 @@
+package io.ringrift.agent.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ringrift.agent.config.AgentConfig.RaftProfile;
+import io.ringrift.agent.membership.Address;
+import io.ringrift.agent.process.FreePorts;
+import io.ringrift.agent.raft.PeerId;
+import io.ringrift.agent.raft.PeerPlan;
+import io.ringrift.agent.ratis.storage.RaftDirectory;
+import io.ringrift.agent.ratis.transport.Sockets;
+import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.StateRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/** Three real peers on real sockets, which have founded a group. */
+public final class RealPeers implements AutoCloseable {
+    public static final Duration PATIENCE = Duration.ofSeconds(30);
+    public static final List<PeerId> VOTERS = List.of(
+            new PeerId("worker-0", "00000001"), new PeerId("worker-1", "00000002"), new PeerId("worker-2", "00000003"));
+
+    public final Map<PeerId, Peer> peers = new LinkedHashMap<>();
+
+    private final Path root;
+    private final Function<PeerId, LongSupplier> clocks;
+    private final Map<PeerId, Address> addresses = new HashMap<>();
+    private long epoch;
+
+    /** @param clocks the wall clock of each */
+    public RealPeers(Path root, Function<PeerId, LongSupplier> clocks) throws IOException {
+        this.root = root;
+        this.clocks = clocks;
+        List<Integer> ports = FreePorts.take(VOTERS.size());
+        VOTERS.forEach(voter -> addresses.put(voter, new Address("127.0.0.1", ports.get(VOTERS.indexOf(voter)))));
+        for (PeerId voter : VOTERS) {
+            RaftDirectory directory = directory(voter);
+            directory.begin(directory.open(), plan(voter, PeerPlan.Way.FOUND));
+            peers.put(voter, peer(voter, PeerPlan.Way.FOUND));
+        }
+    }
+
+    /** Starts one. */
+    public Peer peer(PeerId voter, PeerPlan.Way way) throws IOException {
+        return start(plan(voter, way));
+    }
+
+    public Peer start(PeerPlan plan) throws IOException {
+        PeerId voter = plan.self();
+        return new RatisPeer(
+                plan,
+                new RatisPeer.Place(
+                        directory(voter),
+                        "127.0.0.1",
+                        addresses.get(voter).port(),
+                        Sockets.plain(),
+                        new EntryClock(clocks.apply(voter), System::nanoTime)),
+                addresses,
+                () -> {},
+                why -> {});
+    }
+
+    private static PeerPlan plan(PeerId voter, PeerPlan.Way way) {
+        // Tests share their cores with others: no leader is taken away because it had to wait for one.
+        return new PeerPlan(voter, 1, VOTERS, way, RaftProfile.THROTTLED);
+    }
+
+    public PeerId awaitLeader() {
+        return await().atMost(PATIENCE)
+                .until(
+                        () -> peers.entrySet().stream()
+                                .filter(peer -> peer.getValue().report().leads())
+                                .map(Map.Entry::getKey)
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    /** Begins an epoch and has this command applied under it. */
+    public void write(PeerId leader, Command command) throws Exception {
+        Peer peer = peers.get(leader);
+        epoch += 2;
+        peer.propose(ReplicatedState.begin(epoch, leader.nodeId()))
+                .toCompletableFuture()
+                .get(30, TimeUnit.SECONDS);
+        byte[] entry = ReplicatedState.batch(
+                epoch, peer.clock().millis(), List.of(StateRequest.of(command).encode()));
+        assertThat(peer.propose(entry)
+                        .toCompletableFuture()
+                        .get(30, TimeUnit.SECONDS)
+                        .accepted())
+                .isTrue();
+    }
+
+    @Override
+    public void close() {
+        peers.values().forEach(Peer::close);
+    }
+
+    public RaftDirectory directory(PeerId voter) {
+        return new RaftDirectory(root.resolve(voter.toString()), "test", voter.nodeId(), new Random(1));
+    }
+}

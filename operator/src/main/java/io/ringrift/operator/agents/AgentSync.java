@@ -1,0 +1,305 @@
+package io.ringrift.operator.agents;
+
+import io.javaoperatorsdk.operator.processing.event.Event;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import io.javaoperatorsdk.operator.processing.event.source.AbstractEventSource;
+import io.javaoperatorsdk.operator.processing.event.source.ResourceEventAware;
+import io.ringrift.operator.api.ReplicatedStateStatus;
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.observation.AgentFigures;
+import io.ringrift.operator.observation.AgentReply;
+import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.RaftStanding;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * The agents as a source of events: asks every agent of every cluster for its status, off the reconciler's threads, and
+ * wakes the reconciler when something that matters has changed. May be called from any thread.
+ */
+public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCluster>
+        implements ResourceEventAware<RingRiftCluster> {
+    /** Where there are many, so many agents of clusters at rest are asked in a second, and so many of those where something happens. */
+    private static final int MOST_RESTING = 8;
+
+    private static final int MOST_STIRRING = 20;
+
+    /** So many agents' events are followed in all, and of each cluster one at least. */
+    private static final int MOST_FOLLOWED = 150;
+
+    private static final int MOST_FOLLOWED_OF_CLUSTER = 3;
+
+    /** Agents change together; one look at all of them is cheaper than one for each. */
+    private static final long GATHER_MILLIS = 50;
+
+    private static final long TICK_MILLIS = 100;
+
+    private static final Duration SHORTEST_REST = Duration.ofMinutes(2);
+    private static final Duration REST_PER_CLUSTER = Duration.ofMillis(900);
+
+    private static final long BEGAN = System.nanoTime();
+
+    private final Vertx vertx;
+    private final Context loop;
+    private final long tickMillis;
+    private final PollRounds pollRounds;
+    private final AgentConnections connections;
+    private final RequestGates requestGates = RequestGates.open();
+    private final Map<ResourceID, ClusterSync> clusters = new HashMap<>();
+    private final Set<ResourceID> waking = new HashSet<>();
+    private final Map<ResourceID, Map<String, AgentReply>> latest = new ConcurrentHashMap<>();
+    /** By member, as they come in. */
+    private final Map<ResourceID, Map<String, AgentFigures>> figures = new ConcurrentHashMap<>();
+
+    private final Map<ResourceID, String> written = new ConcurrentHashMap<>();
+
+    private long timer = -1;
+
+    /** @param period between two looks at the same agent, as long as there are few */
+    public AgentSync(Vertx vertx, Duration period) {
+        super(AgentReport.class, "agents");
+        this.vertx = vertx;
+        this.loop = vertx.getOrCreateContext();
+        this.connections = AgentConnections.open(vertx);
+        this.pollRounds = new PollRounds(period, MOST_RESTING, MOST_STIRRING);
+        this.tickMillis = Math.clamp(period.toMillis() / 10, 1, TICK_MILLIS);
+    }
+
+    @Override
+    public void start() {
+        super.start();
+        loop.runOnContext(now -> timer = vertx.setPeriodic(tickMillis, tick -> tick(now())));
+    }
+
+    private void tick(Duration now) {
+        // A cluster that is looked at closely has more agents followed than its share of a quiet hour.
+        pollRounds.settle(now).forEach(cluster -> clusters.get(cluster).followSoon());
+        pollRounds.next(now).forEach(agent -> clusters.get(agent.cluster()).turn(agent.member()));
+    }
+
+    @Override
+    public void stop() {
+        loop.runOnContext(now -> {
+            vertx.cancelTimer(timer);
+            clusters.values().forEach(ClusterSync::close);
+            clusters.clear();
+            connections.close();
+        });
+        super.stop();
+    }
+
+    /**
+     * Says who the agents of a cluster are and what they are to run.
+     *
+     * @param authority PEM of the CA that their certificates chain to; empty: they speak plain HTTP
+     * @param wanted by member: is pushed to it if it runs another
+     */
+    public void follow(
+            ResourceID cluster,
+            List<AgentEndpoint> endpoints,
+            Optional<String> authority,
+            Map<String, AgentDocument> wanted) {
+        loop.runOnContext(now -> {
+            ClusterSync sync = clusters.computeIfAbsent(cluster, this::newSync);
+            pollRounds.follow(
+                    cluster, endpoints.stream().map(AgentEndpoint::member).collect(Collectors.toSet()));
+            sync.follow(endpoints, authority, wanted);
+            if (!latest.containsKey(cluster)) {
+                publish(cluster, this::wakeSoon);
+            }
+        });
+    }
+
+    /**
+     * Says whether a change is under way that is judged by what the agents of a cluster say: then they are asked often, however many clusters there are.
+     * Does nothing where the cluster is not followed yet.
+     */
+    public void underWay(ResourceID cluster, boolean underWay) {
+        loop.runOnContext(now -> pollRounds.underWay(cluster, underWay));
+    }
+
+    /** Asks that cluster's agents before others that were not asked yet: an operator that starts needs minutes for a thousand clusters. */
+    public void prefer(ResourceID cluster) {
+        loop.runOnContext(now -> requestGates.unknown().prefer(name(cluster)));
+    }
+
+    /** How long a cluster where nothing happens need not be looked at: the more there are, the longer, so that all together cost the same. */
+    public Duration rest() {
+        Duration turns = REST_PER_CLUSTER.multipliedBy(latest.size());
+        return turns.compareTo(SHORTEST_REST) < 0 ? SHORTEST_REST : turns;
+    }
+
+    /** What the agents said last; empty until each of them has been asked once, so that nobody is taken for silent before. */
+    public Optional<Map<String, AgentReply>> replies(ResourceID cluster) {
+        return Optional.ofNullable(latest.get(cluster));
+    }
+
+    /** The Raft group that holds state by an agent's event, until the resource's status names it: by then that agent and all others may be gone. */
+    public Optional<String> written(RingRiftCluster cluster) {
+        ReplicatedStateStatus recorded = cluster.knownStatus().replicatedState();
+        return Optional.ofNullable(written.computeIfPresent(
+                ResourceID.fromResource(cluster),
+                (id, group) -> recorded != null && recorded.names(group) ? null : group));
+    }
+
+    /** What the agents said last of what decides nothing; of those alone that answered. */
+    public Collection<AgentFigures> figures(ResourceID cluster) {
+        return figures.getOrDefault(cluster, Map.of()).values();
+    }
+
+    /** Asks one agent where its Raft peer is. Fails with an {@link AgentException}. */
+    public CompletionStage<RaftStanding> raft(ResourceID cluster, String member) {
+        return onLoop(cluster, sync -> sync.raft(member));
+    }
+
+    /** Has an agent hand Raft's leadership over. Fails with an {@link AgentException}. */
+    public CompletionStage<Void> handOver(ResourceID cluster, String leader, String successor) {
+        return onLoop(cluster, sync -> sync.handOver(leader, successor));
+    }
+
+    /** Has an agent whose pod is on its way out hand leadership over. Fails with an {@link AgentException}. */
+    public CompletionStage<Void> drain(ResourceID cluster, AgentEndpoint leaving) {
+        return onLoop(cluster, sync -> sync.drain(leaving));
+    }
+
+    private <T> CompletionStage<T> onLoop(ResourceID cluster, Function<ClusterSync, Future<T>> request) {
+        Promise<T> answer = Promise.promise();
+        loop.runOnContext(now -> {
+            ClusterSync sync = clusters.get(cluster);
+            if (sync == null) {
+                answer.fail(new AgentException("is not known"));
+            } else {
+                request.apply(sync).onComplete(answer);
+            }
+        });
+        return answer.future().toCompletionStage();
+    }
+
+    @Override
+    public void onResourceDeleted(RingRiftCluster resource) {
+        ResourceID cluster = ResourceID.fromResource(resource);
+        loop.runOnContext(now -> {
+            ClusterSync sync = clusters.remove(cluster);
+            if (sync != null) {
+                sync.close();
+            }
+            latest.remove(cluster);
+            figures.remove(cluster);
+            written.remove(cluster);
+            pollRounds.forget(cluster);
+        });
+    }
+
+    @Override
+    public Set<AgentReport> getSecondaryResources(RingRiftCluster primary) {
+        return Set.of();
+    }
+
+    private static Duration now() {
+        return Duration.ofNanos(System.nanoTime() - BEGAN);
+    }
+
+    private static String name(ResourceID cluster) {
+        return cluster.getNamespace().orElse("") + "/" + cluster.getName();
+    }
+
+    private ClusterSync newSync(ResourceID cluster) {
+        Map<String, AgentFigures> told = new ConcurrentHashMap<>();
+        figures.put(cluster, told);
+        return new ClusterSync(name(cluster), vertx, connections, requestGates, new Attention(cluster), told);
+    }
+
+    private final class Attention implements ClusterSync.Attention {
+        private final ResourceID cluster;
+
+        private Attention(ResourceID cluster) {
+            this.cluster = cluster;
+        }
+
+        @Override
+        public void changed() {
+            publish(cluster, AgentSync.this::wakeSoon);
+        }
+
+        @Override
+        public void progressed() {
+            publish(cluster, nobody -> {});
+        }
+
+        @Override
+        public void led() {
+            // Somebody may be waiting for the next leader.
+            publish(cluster, AgentSync.this::wake);
+        }
+
+        @Override
+        public void written(String group) {
+            written.put(cluster, group);
+            wake(cluster);
+        }
+
+        @Override
+        public void stirred() {
+            pollRounds.stir(cluster, now());
+        }
+
+        @Override
+        public void asked(String member) {
+            pollRounds.asked(cluster, member);
+        }
+
+        @Override
+        public boolean isClose() {
+            return pollRounds.isClose(cluster);
+        }
+
+        @Override
+        public int mostFollowed() {
+            int sharing = isClose() ? pollRounds.closeClusters() : pollRounds.clusters();
+            return Math.clamp(MOST_FOLLOWED / Math.max(1, sharing), 1, MOST_FOLLOWED_OF_CLUSTER);
+        }
+
+        @Override
+        public boolean keepsConnections() {
+            return pollRounds.keepsConnections(cluster);
+        }
+    }
+
+    private void publish(ResourceID cluster, Consumer<ResourceID> waking) {
+        ClusterSync sync = clusters.get(cluster);
+        if (sync != null && sync.complete()) {
+            latest.put(cluster, sync.replies());
+            waking.accept(cluster);
+        }
+    }
+
+    private void wakeSoon(ResourceID cluster) {
+        if (waking.add(cluster)) {
+            vertx.setTimer(GATHER_MILLIS, due -> {
+                waking.remove(cluster);
+                wake(cluster);
+            });
+        }
+    }
+
+    private void wake(ResourceID cluster) {
+        if (isRunning()) {
+            getEventHandler().handleEvent(new Event(cluster));
+        }
+    }
+}

@@ -1,0 +1,478 @@
+package io.ringrift.operator.agents;
+
+import io.ringrift.operator.logging.LoggerNames;
+import io.ringrift.operator.observation.AgentFigures;
+import io.ringrift.operator.observation.AgentReply;
+import io.ringrift.operator.observation.AgentReply.Reported;
+import io.ringrift.operator.observation.AgentReply.Silent;
+import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.RaftStanding;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Keeps in touch with the agents of one cluster: asks each for its status when its turn comes or something has happened, and hands the wanted
+ * configuration to every one that runs another. Lives on one event loop; everything is called there.
+ */
+final class ClusterSync {
+    private static final System.Logger LOG = System.getLogger(LoggerNames.CLUSTER_SYNC);
+
+    /** One lost packet is no silence. */
+    private static final int MISSES_UNTIL_SILENT = 2;
+
+    /** One that did not answer is asked again after so long, and after twice as long each time that it does not. */
+    private static final long ASK_AGAIN_MILLIS = 1_000;
+
+    private static final int MOST_DOUBLED = 6;
+
+    private static final long LOOK_AT_REFUSAL_MILLIS = 2_000;
+
+    /** What an agent said so short a while ago it need not be asked again when its events begin, which tell it once more. */
+    private static final long FRESH_NANOS = 1_000_000_000;
+
+    /** Events come together; one answer tells of all of them. A leader is waited for, the rest comes in crowds. */
+    private static final long GATHER_LEADER_MILLIS = 25;
+
+    private static final long GATHER_MILLIS = 250;
+
+    private final String cluster;
+    private final Vertx vertx;
+    private final AgentConnections connections;
+    private final RequestGates requestGates;
+    private final Attention attention;
+
+    private final Map<String, AgentReply> replies = new HashMap<>();
+    /** Read by other threads. */
+    private final Map<String, AgentFigures> figures;
+
+    private final Map<String, Long> heard = new HashMap<>();
+    private final Map<String, Integer> misses = new HashMap<>();
+    private final Map<String, Integer> failedPushes = new HashMap<>();
+    private final Set<String> asking = new HashSet<>();
+    private final Set<String> telling = new HashSet<>();
+    /** Were told while an answer was on its way, which may be from before that. */
+    private final Set<String> overtaken = new HashSet<>();
+
+    private final Set<Hurry> hurried = new HashSet<>();
+    private final FollowedAgents followed;
+    private final Views views = new Views();
+
+    private Map<String, AgentEndpoint> endpoints = Map.of();
+    private Map<String, AgentDocument> wanted = Map.of();
+    private Optional<String> authority = Optional.empty();
+    private AgentClient client;
+    private boolean following;
+
+    private record Hurry(String member, long gatherMillis) {}
+
+    /** Who looks after all clusters: hears of this one, and says how much it may cost. */
+    interface Attention {
+        /** A reply has changed. */
+        void changed();
+
+        /** Only Raft's log has grown. */
+        void progressed();
+
+        /** One tells of a new leader. */
+        void led();
+
+        /** One tells that this Raft group holds replicated state. */
+        void written(String group);
+
+        /** Something has happened that agents may soon have more to say about. */
+        void stirred();
+
+        /** That agent was asked out of turn. */
+        void asked(String member);
+
+        /** Whether the cluster is looked at closely, because something happens there. */
+        boolean isClose();
+
+        /** How many agents' events may be followed. */
+        int mostFollowed();
+
+        /** Whether connections stay open between requests. */
+        boolean keepsConnections();
+    }
+
+    /**
+     * @param cluster its name, for the log and the gates
+     * @param figures gets what each member's agent says of itself, and loses it with the agent's last word
+     */
+    ClusterSync(
+            String cluster,
+            Vertx vertx,
+            AgentConnections connections,
+            RequestGates requestGates,
+            Attention attention,
+            Map<String, AgentFigures> figures) {
+        this.cluster = cluster;
+        this.vertx = vertx;
+        this.connections = connections;
+        this.requestGates = requestGates;
+        this.attention = attention;
+        this.figures = figures;
+        this.client = new AgentClient(connections, authority, attention::keepsConnections);
+        this.followed = new FollowedAgents(vertx, cluster, requestGates.answering(), new Events());
+    }
+
+    /** From now on these agents, and a configuration for each. Whoever is new is asked at once; a new configuration is pushed at once. */
+    void follow(List<AgentEndpoint> now, Optional<String> nowAuthority, Map<String, AgentDocument> nowWanted) {
+        Map<String, AgentEndpoint> next = new HashMap<>();
+        now.forEach(endpoint -> next.put(endpoint.member(), endpoint));
+        if (!authority.equals(nowAuthority)) {
+            client.close();
+            authority = nowAuthority;
+            client = new AgentClient(connections, authority, attention::keepsConnections);
+        }
+        boolean gone = replies.keySet().removeIf(member -> !sameAgent(next, member));
+        figures.keySet().retainAll(replies.keySet());
+        heard.keySet().retainAll(replies.keySet());
+        misses.keySet().retainAll(replies.keySet());
+        failedPushes.keySet().retainAll(replies.keySet());
+        boolean other = !nowWanted.equals(wanted);
+        if (other || !next.equals(endpoints)) {
+            attention.stirred();
+        }
+        endpoints = Map.copyOf(next);
+        followed.retain(endpoints.keySet());
+        wanted = other ? Map.copyOf(nowWanted) : wanted;
+        endpoints.values().forEach(endpoint -> {
+            if (!replies.containsKey(endpoint.member())) {
+                ask(endpoint);
+            } else if (other) {
+                tell(endpoint);
+            }
+        });
+        followSoon();
+        if (gone) {
+            attention.changed();
+        }
+    }
+
+    /** It is that agent's turn to be asked. */
+    void turn(String member) {
+        AgentEndpoint endpoint = endpoints.get(member);
+        if (endpoint != null) {
+            ask(endpoint);
+            if (followed.count() != Math.min(attention.mostFollowed(), endpoints.size())) {
+                followEvents();
+            }
+        }
+    }
+
+    /** Whether everybody has been asked at least once. */
+    boolean complete() {
+        return replies.keySet().containsAll(endpoints.keySet());
+    }
+
+    Map<String, AgentReply> replies() {
+        return Map.copyOf(replies);
+    }
+
+    /** Asks that member where its Raft peer is. Fails with an {@link AgentException}. */
+    Future<RaftStanding> raft(String member) {
+        return reach(member, client::raft);
+    }
+
+    /** Has that member hand Raft's leadership over. Fails with an {@link AgentException}. */
+    Future<Void> handOver(String member, String successor) {
+        AgentDocument document = wanted.get(member);
+        return document == null
+                ? Future.failedFuture(new AgentException("is not known yet"))
+                : reach(member, endpoint -> client.handOver(endpoint, document.token(), successor));
+    }
+
+    /** Has that agent, which need not be one of those that are asked any more, hand leadership over. Fails with an {@link AgentException}. */
+    Future<Void> drain(AgentEndpoint leaving) {
+        AgentDocument document = wanted.get(leaving.member());
+        return document == null
+                ? Future.failedFuture(new AgentException("is not known yet"))
+                : client.drain(leaving, document.token());
+    }
+
+    void close() {
+        endpoints = Map.of();
+        followEvents();
+        client.close();
+    }
+
+    /** One that did not answer the last times is not waited for: whoever asks has a thread that other clusters need. */
+    private <T> Future<T> reach(String member, Function<AgentEndpoint, Future<T>> request) {
+        AgentEndpoint endpoint = endpoints.get(member);
+        if (endpoint == null) {
+            return Future.failedFuture(new AgentException("has no address"));
+        }
+        return replies.get(member) instanceof Silent(String reason)
+                ? Future.failedFuture(new AgentException(reason))
+                : request.apply(endpoint);
+    }
+
+    private boolean sameAgent(Map<String, AgentEndpoint> next, String member) {
+        return endpoints.containsKey(member) && endpoints.get(member).equals(next.get(member));
+    }
+
+    // ---- events
+
+    /** Looks anew whose events to follow. Agents change together; one look at all of them is cheaper than one for each. */
+    void followSoon() {
+        if (!following) {
+            following = true;
+            vertx.setTimer(GATHER_LEADER_MILLIS, due -> {
+                following = false;
+                followEvents();
+            });
+        }
+    }
+
+    private void followEvents() {
+        followed.follow(toFollow(attention.mostFollowed()), client);
+    }
+
+    /**
+     * The leader, who knows it first when it ends, and some that outlive it; where there is to be one alone, one that outlives it. Of those first voters, who
+     * tell of the first write, then one that is followed already, then whoever answers, in order of names.
+     */
+    private List<AgentEndpoint> toFollow(int most) {
+        boolean leaderFirst = most > 1;
+        return endpoints.values().stream()
+                .filter(endpoint ->
+                        replies.get(endpoint.member()) instanceof Reported && !followed.isLeft(endpoint.member()))
+                .sorted(Comparator.comparing((AgentEndpoint endpoint) -> isLeader(endpoint.member()) != leaderFirst)
+                        .thenComparing(endpoint -> !hasLog(endpoint.member()))
+                        .thenComparing(endpoint -> !followed.isFollowed(endpoint.member()))
+                        .thenComparing(AgentEndpoint::member))
+                .limit(most)
+                .toList();
+    }
+
+    private boolean hasLog(String member) {
+        return replies.get(member) instanceof Reported(AgentReport report)
+                && report.raft().flatMap(AgentReport.RaftPeer::group).isPresent();
+    }
+
+    private boolean isLeader(String member) {
+        return replies.get(member) instanceof Reported(AgentReport report)
+                && report.leader().equals(Optional.of(member));
+    }
+
+    private final class Events implements FollowedAgents.Listener {
+        @Override
+        public void happened(String member, String name, String data) {
+            if (LeaderEvent.NAME.equals(name)) {
+                LeaderEvent.read(data).ifPresent(elected -> note(member, elected));
+            } else if (StateEvent.NAME.equals(name)) {
+                StateEvent.read(data).map(StateEvent::group).ifPresent(attention::written);
+            } else if (MemberEvent.NAME.equals(name)) {
+                MemberEvent.read(data).filter(this::isNews).ifPresent(other -> hurry(other.member(), GATHER_MILLIS));
+            }
+            boolean known =
+                    followed.isOpening(member) && System.nanoTime() - heard.getOrDefault(member, 0L) < FRESH_NANOS;
+            if (!known) {
+                hurry(member, LeaderEvent.NAME.equals(name) ? GATHER_LEADER_MILLIS : GATHER_MILLIS);
+            }
+        }
+
+        /** Whether it contradicts what that member said itself, or did not say. */
+        private boolean isNews(MemberEvent event) {
+            return event.alive()
+                    ? replies.get(event.member()) instanceof Silent
+                    : replies.get(event.member()) instanceof Reported;
+        }
+
+        @Override
+        public void lost(String member) {
+            attention.stirred();
+            hurry(member, GATHER_LEADER_MILLIS);
+            followEvents();
+        }
+
+        @Override
+        public void free() {
+            followEvents();
+        }
+    }
+
+    /** Of a new leader whoever waits for one hears at once, by the first who tells of it; the rest of the status comes when it is asked. */
+    private void note(String member, LeaderEvent elected) {
+        if (!(replies.get(member) instanceof Reported(AgentReport report))) {
+            return;
+        }
+        boolean first = replies.values().stream()
+                .noneMatch(reply -> reply instanceof Reported(AgentReport known)
+                        && known.epoch() >= elected.epoch()
+                        && known.leader().isPresent());
+        Reported told = new Reported(elected.in(report));
+        if (first) {
+            replies.put(member, told);
+            attention.stirred();
+            attention.led();
+        } else {
+            put(member, told);
+        }
+    }
+
+    /** Something has happened there: asks it at once, or as soon as an answer that may be older has come. */
+    private void hurry(String member, long gatherMillis) {
+        Hurry hurry = new Hurry(member, gatherMillis);
+        if (!hurried.add(hurry)) {
+            return;
+        }
+        vertx.setTimer(gatherMillis, due -> {
+            hurried.remove(hurry);
+            if (asking.contains(member)) {
+                hurry(member, gatherMillis);
+            } else if (endpoints.containsKey(member)) {
+                attention.asked(member);
+                ask(endpoints.get(member));
+            }
+        });
+    }
+
+    // ---- asking and telling
+
+    private void ask(AgentEndpoint endpoint) {
+        if (!asking.add(endpoint.member())) {
+            return;
+        }
+        AgentClient asked = client;
+        requestGates
+                .of(replies.get(endpoint.member()))
+                .pass(cluster, () -> asked.status(endpoint))
+                .onComplete(result -> {
+                    asking.remove(endpoint.member());
+                    boolean stale = overtaken.remove(endpoint.member());
+                    if (!endpoint.equals(endpoints.get(endpoint.member()))) {
+                        return;
+                    }
+                    if (stale) {
+                        // Taken for what the agent runs, it would have the document pushed again.
+                        ask(endpoint);
+                    } else if (result.succeeded()) {
+                        heard(endpoint, result.result());
+                    } else {
+                        missed(endpoint, result.cause());
+                    }
+                });
+    }
+
+    private void heard(AgentEndpoint endpoint, StatusDocument.Answer answer) {
+        String nodeId = answer.report().nodeId();
+        if (!nodeId.equals(endpoint.member())) {
+            put(endpoint.member(), new Silent("another agent, " + nodeId + ", answers at its address"));
+            return;
+        }
+        figures.put(endpoint.member(), answer.figures());
+        misses.remove(endpoint.member());
+        heard.put(endpoint.member(), System.nanoTime());
+        AgentReport report = views.shared(answer.report());
+        boolean news =
+                report.refused().isPresent() && !refused(endpoint.member()).equals(report.refused());
+        put(endpoint.member(), new Reported(report));
+        if (news) {
+            // An agent forgets what it refused when it takes something else: let that be seen first.
+            hurry(endpoint.member(), LOOK_AT_REFUSAL_MILLIS);
+        } else {
+            tell(endpoint);
+        }
+    }
+
+    private Optional<AgentReport.Refusal> refused(String member) {
+        return replies.get(member) instanceof Reported reported
+                ? reported.report().refused()
+                : Optional.empty();
+    }
+
+    private void missed(AgentEndpoint endpoint, Throwable cause) {
+        int count = misses.merge(endpoint.member(), 1, Integer::sum);
+        if (count >= MISSES_UNTIL_SILENT || !replies.containsKey(endpoint.member())) {
+            figures.remove(endpoint.member());
+            put(endpoint.member(), new Silent(cause.getMessage()));
+        }
+        hurry(endpoint.member(), again(count));
+    }
+
+    private static long again(int failures) {
+        return ASK_AGAIN_MILLIS << Math.min(failures - 1, MOST_DOUBLED);
+    }
+
+    private void put(String member, AgentReply reply) {
+        AgentReply before = replies.get(member);
+        // What was published stays in memory: an equal one beside it would take as much again.
+        if (reply.equals(before)) {
+            return;
+        }
+        replies.put(member, reply);
+        followSoon();
+        if (!attention.isClose() && sameButForProgress(before, reply)) {
+            attention.progressed();
+        } else {
+            attention.changed();
+        }
+    }
+
+    /** Raft's log grows whenever somebody writes: nobody needs to hear of it while nothing else happens. */
+    private static boolean sameButForProgress(AgentReply before, AgentReply now) {
+        return before instanceof Reported(AgentReport known)
+                && now instanceof Reported(AgentReport report)
+                && known.withoutProgress().equals(report.withoutProgress());
+    }
+
+    private void tell(AgentEndpoint endpoint) {
+        AgentDocument document = wanted.get(endpoint.member());
+        if (document == null || !needs(replies.get(endpoint.member()), document) || !telling.add(endpoint.member())) {
+            return;
+        }
+        AgentClient told = client;
+        requestGates
+                .of(replies.get(endpoint.member()))
+                .pass(cluster, () -> told.push(endpoint, document))
+                .onComplete(result -> {
+                    telling.remove(endpoint.member());
+                    if (asking.contains(endpoint.member())) {
+                        overtaken.add(endpoint.member());
+                    }
+                    if (result.failed()) {
+                        notReached(endpoint, document, result.cause());
+                    } else if (endpoint.equals(endpoints.get(endpoint.member()))) {
+                        failedPushes.remove(endpoint.member());
+                        ask(endpoint);
+                    }
+                });
+    }
+
+    private void notReached(AgentEndpoint endpoint, AgentDocument document, Throwable cause) {
+        long wait = again(failedPushes.merge(endpoint.member(), 1, Integer::sum));
+        LOG.log(
+                System.Logger.Level.INFO,
+                "{0}: configuration {1} did not reach {2}, tried again in {3} s at the latest: {4}",
+                cluster,
+                document.generation(),
+                endpoint.member(),
+                wait / 1_000,
+                cause.getMessage());
+        hurry(endpoint.member(), wait);
+    }
+
+    /**
+     * A document that it refused is not pushed again: it would be refused again. One that is older than what it runs would be
+     * refused too, and its refusal taken for trouble by the operator that works after this one.
+     */
+    private static boolean needs(AgentReply reply, AgentDocument document) {
+        return document.isPushed()
+                && reply instanceof Reported reported
+                && reported.report().isBehind(document.generation())
+                && reported.report()
+                        .refused()
+                        .filter(refusal -> refusal.generation().orElse(-1) == document.generation())
+                        .isEmpty();
+    }
+}

@@ -1,0 +1,251 @@
+package io.ringrift.operator.agents;
+
+import io.ringrift.operator.observation.AgentFigures;
+import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.AgentReport.AgentModes;
+import io.ringrift.operator.observation.AgentReport.RaftPeer;
+import io.ringrift.operator.observation.AgentReport.Refusal;
+import io.ringrift.operator.observation.RaftStanding;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Reads an agent's {@code GET /status}. What an agent of another version leaves out or adds does no harm. */
+final class StatusDocument {
+    private static final int MOST_PROBLEMS = 20;
+    private static final int LONGEST_PROBLEM = 500;
+    private static final int MOST_VOTERS = 100;
+    private static final long COARSE = 1_000;
+    private static final String STATE_BYTES = "ringrift_state_bytes ";
+    private static final Pattern ZERO = Pattern.compile("0+(\\.0+)?");
+
+    /** Far more than versions of a log's entries come to. */
+    private static final int MOST_FEATURES = 32;
+
+    /** What of a status decides something, and what is only shown. */
+    record Answer(AgentReport report, AgentFigures figures) {
+        Answer with(AgentReport other) {
+            return new Answer(other, figures);
+        }
+    }
+
+    private StatusDocument() {}
+
+    /**
+     * @param body JSON
+     * @throws IllegalArgumentException if it is not such a document
+     */
+    static Answer read(String body) {
+        try {
+            JsonObject status = new JsonObject(body);
+            return new Answer(report(status), figures(status));
+        } catch (DecodeException | ClassCastException e) {
+            throw new IllegalArgumentException("the agent's status is not what agents send: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Reads an agent's {@code GET /raft/status}.
+     *
+     * @throws IllegalArgumentException if it is not such a document
+     */
+    static RaftStanding raft(String body) {
+        try {
+            JsonObject status = new JsonObject(body);
+            return new RaftStanding(
+                    status.getString("role", "none"),
+                    number(status, "commit_index"),
+                    number(status, "applied_index"),
+                    array(status, "voters").stream().map(String::valueOf).collect(Collectors.toUnmodifiableSet()));
+        } catch (DecodeException | ClassCastException e) {
+            throw new IllegalArgumentException("the agent's Raft status is not what agents send: " + e.getMessage(), e);
+        }
+    }
+
+    private static AgentReport report(JsonObject status) {
+        JsonObject swimRaft = object(status, "swim_raft");
+        JsonObject swim = object(swimRaft, "swim");
+        JsonObject raft = object(swimRaft, "raft");
+        JsonObject hybrid = object(swimRaft, "hybrid_status");
+        JsonObject leader = object(status, "leader");
+        JsonObject config = object(status, "config");
+        String nodeId = shared(status.getString("node_id"));
+        if (nodeId == null) {
+            throw new IllegalArgumentException("the agent's status names no node_id");
+        }
+        return new AgentReport(
+                nodeId,
+                number(config, "generation"),
+                Optional.ofNullable(config.getJsonObject("refused")).map(StatusDocument::refusal),
+                new AgentModes(
+                        swim.getBoolean("enabled", false),
+                        shared(swimRaft.getString("membership_mode", "")),
+                        raft.getBoolean("enabled", false),
+                        shared(swimRaft.getString("consensus_mode", ""))),
+                hybrid.getBoolean("swim_fallback_active", false),
+                hybrid.getBoolean("raft_fallback_active", false),
+                Optional.ofNullable(shared(leader.getString("id"))),
+                leader.getLong("epoch", 0L),
+                Optional.ofNullable(shared(leader.getString("source"))),
+                raft.getBoolean("enabled", false) ? Optional.of(raft(raft)) : Optional.empty(),
+                fallbacks(status, swimRaft),
+                shared(status.getString("view_hash", "")),
+                view(nodeId, status),
+                array(status, "reads").stream()
+                        .limit(MOST_FEATURES)
+                        .map(String::valueOf)
+                        .map(StatusDocument::shorten)
+                        .map(StatusDocument::shared)
+                        .collect(Collectors.toUnmodifiableSet()));
+    }
+
+    private static AgentFigures figures(JsonObject status) {
+        JsonObject raft = object(object(status, "swim_raft"), "raft");
+        long applied = number(raft, "applied_index").orElse(0);
+        return new AgentFigures(
+                Optional.ofNullable(raft.getJsonObject("disk"))
+                        .map(disk -> new AgentFigures.Disk(
+                                disk.getString("room", ""),
+                                disk.getLong("free_bytes", 0L),
+                                disk.getLong("used_bytes", 0L))),
+                Optional.ofNullable(status.getJsonObject("replicated_state")).map(state -> state(state, applied)),
+                Optional.ofNullable(status.getString("certificate_not_after")).flatMap(StatusDocument::instant));
+    }
+
+    private static AgentFigures.State state(JsonObject state, long applied) {
+        JsonObject work = object(state, "work");
+        return new AgentFigures.State(
+                applied,
+                state.getLong("bytes", 0L),
+                state.getLong("limit_bytes", 0L),
+                work.fieldNames().stream()
+                        .limit(MOST_FEATURES)
+                        .collect(Collectors.toMap(name -> name, name -> work.getLong(name, 0L))));
+    }
+
+    private static Optional<Instant> instant(String text) {
+        try {
+            return Optional.of(Instant.parse(text));
+        } catch (DateTimeParseException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static RaftPeer raft(JsonObject raft) {
+        return new RaftPeer(
+                raft.getBoolean("available", false),
+                Optional.ofNullable(raft.getString("message")).map(StatusDocument::shorten),
+                Optional.ofNullable(shared(raft.getString("leader"))),
+                raft.getLong("term", 0L),
+                array(raft, "voters").stream()
+                        .limit(MOST_VOTERS)
+                        .map(String::valueOf)
+                        .map(StatusDocument::shared)
+                        .collect(Collectors.toUnmodifiableSet()),
+                coarse(number(raft, "commit_index")),
+                coarse(number(raft, "applied_index")),
+                raft.getBoolean("data_lost", false),
+                Optional.ofNullable(raft.getString("group")).map(StatusDocument::shorten),
+                raft.getBoolean("holds_state", false),
+                Long.highestOneBit(number(raft, "commit_index").orElse(0)),
+                Optional.of(object(raft, "lost_state"))
+                        .filter(lost -> lost.getString("since") == null)
+                        .map(lost -> lost.getString("group"))
+                        .map(StatusDocument::shorten),
+                Optional.ofNullable(raft.getJsonObject("recovered"))
+                        .map(StatusDocument::recovered)
+                        .map(StatusDocument::shorten),
+                Optional.ofNullable(object(raft, "disk").getString("room")).map(StatusDocument::shorten));
+    }
+
+    private static String recovered(JsonObject from) {
+        String time = from.getString("time");
+        return "the log of " + from.getString("node") + ", which ends with entry " + from.getLong("index") + " of term "
+                + from.getLong("term") + (time == null ? "" : ", of " + time);
+    }
+
+    /** Whether what {@code GET /metrics} shows of an agent's replicated state is more than nothing. */
+    static boolean holdsState(String metrics) {
+        return metrics.lines()
+                .filter(line -> line.startsWith(STATE_BYTES))
+                .anyMatch(line ->
+                        !ZERO.matcher(line.substring(STATE_BYTES.length())).matches());
+    }
+
+    private static OptionalLong coarse(OptionalLong index) {
+        return index.isPresent() ? OptionalLong.of(index.getAsLong() / COARSE * COARSE) : index;
+    }
+
+    /** Where the mode asks for nothing better there is nothing to fall back from. */
+    private static List<String> fallbacks(JsonObject status, JsonObject swimRaft) {
+        JsonObject fallback = object(status, "fallback");
+        List<String> reasons = new ArrayList<>(2);
+        if (!"http".equals(swimRaft.getString("membership_mode"))) {
+            reason(object(fallback, "membership"), "HTTP polling decides").ifPresent(reasons::add);
+        }
+        if (!"bully".equals(swimRaft.getString("consensus_mode"))) {
+            reason(object(fallback, "consensus"), "Bully decides").ifPresent(reasons::add);
+        }
+        return reasons;
+    }
+
+    private static Optional<String> reason(JsonObject fallback, String otherwise) {
+        return fallback.getBoolean("active", false)
+                ? Optional.of(shorten(fallback.getString("reason", otherwise)))
+                : Optional.empty();
+    }
+
+    private static Refusal refusal(JsonObject refused) {
+        List<String> problems = array(refused, "problems").stream()
+                .limit(MOST_PROBLEMS)
+                .map(problem -> shorten(String.valueOf(problem)))
+                .toList();
+        return new Refusal(number(refused, "generation"), problems);
+    }
+
+    /** Every agent's last report is kept, and thousands of them say the same words. Null stays null. */
+    private static String shared(String word) {
+        return word == null ? null : word.intern();
+    }
+
+    private static String shorten(String text) {
+        return text.length() <= LONGEST_PROBLEM ? text : text.substring(0, LONGEST_PROBLEM) + "...";
+    }
+
+    private static Map<String, String> view(String nodeId, JsonObject status) {
+        Map<String, String> states = new HashMap<>();
+        for (Object peer : array(status, "peers")) {
+            if (peer instanceof JsonObject object && object.getString("node_id") != null) {
+                states.put(shared(object.getString("node_id")), shared(object.getString("state", "UNKNOWN")));
+            }
+        }
+        // Whoever answers lives.
+        states.put(nodeId, "ALIVE");
+        return states;
+    }
+
+    private static JsonObject object(JsonObject parent, String key) {
+        JsonObject object = parent.getJsonObject(key);
+        return object == null ? new JsonObject() : object;
+    }
+
+    private static JsonArray array(JsonObject parent, String key) {
+        JsonArray array = parent.getJsonArray(key);
+        return array == null ? new JsonArray() : array;
+    }
+
+    private static OptionalLong number(JsonObject parent, String key) {
+        Long number = parent.getLong(key);
+        return number == null ? OptionalLong.empty() : OptionalLong.of(number);
+    }
+}

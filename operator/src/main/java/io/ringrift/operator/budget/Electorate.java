@@ -1,0 +1,73 @@
+package io.ringrift.operator.budget;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Those whose majority makes a leader, and how they stand: what a disruption budget has to protect.
+ *
+ * @param electors by pod name: Raft's voters where Raft decides, else all members
+ * @param absent electors that count for nothing now: without a pod, down, or not yet in Raft's group
+ * @param unready electors whose agent takes part though their pod is not ready, because of the workload beside it
+ * @param byNode the electors that take part, a list for each node, each in the order in which they should go
+ * @param worked some elector's pod is ready, or was: before that there is no leader whom anybody followed
+ * @param everybody the electors are all members
+ * @param onlyCopy what they agreed on lies in volumes that go with their pods
+ */
+public record Electorate(
+        List<String> electors,
+        Set<String> absent,
+        Set<String> unready,
+        List<List<String>> byNode,
+        boolean worked,
+        boolean everybody,
+        boolean onlyCopy) {
+    public Electorate {
+        electors = List.copyOf(electors);
+        absent = Set.copyOf(absent);
+        unready = Set.copyOf(unready);
+        byNode = byNode.stream().map(List::copyOf).toList();
+    }
+
+    /** The same once that member's pod is on its way out. */
+    public Electorate without(String member) {
+        if (!electors.contains(member)) {
+            return this;
+        }
+        return new Electorate(
+                electors,
+                Stream.concat(absent.stream(), Stream.of(member)).collect(Collectors.toSet()),
+                unready.stream().filter(other -> !other.equals(member)).collect(Collectors.toSet()),
+                byNode.stream()
+                        .map(node -> node.stream()
+                                .filter(other -> !other.equals(member))
+                                .toList())
+                        .toList(),
+                worked,
+                everybody,
+                onlyCopy);
+    }
+
+    /** So many have to be there for a leader. */
+    int majority() {
+        return electors.size() / 2 + 1;
+    }
+
+    /** Those that take part now, in the order of the electors. */
+    List<String> present() {
+        return electors.stream().filter(elector -> !absent.contains(elector)).toList();
+    }
+
+    /** How many of those that take part may go. */
+    int spare() {
+        return present().size() - majority();
+    }
+
+    /** Those that have to wait if their node is drained, because others on it use up what can be spared. */
+    List<String> beyondOneDrain() {
+        int spare = Math.max(0, spare());
+        return byNode.stream().flatMap(node -> node.stream().skip(spare)).toList();
+    }
+}

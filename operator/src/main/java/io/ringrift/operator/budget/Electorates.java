@@ -1,0 +1,87 @@
+package io.ringrift.operator.budget;
+
+import io.ringrift.operator.api.ConsensusMode;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.observation.PodObservation;
+import io.ringrift.operator.podupdate.RollPlanner;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds in what pods and agents show who makes a leader, and how those stand. Pure. */
+public final class Electorates {
+    private Electorates() {}
+
+    /**
+     * @param stage where the cluster is
+     * @param seen with the agents' answers: every agent was asked
+     * @param outdated members whose pod a roll is going to replace
+     */
+    public static Electorate of(ClusterModel model, int stage, ClusterObservation seen, Set<String> outdated) {
+        boolean raft = model.spec().modesAt(stage).consensus() != ConsensusMode.BULLY;
+        List<String> electors = raft ? voters(model, stage, seen) : model.electors(stage);
+        Set<String> absent = electors.stream()
+                .filter(elector -> isAbsent(elector, raft, seen))
+                .collect(Collectors.toUnmodifiableSet());
+        List<PodObservation> present = electors.stream()
+                .filter(elector -> !absent.contains(elector))
+                .map(seen.pods()::get)
+                .toList();
+        Set<String> unready = present.stream()
+                .filter(pod -> !pod.ready() || pod.standsBy())
+                .map(PodObservation::name)
+                .collect(Collectors.toUnmodifiableSet());
+        boolean worked = seen.pods().values().stream().anyMatch(PodObservation::everReady);
+        return new Electorate(
+                electors,
+                absent,
+                unready,
+                byNode(present, seen, outdated),
+                worked,
+                !raft,
+                raft && model.spec().storage() == null);
+    }
+
+    /** In the order of a roll, so that the budget does not keep the very pod that is to make way next. */
+    private static List<List<String>> byNode(
+            List<PodObservation> electors, ClusterObservation seen, Set<String> outdated) {
+        Comparator<String> order = Comparator.<String, Boolean>comparing(member -> !outdated.contains(member))
+                .thenComparing(RollPlanner.order(
+                        seen.members(), member -> seen.pods().get(member).ready(), member -> true, seen.leader()));
+        return electors.stream().collect(Collectors.groupingBy(PodObservation::node)).values().stream()
+                .map(node ->
+                        node.stream().map(PodObservation::name).sorted(order).toList())
+                .toList();
+    }
+
+    /** While voters are exchanged both the old and the new ones count: Raft itself knows who does. */
+    private static List<String> voters(ClusterModel model, int stage, ClusterObservation seen) {
+        if (model.spec().storage() != null && !seen.voters().isEmpty()) {
+            return seen.voters();
+        }
+        // Without volumes a voter that ends is out of the group until it is back with a new disk, and is missing all
+        // the same.
+        return Stream.concat(seen.voters().stream(), model.electors(stage).stream())
+                .distinct()
+                .toList();
+    }
+
+    private static boolean isAbsent(String elector, boolean raft, ClusterObservation seen) {
+        return !seen.isPresent(elector)
+                || (raft
+                        && seen.report(elector)
+                                .filter(report -> isOutsideTheGroup(elector, report))
+                                .isPresent());
+    }
+
+    /** A newcomer has the log before it votes, and until then its leader cannot hand over. */
+    private static boolean isOutsideTheGroup(String elector, AgentReport report) {
+        return report.raft()
+                .filter(peer -> peer.appliedIndex().isEmpty() || !peer.voters().contains(elector))
+                .isPresent();
+    }
+}

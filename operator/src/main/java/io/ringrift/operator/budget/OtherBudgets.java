@@ -1,0 +1,61 @@
+package io.ringrift.operator.budget;
+
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Ownership;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Disruption budgets of others over a cluster's pods. Kubernetes evicts no pod that two budgets select, so no node could be drained. Pure. */
+public final class OtherBudgets {
+    private OtherBudgets() {}
+
+    /**
+     * @param pods the cluster's
+     * @param budgets of the namespace, the cluster's own among them or not
+     * @return a sentence for each budget that stands beside the operator's
+     */
+    public static List<String> problems(ClusterModel model, List<Pod> pods, List<PodDisruptionBudget> budgets) {
+        boolean ours = budgets.stream().anyMatch(budget -> isOurs(model, budget));
+        return budgets.stream()
+                .filter(budget -> ours && !isOurs(model, budget))
+                .filter(budget -> pods.stream().anyMatch(pod -> selects(budget, pod)))
+                .map(budget -> budget.getMetadata().getName())
+                .sorted()
+                .map(name ->
+                        "PodDisruptionBudget " + name + " selects pods of this cluster beside the operator's own, and"
+                                + " Kubernetes evicts no pod that two budgets select: set spec.disruptionBudget to false, or have "
+                                + name + " select others")
+                .toList();
+    }
+
+    private static boolean isOurs(ClusterModel model, PodDisruptionBudget budget) {
+        return budget.getMetadata().getName().equals(model.name()) && Ownership.isOurs(model, budget);
+    }
+
+    private static boolean selects(PodDisruptionBudget budget, Pod pod) {
+        LabelSelector selector = budget.getSpec().getSelector();
+        Map<String, String> labels =
+                Objects.requireNonNullElse(pod.getMetadata().getLabels(), Map.of());
+        return selector != null
+                && labels.entrySet()
+                        .containsAll(Objects.requireNonNullElse(selector.getMatchLabels(), Map.<String, String>of())
+                                .entrySet())
+                && selector.getMatchExpressions().stream().allMatch(requirement -> holds(requirement, labels));
+    }
+
+    private static boolean holds(LabelSelectorRequirement requirement, Map<String, String> labels) {
+        String value = labels.get(requirement.getKey());
+        return switch (requirement.getOperator()) {
+            case "In" -> value != null && requirement.getValues().contains(value);
+            case "NotIn" -> value == null || !requirement.getValues().contains(value);
+            case "Exists" -> value != null;
+            case "DoesNotExist" -> value == null;
+            default -> false;
+        };
+    }
+}

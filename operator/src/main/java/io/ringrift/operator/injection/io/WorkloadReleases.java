@@ -1,0 +1,113 @@
+package io.ringrift.operator.injection.io;
+
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.kube.LifecycleSource;
+import io.ringrift.operator.kube.Refusals;
+import io.ringrift.operator.kube.UnansweredException;
+import io.ringrift.operator.logging.LoggerNames;
+import io.ringrift.operator.model.Transition;
+import io.ringrift.operator.status.io.StatusRecorder;
+import io.ringrift.operator.status.io.StatusWriter.StaleException;
+import java.lang.System.Logger.Level;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Takes the agent out of a workload of somebody else when its resource is deleted, and lets the resource go. The SDK hands a
+ * resource that is being deleted to a cleaner alone, and a cleaner would put a finalizer on every resource, also on those
+ * that need none. Tries again until it succeeds or the resource is gone. Any thread.
+ */
+public final class WorkloadReleases extends LifecycleSource {
+    private static final long LONGEST_WAIT_SECONDS = 60;
+
+    /** So often, once a second, it looks whether the workload's controller has seen the change. */
+    private static final int PATIENT_TRIES = 20;
+
+    private final System.Logger log = System.getLogger(LoggerNames.WORKLOAD_RELEASES);
+    private final SidecarInjector injector;
+    private final StatusRecorder statusRecorder;
+    private final Map<ResourceID, RingRiftCluster> leaving = new ConcurrentHashMap<>();
+
+    public WorkloadReleases(SidecarInjector injector, StatusRecorder statusRecorder) {
+        super("workload-releases", LoggerNames.WORKLOAD_RELEASES);
+        this.injector = injector;
+        this.statusRecorder = statusRecorder;
+    }
+
+    @Override
+    public void start() {
+        super.start();
+        leaving.keySet().forEach(id -> later(() -> release(id, 0, 0), 0));
+    }
+
+    @Override
+    public void onResourceCreated(RingRiftCluster resource) {
+        look(resource);
+    }
+
+    @Override
+    public void onResourceUpdated(RingRiftCluster now, RingRiftCluster before) {
+        look(now);
+    }
+
+    @Override
+    public void onResourceDeleted(RingRiftCluster resource) {
+        leaving.remove(ResourceID.fromResource(resource));
+    }
+
+    private void look(RingRiftCluster resource) {
+        if (resource.isMarkedForDeletion() && SidecarInjector.isKept(resource)) {
+            ResourceID id = ResourceID.fromResource(resource);
+            if (leaving.put(id, resource) == null) {
+                later(() -> release(id, 0, 0), 0);
+            }
+        }
+    }
+
+    private void release(ResourceID id, long waited, int unanswered) {
+        RingRiftCluster resource = leaving.get(id);
+        if (resource == null || !isRunning()) {
+            return;
+        }
+        Optional<String> failure;
+        try {
+            failure = injector.release(
+                    resource,
+                    unanswered < PATIENT_TRIES,
+                    news -> statusRecorder.events().publish(resource, news));
+        } catch (UnansweredException slow) {
+            later(() -> release(id, waited, unanswered + 1), 1);
+            return;
+        } catch (KubernetesClientException unwell) {
+            failure = Optional.of(Refusals.words(unwell));
+        } catch (RuntimeException defect) {
+            failure = Optional.of(defect.toString());
+        }
+        if (failure.isEmpty()) {
+            leaving.remove(id, resource);
+            return;
+        }
+        tell(resource, "This resource is deleted once its workload has no agent. " + failure.get());
+        long wait = Math.min(LONGEST_WAIT_SECONDS, Math.max(1, 2 * waited));
+        later(() -> release(id, wait, 0), wait);
+    }
+
+    private void tell(RingRiftCluster resource, String words) {
+        try {
+            statusRecorder.failed(resource, new Transition(true, "WorkloadKeepsAgent", words));
+        } catch (StaleException | UnansweredException changed) {
+            log.log(Level.DEBUG, "The next attempt tells it of the resource as it is by then");
+        } catch (KubernetesClientException unwell) {
+            log.log(
+                    Level.WARNING,
+                    "{0}/{1}: {2} Nor can that be said in the resource: {3}",
+                    resource.getMetadata().getNamespace(),
+                    resource.getMetadata().getName(),
+                    words,
+                    Refusals.words(unwell));
+        }
+    }
+}

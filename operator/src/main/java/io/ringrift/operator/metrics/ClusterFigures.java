@@ -1,0 +1,74 @@
+package io.ringrift.operator.metrics;
+
+import io.fabric8.kubernetes.api.model.Condition;
+import io.ringrift.operator.api.ConsensusStatus;
+import io.ringrift.operator.api.MembershipStatus;
+import io.ringrift.operator.api.Phase;
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftClusterStatus;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * What the resource of a cluster says that metrics show. Small: one is kept for every cluster.
+ *
+ * @param stage that runs; empty until one does
+ * @param wantedStage what the resource asks for; this and the next two are empty where it cannot be read
+ * @param phase empty until there is one
+ * @param epoch the highest of a leader; empty until there was one
+ * @param members by state, as most agents see them; empty while none answers
+ * @param conditions by type, whether it is true; without those of which nothing is known
+ */
+record ClusterFigures(
+        Optional<Integer> stage,
+        Optional<Integer> wantedStage,
+        Optional<Integer> wantedMembers,
+        Optional<RolloutStanding> rollout,
+        Optional<Phase> phase,
+        Optional<Long> epoch,
+        Map<String, Integer> members,
+        Map<String, Boolean> conditions) {
+
+    /** Of a cluster of which nothing was recorded yet. */
+    static final ClusterFigures NONE = new ClusterFigures(
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Map.of(),
+            Map.of());
+
+    /** @param status the newest that is recorded of it */
+    static ClusterFigures of(RingRiftCluster cluster, RingRiftClusterStatus status, Instant now) {
+        var spec = Optional.ofNullable(cluster.getSpec());
+        return new ClusterFigures(
+                Optional.ofNullable(status.stage()),
+                spec.map(wanted -> wanted.stage()),
+                spec.map(wanted -> wanted.replicas()),
+                spec.map(wanted -> RolloutStanding.of(wanted, status, now)),
+                Optional.ofNullable(status.phase()),
+                Optional.ofNullable(status.consensus()).map(ConsensusStatus::epoch),
+                Optional.ofNullable(status.membership())
+                        .map(ClusterFigures::members)
+                        .orElse(Map.of()),
+                status.conditions().stream()
+                        .filter(condition -> !"Unknown".equals(condition.getStatus()))
+                        .collect(Collectors.toUnmodifiableMap(
+                                Condition::getType, condition -> "True".equals(condition.getStatus()))));
+    }
+
+    private static Map<String, Integer> members(MembershipStatus membership) {
+        return Map.of(
+                "alive", orZero(membership.alive()),
+                "suspected", orZero(membership.suspected()),
+                "failed", orZero(membership.failed()));
+    }
+
+    private static int orZero(Integer count) {
+        return count == null ? 0 : count;
+    }
+}

@@ -1,0 +1,2 @@
+/** One cluster with all defaults resolved, and the values that every feature shares. Pure. */
+package io.ringrift.operator.model;

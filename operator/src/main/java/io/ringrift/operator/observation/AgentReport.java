@@ -1,0 +1,123 @@
+package io.ringrift.operator.observation;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * What one agent says of itself and of the others: of its {@code GET /status} the part that matters to the operator. Two
+ * equal reports need no second look.
+ *
+ * @param generation of the configuration that it runs; empty where nobody numbered it
+ * @param refused the configuration that it did not take
+ * @param leader who leads in its view
+ * @param epoch of the leadership, or the highest seen
+ * @param source {@code raft} or {@code bully}; empty without a leader
+ * @param raft its Raft peer; empty while Raft is off
+ * @param fallbacks the protocols that were wanted and are not in use, each with its reason
+ * @param viewHash equal where two agents hold the same members in the same states
+ * @param view state by node id of every member that it knows, itself among them
+ * @param reads what of the replicated state it reads that the first version does not, in words
+ */
+@RecordBuilder
+public record AgentReport(
+        String nodeId,
+        OptionalLong generation,
+        Optional<Refusal> refused,
+        AgentModes modes,
+        boolean swimFallbackActive,
+        boolean raftFallbackActive,
+        Optional<String> leader,
+        long epoch,
+        Optional<String> source,
+        Optional<RaftPeer> raft,
+        List<String> fallbacks,
+        String viewHash,
+        Map<String, String> view,
+        Set<String> reads)
+        implements AgentReportBuilder.With {
+    public AgentReport {
+        fallbacks = List.copyOf(fallbacks);
+        view = Map.copyOf(view);
+        reads = Set.copyOf(reads);
+    }
+
+    /** The same without where its Raft log is. */
+    public AgentReport withoutProgress() {
+        return withRaft(raft.map(peer -> peer.with()
+                .commitIndex(OptionalLong.empty())
+                .appliedIndex(OptionalLong.empty())
+                .build()));
+    }
+
+    /** Whether it runs the configuration of that generation. */
+    public boolean runs(long wanted) {
+        return generation.isPresent() && generation.getAsLong() == wanted;
+    }
+
+    /** Whether it runs an earlier configuration than the one of that generation, or one without a number. */
+    public boolean isBehind(long wanted) {
+        return generation.isEmpty() || generation.getAsLong() < wanted;
+    }
+
+    /**
+     * A configuration that was refused whole.
+     *
+     * @param problems a sentence each: the key, the value, what is allowed
+     */
+    public record Refusal(OptionalLong generation, List<String> problems) {
+        public Refusal {
+            problems = List.copyOf(problems);
+        }
+    }
+
+    /** Whether it leads because Raft elected it: only then its log is known to be no shorter than any other of its group. */
+    public boolean leadsByRaft() {
+        return leader.filter(nodeId::equals).isPresent()
+                && source.filter("raft"::equals).isPresent();
+    }
+
+    /**
+     * Its part in Raft.
+     *
+     * @param message why it is not available; empty while it is
+     * @param leader as this peer knows it
+     * @param voters the group's, as this peer knows them
+     * @param commitIndex to the thousand below, so that a busy log is no news with every entry; empty where there is no log
+     * @param appliedIndex likewise
+     * @param dataLost a majority of the group's disks is gone
+     * @param group whose log it holds; empty: it has none, or is an agent that does not name it
+     * @param holdsState the replicated state holds anything
+     * @param entries how long its log is, down to a power of two; 0 where there is no log
+     * @param lostState the group whose state is gone with all disks, which nobody has noted yet
+     * @param recovered whose log the group was founded from after a recovery, and where that ended, for a sentence
+     * @param diskRoom {@code enough}, {@code low}, {@code short} or {@code none}; empty: it runs no peer, or is an agent that does not say
+     */
+    @RecordBuilder
+    public record RaftPeer(
+            boolean available,
+            Optional<String> message,
+            Optional<String> leader,
+            long term,
+            Set<String> voters,
+            OptionalLong commitIndex,
+            OptionalLong appliedIndex,
+            boolean dataLost,
+            Optional<String> group,
+            boolean holdsState,
+            long entries,
+            Optional<String> lostState,
+            Optional<String> recovered,
+            Optional<String> diskRoom)
+            implements AgentReportRaftPeerBuilder.With {
+        public RaftPeer {
+            voters = Set.copyOf(voters);
+        }
+    }
+
+    /** The switches that it runs, as it writes them. */
+    public record AgentModes(boolean swimEnabled, String membership, boolean raftEnabled, String consensus) {}
+}

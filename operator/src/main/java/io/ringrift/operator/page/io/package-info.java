@@ -1,0 +1,2 @@
+/** The routes of the live page. */
+package io.ringrift.operator.page.io;

@@ -1,0 +1,76 @@
+package io.ringrift.operator.podupdate;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
+import io.ringrift.operator.api.RingRiftClusterSpec;
+import io.ringrift.operator.model.Labels;
+import io.ringrift.operator.observation.PodObservation;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A member's pod as a roll sees it.
+ *
+ * @param outdated made from another template than the workload has now
+ * @param leaving on its way out
+ * @param readySince empty: not ready, or leaving
+ * @param answers its agent answers the operator
+ * @param everReady it is ready, or was
+ * @param agentRan its agent has run, so that there may be something on its disk
+ */
+public record RollPod(
+        String name,
+        String uid,
+        boolean outdated,
+        boolean leaving,
+        Optional<Instant> readySince,
+        boolean answers,
+        boolean everReady,
+        boolean agentRan) {
+
+    /** Annotations of a pod that tell what it was made from: ours, and that of {@code kubectl rollout restart}. */
+    private static final List<String> ORIGIN = List.of(Labels.TEMPLATE, "kubectl.kubernetes.io/restartedAt");
+
+    /** @param template annotations of the workload's template as it is stored now */
+    static RollPod of(Pod pod, Map<String, String> template, RingRiftClusterSpec spec, boolean answers) {
+        Map<String, String> annotations = orEmpty(pod.getMetadata().getAnnotations());
+        PodObservation seen = PodObservation.of(pod, spec, answers);
+        return new RollPod(
+                pod.getMetadata().getName(),
+                pod.getMetadata().getUid(),
+                ORIGIN.stream().anyMatch(key -> !Objects.equals(annotations.get(key), template.get(key))),
+                seen.leaving(),
+                seen.ready() ? seen.startedSince().or(() -> readySince(pod)) : Optional.empty(),
+                answers,
+                seen.everReady(),
+                seen.agentRan());
+    }
+
+    /** It never took part in anything, so nothing is lost with it. */
+    boolean neverBegan() {
+        return !leaving && !everReady && !answers && !agentRan;
+    }
+
+    /** Nothing is left of it: neither its containers nor its agent. */
+    boolean down() {
+        return readySince.isEmpty() && !answers;
+    }
+
+    private static Optional<Instant> readySince(Pod pod) {
+        List<PodCondition> conditions =
+                pod.getStatus() == null ? List.of() : pod.getStatus().getConditions();
+        return conditions.stream()
+                .filter(condition -> "Ready".equals(condition.getType()) && "True".equals(condition.getStatus()))
+                .findFirst()
+                .map(ready -> ready.getLastTransitionTime() == null
+                        ? Instant.EPOCH
+                        : Instant.parse(ready.getLastTransitionTime()));
+    }
+
+    static Map<String, String> orEmpty(Map<String, String> entries) {
+        return entries == null ? Map.of() : entries;
+    }
+}

@@ -1,0 +1,105 @@
+package io.ringrift.operator.reconcile;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
+import io.ringrift.operator.budget.DesiredPodDisruptionBudget;
+import io.ringrift.operator.budget.Electorate;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Obstacle;
+import io.ringrift.operator.rollout.config.RuntimeDocuments;
+import io.ringrift.operator.secrets.ClusterSecrets;
+import io.ringrift.operator.storage.StorageOrigin;
+import io.ringrift.operator.workload.DesiredNetworkPolicy;
+import io.ringrift.operator.workload.DesiredPodMonitor;
+import io.ringrift.operator.workload.DesiredServices;
+import io.ringrift.operator.workload.DesiredStatefulSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Everything that should and should not exist for one cluster.
+ *
+ * @param wanted objects to apply, in this order: what a pod needs comes before the pods
+ * @param unwanted objects that this cluster may have had under other settings; only kind, namespace and name are set.
+ *     Delete them if they are the cluster's own. Secrets are never among them: what is in them cannot be made again.
+ * @param corrections small changes of Secrets that a user has put there; only what changes is set, and the version that it is about
+ * @param obstacles what of somebody else is known to be in the way already
+ */
+public record DesiredObjects(
+        List<HasMetadata> wanted, List<HasMetadata> unwanted, List<Secret> corrections, List<Obstacle> obstacles) {
+
+    public DesiredObjects {
+        wanted = List.copyOf(wanted);
+        unwanted = List.copyOf(unwanted);
+        corrections = List.copyOf(corrections);
+        obstacles = List.copyOf(obstacles);
+    }
+
+    /**
+     * @param electorate what the disruption budget protects; empty while that is not known: then a budget stays as it is
+     * @param runtime the configuration to hand out
+     * @param secrets decided from the stored ones
+     * @param podMonitors whether the API server knows {@code monitoring.coreos.com/v1} PodMonitors
+     */
+    public static DesiredObjects of(
+            ClusterModel model,
+            Optional<Electorate> electorate,
+            RuntimeDocuments runtime,
+            ClusterSecrets secrets,
+            boolean podMonitors) {
+        var wanted = new ArrayList<HasMetadata>(secrets.secrets(model));
+        var unwanted = new ArrayList<HasMetadata>();
+        wanted.add(runtime.configMap(model));
+        wanted.addAll(DesiredServices.of(model));
+        // A policy over pods of somebody else would open what their owner has closed.
+        boolean ours = model.spec().workloadRef() == null;
+        if (ours && model.spec().security().networkPolicy()) {
+            wanted.add(DesiredNetworkPolicy.of(model));
+        } else {
+            unwanted.add(new NetworkPolicyBuilder()
+                    .withNewMetadata()
+                    .withNamespace(model.namespace())
+                    .withName(model.name())
+                    .endMetadata()
+                    .build());
+        }
+        budget(model, electorate, wanted, unwanted);
+        // An outdated one is on its way out, and would make pods of the new template with the old claims.
+        if (ours && StorageOrigin.outdatedWorkload(model).isEmpty()) {
+            wanted.add(DesiredStatefulSet.of(model));
+        }
+        if (podMonitors) {
+            wanted.add(DesiredPodMonitor.of(model));
+        }
+        return new DesiredObjects(wanted, unwanted, secrets.corrections(), secrets.obstacles());
+    }
+
+    /** What has to stay current while the spec is refused: nothing of it changes a pod or its configuration. */
+    public static DesiredObjects upkeep(ClusterModel model, Optional<Electorate> electorate, ClusterSecrets secrets) {
+        var wanted = new ArrayList<HasMetadata>(secrets.secrets(model));
+        var unwanted = new ArrayList<HasMetadata>();
+        budget(model, electorate, wanted, unwanted);
+        return new DesiredObjects(wanted, unwanted, secrets.corrections(), secrets.obstacles());
+    }
+
+    private static void budget(
+            ClusterModel model, Optional<Electorate> electorate, List<HasMetadata> wanted, List<HasMetadata> unwanted) {
+        boolean budget = DesiredPodDisruptionBudget.isWanted(model);
+        if (!budget || electorate.isPresent()) {
+            electorate
+                    .filter(known -> budget)
+                    .flatMap(known -> DesiredPodDisruptionBudget.of(model, known))
+                    .ifPresentOrElse(
+                            wanted::add,
+                            () -> unwanted.add(new PodDisruptionBudgetBuilder()
+                                    .withNewMetadata()
+                                    .withNamespace(model.namespace())
+                                    .withName(model.name())
+                                    .endMetadata()
+                                    .build()));
+        }
+    }
+}

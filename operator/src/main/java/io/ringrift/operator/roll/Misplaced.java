@@ -1,8 +1,0 @@
-package io.ringrift.operator.roll;
-
-/**
- * A voter that could run on a node, or in a zone, without another voter.
- *
- * @param why it should move, as a clause such as "it shares node a with demo-1, which votes too"
- */
-public record Misplaced(String member, String why) {}

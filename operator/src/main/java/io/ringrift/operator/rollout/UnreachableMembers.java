@@ -1,0 +1,33 @@
+package io.ringrift.operator.rollout;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Tells of members that cannot be reached, those with the same reason together. Pure. */
+public final class UnreachableMembers {
+    private static final int MOST_NAMES = 5;
+
+    private UnreachableMembers() {}
+
+    /**
+     * @param members who is told of, in order; at least one
+     * @param reasons by member, as a clause such as "has no pod"
+     */
+    public static String describe(List<String> members, Map<String, String> reasons) {
+        Map<String, List<String>> byReason = members.stream()
+                .collect(Collectors.groupingBy(
+                        member -> reasons.getOrDefault(member, ""), LinkedHashMap::new, Collectors.toList()));
+        return byReason.entrySet().stream()
+                .map(entry -> names(entry.getValue()) + (entry.getKey().isEmpty() ? "" : ": " + entry.getKey()))
+                .collect(Collectors.joining("; "));
+    }
+
+    /** The first few names, and how many more there are. */
+    public static String names(List<String> names) {
+        return names.size() <= MOST_NAMES
+                ? String.join(", ", names)
+                : String.join(", ", names.subList(0, MOST_NAMES)) + " and " + (names.size() - MOST_NAMES) + " more";
+    }
+}

@@ -1,0 +1,2 @@
+/** The configuration documents that a roll-out hands to the agents. Pure. */
+package io.ringrift.operator.rollout.config;

@@ -1,0 +1,85 @@
+package io.ringrift.operator.rollout.hooks;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.json.JsonObject;
+import java.net.URI;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One request to a URL that a resource names. Whoever may write resources must not reach through the operator what he cannot reach himself: only hosts that the
+ * operator's administrator allows are called, redirects are not followed, and of an answer nothing but its code is read. What is said of it names the host
+ * alone, for a path may be a credential.
+ */
+final class HookCalls {
+    private static final int TIMEOUT_MILLIS = 5_000;
+    private static final int MOST_WAITING = 100;
+
+    private final HttpClient http;
+    private final Set<String> hosts;
+
+    /** @param hosts that may be called, in lower case */
+    HookCalls(Vertx vertx, Set<String> hosts) {
+        this.hosts = Set.copyOf(hosts);
+        this.http = vertx.createHttpClient(new HttpClientOptions()
+                .setKeepAlive(false)
+                .setConnectTimeout(TIMEOUT_MILLIS)
+                .setSslHandshakeTimeout(TIMEOUT_MILLIS)
+                .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS)
+                .setMaxWaitQueueSize(MOST_WAITING));
+    }
+
+    /** Why it did not answer 2xx, for a sentence; empty: it did. Does not fail. */
+    Future<Optional<String>> get(String url) {
+        return call(HttpMethod.GET, url, Buffer.buffer());
+    }
+
+    /** The same, with something to read. */
+    Future<Optional<String>> post(String url, JsonObject document) {
+        return call(HttpMethod.POST, url, document.toBuffer());
+    }
+
+    private Future<Optional<String>> call(HttpMethod method, String url, Buffer body) {
+        Optional<String> named = host(url);
+        if (named.isEmpty()) {
+            return Future.succeededFuture(Optional.of("it is no URL with a host that can be called"));
+        }
+        String host = named.get();
+        if (!hosts.contains(host)) {
+            return Future.succeededFuture(
+                    Optional.of(
+                            host
+                                    + " is not among the hosts that the operator may call; its administrator adds it to the chart's hooks.hosts"));
+        }
+        return Future.succeededFuture(new RequestOptions())
+                .map(options -> options.setAbsoluteURI(url)
+                        .setMethod(method)
+                        .setFollowRedirects(false)
+                        .putHeader("Content-Type", "application/json"))
+                .compose(http::request)
+                .compose(request -> request.send(body)
+                        .map(response -> response.statusCode())
+                        // Nobody reads the rest.
+                        .onComplete(head -> request.reset()))
+                .timeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .map(code -> code / 100 == 2 ? Optional.<String>empty() : Optional.of(host + " answered " + code))
+                .otherwise(failure -> Optional.of(
+                        host + " did not answer (" + failure.getClass().getSimpleName() + ")"));
+    }
+
+    private static Optional<String> host(String url) {
+        try {
+            return Optional.ofNullable(URI.create(url).getHost()).map(host -> host.toLowerCase(Locale.ROOT));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.ringrift.operator.runtime;
+
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.javaoperatorsdk.operator.api.monitoring.Metrics;
+import io.javaoperatorsdk.operator.monitoring.micrometer.MicrometerMetrics;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.prometheus.PrometheusMeterRegistry;
+import io.ringrift.operator.agents.AgentSync;
+import io.ringrift.operator.metrics.ClusterMetrics;
+import io.ringrift.operator.reconcile.ReconcilerParts;
+import io.ringrift.operator.rollout.hooks.Hooks;
+import io.ringrift.operator.status.io.FormerClusters;
+import io.vertx.core.Vertx;
+import jakarta.enterprise.inject.Disposes;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Singleton;
+import java.time.Clock;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Joins the parts. */
+final class OperatorBeans {
+    @Produces
+    @Singleton
+    KubernetesClient client(KubernetesSerialization serialization, Config config, Vertx vertx) {
+        return new KubernetesClientBuilder()
+                .withKubernetesSerialization(serialization)
+                .withConfig(config)
+                .withHttpClientFactory(ApiConnections.endingAfter(ApiConnections.LONGEST_SILENCE, vertx))
+                .build();
+    }
+
+    void close(@Disposes KubernetesClient client) {
+        client.close();
+    }
+
+    @Produces
+    @Singleton
+    AgentSync agentSync(Vertx vertx, OperatorConfig config) {
+        return new AgentSync(vertx, config.observeInterval());
+    }
+
+    @Produces
+    @Singleton
+    ClusterMetrics clusterMetrics(AgentSync agents, PrometheusMeterRegistry registry) {
+        ClusterMetrics metrics = new ClusterMetrics(agents::figures);
+        // Not by Micrometer's gauges: 40 objects for each cluster would stay in the heap, and outlive it.
+        return metrics.register(registry.getPrometheusRegistry());
+    }
+
+    @Produces
+    @Singleton
+    Hooks hooks(Vertx vertx, OperatorConfig config) {
+        Set<String> hosts = config.hookHosts().orElse(List.of()).stream()
+                .map(host -> host.toLowerCase(Locale.ROOT))
+                .collect(Collectors.toUnmodifiableSet());
+        return new Hooks(vertx, hosts, Clock.systemUTC());
+    }
+
+    @Produces
+    @Singleton
+    ReconcilerParts parts(
+            KubernetesClient client, AgentSync agents, ClusterMetrics metrics, Hooks hooks, OperatorConfig config) {
+        // Times are read by people in the status: milliseconds are enough.
+        InstantSource clock = Clock.tickMillis(ZoneOffset.UTC);
+        return new ReconcilerParts(
+                client,
+                agents,
+                metrics,
+                hooks,
+                config.agentImage(),
+                new PlatformFinder(client, config),
+                new FormerClusters(
+                        client,
+                        config.leaseNamespace().orElse(null),
+                        config.leaseName().orElse("ringrift-operator") + "-former-clusters",
+                        clock),
+                clock);
+    }
+
+    /** The SDK's own, without names of resources: their number would grow with the clusters. */
+    @Produces
+    @Singleton
+    Metrics metrics(MeterRegistry registry) {
+        return MicrometerMetrics.withoutPerResourceMetrics(registry);
+    }
+}

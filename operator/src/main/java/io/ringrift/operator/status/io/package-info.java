@@ -1,0 +1,2 @@
+/** Records statuses, and remembers what deleted clusters leave to their successors. */
+package io.ringrift.operator.status.io;

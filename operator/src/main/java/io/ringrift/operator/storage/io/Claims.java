@@ -1,0 +1,62 @@
+package io.ringrift.operator.storage.io;
+
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.ringrift.operator.kube.Refusals;
+import io.ringrift.operator.logging.LoggerNames;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Obstacle;
+import io.ringrift.operator.model.Ownership;
+import java.net.HttpURLConnection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Volume claims of others under the names of a cluster's own: Kubernetes gives a pod whatever claim has the right name. */
+public final class Claims {
+    private static final System.Logger LOG = System.getLogger(LoggerNames.CLAIMS);
+
+    private final KubernetesClient client;
+
+    /** @param client with the right to list claims; without it none is found */
+    public Claims(KubernetesClient client) {
+        this.client = client;
+    }
+
+    /** Those that new pods of {@code wanted} would take. Asks the API server only where there would be new ones. */
+    public List<Obstacle> taken(ClusterModel model, StatefulSet wanted, Optional<StatefulSet> live) {
+        int replicas = wanted.getSpec().getReplicas();
+        boolean grows = live.map(workload -> workload.getSpec().getReplicas() < replicas)
+                .orElse(true);
+        Set<String> names = wanted.getSpec().getVolumeClaimTemplates().stream()
+                .map(template -> template.getMetadata().getName())
+                .flatMap(template -> model.members().stream().map(member -> template + "-" + member))
+                .collect(Collectors.toSet());
+        if (!grows || names.isEmpty()) {
+            return List.of();
+        }
+        return list(model.namespace()).stream()
+                .filter(claim -> names.contains(claim.getMetadata().getName()))
+                .flatMap(claim ->
+                        Ownership.strangerOfClaim(model, claim).map(whose -> Obstacle.taken(claim, whose)).stream())
+                .toList();
+    }
+
+    private List<PersistentVolumeClaim> list(String namespace) {
+        try {
+            return client.persistentVolumeClaims().inNamespace(namespace).list().getItems();
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
+                throw e;
+            }
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "Whether others have claims under the names of new pods is not known: {0}",
+                    Refusals.words(e));
+            return List.of();
+        }
+    }
+}

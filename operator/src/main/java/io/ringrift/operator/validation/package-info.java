@@ -1,0 +1,2 @@
+/** Checks a resource and its pod template before anything is built from them. Pure. */
+package io.ringrift.operator.validation;

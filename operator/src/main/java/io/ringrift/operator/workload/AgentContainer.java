@@ -1,0 +1,198 @@
+package io.ringrift.operator.workload;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.ContainerPort;
+import io.fabric8.kubernetes.api.model.ContainerPortBuilder;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.EnvVarBuilder;
+import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.PodSecurityContext;
+import io.fabric8.kubernetes.api.model.Probe;
+import io.fabric8.kubernetes.api.model.ProbeBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
+import io.fabric8.kubernetes.api.model.SecurityContext;
+import io.fabric8.kubernetes.api.model.SecurityContextBuilder;
+import io.ringrift.operator.api.ImagePullPolicy;
+import io.ringrift.operator.api.PortsSpec;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.PodAgent;
+import io.ringrift.operator.model.ServerDefaults;
+import io.ringrift.operator.rollout.config.RuntimeConfig;
+import io.ringrift.operator.secrets.ClusterSecrets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The agent as a container.
+ *
+ * <p>Only what is fixed for a pod's life is in here. Stage, modes, voters, tuning and log level reach the agent through
+ * the mounted configuration ({@link RuntimeConfig}): any of them in here would restart every pod when it changes.
+ */
+public final class AgentContainer {
+    /** The agent's container in every pod of a cluster. */
+    public static final String NAME = PodAgent.CONTAINER;
+
+    /** Not plain "http": a workload's port may be called that, and metrics are found by the port's name. */
+    static final String HTTP_PORT_NAME = "ringrift-http";
+
+    /**
+     * Seconds that an agent has for an answer. One that gets next to no processor takes as many for a TLS handshake; given up and begun again each
+     * second, none would ever end.
+     *
+     * <p>Such an agent must not be killed either: to start costs more than all that it does, so that it would never get further. With these probes one
+     * that gets a hundredth of a processor starts, and one that hangs is killed after five minutes. Others lead and vote meanwhile.
+     */
+    private static final int UNHURRIED = 20;
+
+    private AgentContainer() {}
+
+    /** @param pod the security context of the pod that it is for; null: it has none */
+    public static Container of(ClusterModel model, PodSecurityContext pod) {
+        return new ContainerBuilder()
+                .withName(NAME)
+                .withImage(model.agentImage())
+                .withImagePullPolicy(pullPolicy(model).token())
+                .withPorts(ports(model.spec().ports()))
+                .withEnv(environment(model))
+                .withVolumeMounts(AgentVolumes.mounts(model))
+                // "The process answers", never "there is a quorum": the workload starts only after it.
+                .withStartupProbe(probe(model, "/health/startup", 1, UNHURRIED, 600))
+                .withReadinessProbe(probe(model, "/health/ready", 5, 5, 3))
+                .withLivenessProbe(probe(model, "/health/live", 10, UNHURRIED, 15))
+                .withResources(resources(model))
+                .withSecurityContext(securityContext(model, AgentIds.of(model, pod)))
+                .build();
+    }
+
+    /** Whether that agent was made for other ports than these. */
+    public static boolean hasOtherPorts(Container agent, PortsSpec ports) {
+        return ports(ports).stream()
+                .anyMatch(wanted -> agent.getPorts().stream()
+                        .anyMatch(port -> wanted.getName().equals(port.getName())
+                                && !wanted.getContainerPort().equals(port.getContainerPort())));
+    }
+
+    private static List<ContainerPort> ports(PortsSpec ports) {
+        return List.of(
+                port(HTTP_PORT_NAME, ports.http(), "TCP"),
+                port("ringrift-swim", ports.swim(), "UDP"),
+                port("ringrift-raft", ports.raft(), "TCP"));
+    }
+
+    private static ImagePullPolicy pullPolicy(ClusterModel model) {
+        ImagePullPolicy wanted = model.spec().agent().imagePullPolicy();
+        return wanted == null ? model.platform().imagePullPolicy() : wanted;
+    }
+
+    private static List<EnvVar> environment(ClusterModel model) {
+        PortsSpec ports = model.spec().ports();
+        var environment = new ArrayList<EnvVar>();
+        environment.add(nodeId());
+        environment.add(fromField("RINGRIFT_ADVERTISE_HOST", "status.podIP"));
+        environment.add(value("RINGRIFT_CLUSTER_NAME", model.qualifiedName()));
+        environment.add(value("RINGRIFT_P2P_PORT", ports.http().toString()));
+        environment.add(value("RINGRIFT_SWIM_PORT", ports.swim().toString()));
+        environment.add(value("RINGRIFT_RAFT_PORT", ports.raft().toString()));
+        environment.add(value("RINGRIFT_DATA_DIR", AgentVolumes.DATA_PATH));
+        environment.add(value("RINGRIFT_CONFIG_DIR", AgentVolumes.CONFIG_PATH));
+        environment.add(
+                value("RINGRIFT_CLUSTER_AUTH_TOKEN_FILE", AgentVolumes.CREDENTIAL_PATH + "/" + ClusterSecrets.TOKEN));
+        if (model.spec().security().gossipEncryption()) {
+            environment.add(
+                    value("RINGRIFT_GOSSIP_KEYS_FILE", AgentVolumes.GOSSIP_PATH + "/" + ClusterSecrets.GOSSIP_KEYS));
+        }
+        if (model.spec().security().tls()) {
+            environment.add(value("RINGRIFT_TLS_DIR", AgentVolumes.TLS_PATH));
+            // An older image lacks this cache, and names its own in a flag that wins over this variable.
+            environment.add(value("JDK_JAVA_OPTIONS", "-XX:AOTCache=/opt/ringrift/agent-tls.aot -Xms6m"));
+        }
+        // The only variable that wins over the flags of the image.
+        AgentMemory.heapOption(model.spec().agent()).ifPresent(heap -> environment.add(value("_JAVA_OPTIONS", heap)));
+        return environment;
+    }
+
+    private static EnvVar value(String name, String value) {
+        return new EnvVarBuilder().withName(name).withValue(value).build();
+    }
+
+    /** The member that a pod is. */
+    static EnvVar nodeId() {
+        return fromField("RINGRIFT_NODE_ID", "metadata.name");
+    }
+
+    private static EnvVar fromField(String name, String path) {
+        return new EnvVarBuilder()
+                .withName(name)
+                .withNewValueFrom()
+                .withNewFieldRef("v1", path)
+                .endValueFrom()
+                .build();
+    }
+
+    private static ContainerPort port(String name, int number, String protocol) {
+        return new ContainerPortBuilder()
+                .withName(name)
+                .withContainerPort(number)
+                .withProtocol(protocol)
+                .build();
+    }
+
+    private static Probe probe(ClusterModel model, String path, int periodSeconds, int timeoutSeconds, int failures) {
+        return new ProbeBuilder()
+                .withNewHttpGet()
+                .withPath(path)
+                .withPort(new IntOrString(HTTP_PORT_NAME))
+                .withScheme(model.spec().security().tls() ? "HTTPS" : "HTTP")
+                .endHttpGet()
+                .withPeriodSeconds(periodSeconds)
+                .withTimeoutSeconds(timeoutSeconds)
+                .withSuccessThreshold(1)
+                .withFailureThreshold(failures)
+                .build();
+    }
+
+    /**
+     * No limit on CPU: throttling is what makes an agent accuse others falsely. What is requested is its weight when a node's cores are all
+     * taken: too little, and it waits for hundreds of milliseconds to answer.
+     */
+    private static ResourceRequirements resources(ClusterModel model) {
+        ResourceRequirements wanted = model.spec().agent().resources();
+        if (wanted != null) {
+            return ServerDefaults.in(wanted);
+        }
+        return new ResourceRequirementsBuilder()
+                .addToRequests("cpu", new Quantity("100m"))
+                .addToRequests("memory", new Quantity("96Mi"))
+                .addToLimits("memory", new Quantity("256Mi"))
+                .build();
+    }
+
+    /**
+     * What the pod security standard "restricted" asks of a container, and a root file system that cannot be written; each only where the user has
+     * not said otherwise.
+     */
+    private static SecurityContext securityContext(ClusterModel model, AgentIds ids) {
+        SecurityContext wanted = model.spec().agent().securityContext();
+        var context = wanted == null ? new SecurityContextBuilder() : new SecurityContextBuilder(wanted);
+        context.withRunAsUser(ids.user()).withRunAsGroup(ids.group());
+        if (context.getRunAsNonRoot() == null) {
+            context.withRunAsNonRoot(true);
+        }
+        if (context.getReadOnlyRootFilesystem() == null) {
+            context.withReadOnlyRootFilesystem(true);
+        }
+        if (context.getAllowPrivilegeEscalation() == null) {
+            context.withAllowPrivilegeEscalation(false);
+        }
+        if (!context.hasCapabilities()) {
+            context.withNewCapabilities().withDrop("ALL").endCapabilities();
+        }
+        if (!context.hasSeccompProfile()) {
+            context.withNewSeccompProfile().withType("RuntimeDefault").endSeccompProfile();
+        }
+        return context.build();
+    }
+}

@@ -1,0 +1,164 @@
+package io.ringrift.operator.workload;
+
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
+import io.ringrift.operator.api.StorageSpec;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Labels;
+import io.ringrift.operator.model.Quantities;
+import io.ringrift.operator.storage.StorageOrigin;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What the agent finds under which path. Volumes are always mounted whole: a mount by {@code subPath} would never show a
+ * change. All names begin with {@code ringrift-}, out of the way of the workload's own volumes.
+ */
+public final class AgentVolumes {
+
+    static final String CONFIG_PATH = "/etc/ringrift/config";
+    static final String CREDENTIAL_PATH = "/etc/ringrift/credential";
+    static final String GOSSIP_PATH = "/etc/ringrift/gossip";
+    static final String TLS_PATH = "/etc/ringrift/tls";
+    static final String DATA_PATH = "/var/lib/ringrift";
+
+    /** Where Kubernetes puts a service account's token, unless something else is there. */
+    private static final String TOKEN_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
+
+    private static final String CONFIG = "ringrift-config";
+    private static final String CREDENTIAL = "ringrift-credential";
+    private static final String GOSSIP = "ringrift-gossip";
+    private static final String TLS = "ringrift-tls";
+    public static final String DATA = "ringrift-data";
+    private static final String TMP = "ringrift-tmp";
+    private static final String NO_TOKEN = "ringrift-no-token";
+
+    /** Readable by all and writable by nobody: only the agent mounts them, and it is not root. */
+    private static final int READ_ONLY = 0444;
+
+    private AgentVolumes() {}
+
+    /** Whether the operator adds a volume of that name to some pod. */
+    public static boolean isOurs(String volume) {
+        return Set.of(CONFIG, CREDENTIAL, GOSSIP, TLS, DATA, TMP, NO_TOKEN).contains(volume);
+    }
+
+    static List<VolumeMount> mounts(ClusterModel model) {
+        var mounts = new ArrayList<VolumeMount>();
+        mounts.add(readOnly(CONFIG, CONFIG_PATH));
+        mounts.add(readOnly(CREDENTIAL, CREDENTIAL_PATH));
+        if (model.spec().security().gossipEncryption()) {
+            mounts.add(readOnly(GOSSIP, GOSSIP_PATH));
+        }
+        if (model.spec().security().tls()) {
+            mounts.add(readOnly(TLS, TLS_PATH));
+        }
+        mounts.add(writable(DATA, DATA_PATH));
+        mounts.add(writable(TMP, "/tmp"));
+        // The agent asks nothing of the API server; a workload beside it may.
+        mounts.add(readOnly(NO_TOKEN, TOKEN_PATH));
+        return mounts;
+    }
+
+    public static List<Volume> volumes(ClusterModel model) {
+        var volumes = new ArrayList<Volume>();
+        volumes.add(new VolumeBuilder()
+                .withName(CONFIG)
+                .withNewConfigMap()
+                .withName(model.runtimeConfigMap())
+                .withDefaultMode(READ_ONLY)
+                .endConfigMap()
+                .build());
+        volumes.add(secret(CREDENTIAL, model.credentialSecret()));
+        if (model.spec().security().gossipEncryption()) {
+            volumes.add(secret(GOSSIP, model.gossipSecret()));
+        }
+        if (model.spec().security().tls()) {
+            volumes.add(secret(TLS, model.tlsSecret()));
+        }
+        if (model.spec().storage() == null) {
+            volumes.add(emptyDir(DATA));
+        }
+        volumes.add(emptyDir(TMP));
+        volumes.add(emptyDir(NO_TOKEN));
+        return volumes;
+    }
+
+    /** Those of {@link #volumes} that lie on the node's own disk and that nobody misses when the pod moves. */
+    static List<String> local(ClusterModel model) {
+        return volumes(model).stream()
+                .filter(volume -> volume.getEmptyDir() != null)
+                .map(Volume::getName)
+                .toList();
+    }
+
+    /**
+     * The claim for Raft's log, if the resource has storage. A StatefulSet's claims can never change: those of one that is there stay as they are. They
+     * are kept as one value, so every field that the API server fills in stands here, the status too.
+     */
+    static List<PersistentVolumeClaim> claims(ClusterModel model) {
+        List<PersistentVolumeClaim> existing = model.existing()
+                .map(workload -> workload.getSpec().getVolumeClaimTemplates())
+                .orElse(List.of());
+        StorageSpec storage = model.spec().storage();
+        if (storage == null || !existing.isEmpty()) {
+            return existing;
+        }
+        return List.of(new PersistentVolumeClaimBuilder()
+                .withNewMetadata()
+                .withName(DATA)
+                .withLabels(Labels.ofClaim(model.name()))
+                .addToAnnotations("argocd.argoproj.io/sync-options", "Prune=false")
+                .addToAnnotations(StorageOrigin.annotations(model))
+                .endMetadata()
+                .withNewSpec()
+                .withAccessModes("ReadWriteOnce")
+                .withVolumeMode("Filesystem")
+                .withStorageClassName(storage.storageClassName())
+                .withNewResources()
+                .withRequests(Map.of("storage", Quantities.canonical(new Quantity(storage.size()))))
+                .endResources()
+                .endSpec()
+                .withNewStatus()
+                .withPhase("Pending")
+                .endStatus()
+                .build());
+    }
+
+    private static Volume secret(String volume, String secret) {
+        return new VolumeBuilder()
+                .withName(volume)
+                .withNewSecret()
+                .withSecretName(secret)
+                .withDefaultMode(READ_ONLY)
+                .endSecret()
+                .build();
+    }
+
+    private static Volume emptyDir(String name) {
+        return new VolumeBuilder()
+                .withName(name)
+                .withNewEmptyDir()
+                .endEmptyDir()
+                .build();
+    }
+
+    private static VolumeMount readOnly(String volume, String path) {
+        return new VolumeMountBuilder()
+                .withName(volume)
+                .withMountPath(path)
+                .withReadOnly(true)
+                .build();
+    }
+
+    private static VolumeMount writable(String volume, String path) {
+        return new VolumeMountBuilder().withName(volume).withMountPath(path).build();
+    }
+}

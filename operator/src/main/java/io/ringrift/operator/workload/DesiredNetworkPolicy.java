@@ -1,0 +1,136 @@
+package io.ringrift.operator.workload;
+
+import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRule;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRuleBuilder;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPortBuilder;
+import io.ringrift.operator.api.PortsSpec;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.ServerDefaults;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Who reaches the agents' ports: gossip and Raft are for members, HTTP is for pods of the same Kubernetes cluster (reads
+ * and metrics are open there; changes need the credential).
+ *
+ * <p>A policy that selects a pod closes all its ports, the workload's too, and those are none of our business. So
+ * everything around our three ports is opened again, as ranges, to everybody. Outgoing traffic is left alone.
+ *
+ * <p>Some networks know no ranges and open the first port of each alone. So the ports that the workload's containers declare stand by themselves as well,
+ * in a rule of their own, which such a network reads whatever it makes of the other.
+ */
+public final class DesiredNetworkPolicy {
+
+    private static final int FIRST_PORT = 1;
+    private static final int LAST_PORT = 65_535;
+
+    private DesiredNetworkPolicy() {}
+
+    public static NetworkPolicy of(ClusterModel model) {
+        PortsSpec ports = model.spec().ports();
+        return new NetworkPolicyBuilder()
+                .withMetadata(model.metadata(model.name()))
+                .withNewSpec()
+                .withNewPodSelector()
+                .withMatchLabels(model.selector())
+                .endPodSelector()
+                .withPolicyTypes("Ingress")
+                .withIngress(
+                        Stream.concat(declared(model).stream(), Stream.of(workload(ports), http(ports), members(model)))
+                                .toList())
+                .endSpec()
+                .build();
+    }
+
+    private static NetworkPolicyIngressRule workload(PortsSpec ports) {
+        var open = new ArrayList<NetworkPolicyPort>();
+        open.addAll(allBut("TCP", ports.http(), ports.raft()));
+        open.addAll(allBut("UDP", ports.swim()));
+        open.addAll(allBut("SCTP"));
+        return new NetworkPolicyIngressRuleBuilder().withPorts(open).build();
+    }
+
+    private static Optional<NetworkPolicyIngressRule> declared(ClusterModel model) {
+        PodTemplateSpec template = model.spec().template();
+        if (template == null || template.getSpec() == null) {
+            return Optional.empty();
+        }
+        PodSpec pod = ServerDefaults.in(template.getSpec());
+        List<NetworkPolicyPort> open = Stream.concat(pod.getContainers().stream(), pod.getInitContainers().stream())
+                .flatMap(container -> container.getPorts().stream())
+                .map(declared -> port(declared.getProtocol(), declared.getContainerPort()))
+                .filter(port -> !agents(model.spec().ports()).contains(port))
+                .distinct()
+                .toList();
+        return open.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new NetworkPolicyIngressRuleBuilder().withPorts(open).build());
+    }
+
+    private static List<NetworkPolicyPort> agents(PortsSpec ports) {
+        return List.of(port("TCP", ports.http()), port("UDP", ports.swim()), port("TCP", ports.raft()));
+    }
+
+    private static NetworkPolicyIngressRule http(PortsSpec ports) {
+        return new NetworkPolicyIngressRuleBuilder()
+                .withPorts(port("TCP", ports.http()))
+                .addNewFrom()
+                .withNewNamespaceSelector()
+                .endNamespaceSelector()
+                .endFrom()
+                .build();
+    }
+
+    private static NetworkPolicyIngressRule members(ClusterModel model) {
+        PortsSpec ports = model.spec().ports();
+        return new NetworkPolicyIngressRuleBuilder()
+                .withPorts(port("UDP", ports.swim()), port("TCP", ports.raft()))
+                .addNewFrom()
+                .withNewPodSelector()
+                .withMatchLabels(model.selector())
+                .endPodSelector()
+                .endFrom()
+                .build();
+    }
+
+    /** The ranges that are left of all ports when those are taken out. */
+    private static List<NetworkPolicyPort> allBut(String protocol, int... taken) {
+        var ranges = new ArrayList<NetworkPolicyPort>();
+        int next = FIRST_PORT;
+        for (int port : IntStream.of(taken).sorted().toArray()) {
+            if (next < port) {
+                ranges.add(range(protocol, next, port - 1));
+            }
+            next = port + 1;
+        }
+        if (next <= LAST_PORT) {
+            ranges.add(range(protocol, next, LAST_PORT));
+        }
+        return ranges;
+    }
+
+    private static NetworkPolicyPort range(String protocol, int first, int last) {
+        return new NetworkPolicyPortBuilder()
+                .withProtocol(protocol)
+                .withPort(new IntOrString(first))
+                .withEndPort(last)
+                .build();
+    }
+
+    private static NetworkPolicyPort port(String protocol, int number) {
+        return new NetworkPolicyPortBuilder()
+                .withProtocol(protocol)
+                .withPort(new IntOrString(number))
+                .build();
+    }
+}

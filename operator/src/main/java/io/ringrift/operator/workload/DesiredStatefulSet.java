@@ -1,0 +1,38 @@
+package io.ringrift.operator.workload;
+
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.storage.StorageOrigin;
+
+/** The pods of a cluster. */
+public final class DesiredStatefulSet {
+
+    private DesiredStatefulSet() {}
+
+    public static StatefulSet of(ClusterModel model) {
+        return new StatefulSetBuilder()
+                .withNewMetadataLike(model.metadata(model.name()))
+                .addToAnnotations(StorageOrigin.annotations(model))
+                .endMetadata()
+                .withNewSpec()
+                .withReplicas(model.members().size())
+                .withServiceName(model.peersService())
+                // Members need each other to become ready; one after the other would take as long as all of them.
+                .withPodManagementPolicy("Parallel")
+                .withNewSelector()
+                .withMatchLabels(model.selector())
+                .endSelector()
+                // The operator replaces pods itself when the template changes (package roll): leader last, majority
+                // kept.
+                .withNewUpdateStrategy()
+                .withType("OnDelete")
+                .endUpdateStrategy()
+                // Volumes hold what Raft acknowledged. They outlive a cluster that is scaled down or deleted.
+                .withNewPersistentVolumeClaimRetentionPolicy("Retain", "Retain")
+                .withTemplate(PodTemplate.of(model))
+                .withVolumeClaimTemplates(AgentVolumes.claims(model))
+                .endSpec()
+                .build();
+    }
+}

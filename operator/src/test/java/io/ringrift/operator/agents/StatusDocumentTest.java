@@ -1,0 +1,170 @@
+package io.ringrift.operator.agents;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringrift.operator.observation.AgentFigures;
+import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.RaftStanding;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class StatusDocumentTest {
+    @Test
+    void readsAllThatMatters() {
+        AgentReport report = report("""
+                {"node_id": "demo-1", "uptime_seconds": 3.5, "view_hash": "abc",
+                 "leader": {"id": "demo-2", "epoch": 31, "source": "raft"},
+                 "config": {"generation": 12, "refused": {"generation": 13, "problems": ["a", "b"]}},
+                 "swim_raft": {"membership_mode": "hybrid", "consensus_mode": "raft",
+                   "swim": {"enabled": true, "alive": 3}, "raft": {"enabled": true, "available": false, "message": "Data loss: a majority of the disks is gone", "leader": null, "term": 7,
+                     "role": "follower", "voters": ["demo-0", "demo-1"], "commit_index": 12345, "applied_index": 12001, "data_lost": true, "disk": {"room": "low", "free_bytes": 1}},
+                   "hybrid_status": {"swim_fallback_active": true, "raft_fallback_active": false}},
+                 "peers": [{"node_id": "demo-0", "state": "ALIVE"}, {"node_id": "demo-2", "state": "SUSPECTED"}]}""");
+
+        assertThat(report.nodeId()).isEqualTo("demo-1");
+        assertThat(report.runs(12)).isTrue();
+        assertThat(report.refused().orElseThrow())
+                .isEqualTo(new AgentReport.Refusal(OptionalLong.of(13), List.of("a", "b")));
+        assertThat(report.modes()).isEqualTo(new AgentReport.AgentModes(true, "hybrid", true, "raft"));
+        assertThat(report.swimFallbackActive()).isTrue();
+        assertThat(report.raftFallbackActive()).isFalse();
+        assertThat(report.leader()).contains("demo-2");
+        assertThat(report.epoch()).isEqualTo(31);
+        assertThat(report.source()).contains("raft");
+        assertThat(report.raft())
+                .contains(new AgentReport.RaftPeer(
+                        false,
+                        Optional.of("Data loss: a majority of the disks is gone"),
+                        Optional.empty(),
+                        7,
+                        Set.of("demo-0", "demo-1"),
+                        OptionalLong.of(12_000),
+                        OptionalLong.of(12_000),
+                        true,
+                        Optional.empty(),
+                        false,
+                        8192,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of("low")));
+        assertThat(report.viewHash()).isEqualTo("abc");
+        assertThat(report.view()).isEqualTo(Map.of("demo-0", "ALIVE", "demo-1", "ALIVE", "demo-2", "SUSPECTED"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ringrift_state_bytes 0.0, false", "ringrift_state_bytes 0, false", "ringrift_state_bytes 1.2E7, true"})
+    void metricsTellWhetherThereIsReplicatedState(String line, boolean holds) {
+        String metrics = "# TYPE ringrift_state_bytes gauge\n" + line + "\nringrift_state_jobs 7.0\n";
+        assertThat(StatusDocument.holdsState(metrics)).isEqualTo(holds);
+    }
+
+    @Test
+    void whatAGroupWasRecoveredFromIsASentence() {
+        AgentReport report = report("""
+                {"node_id": "a", "swim_raft": {"raft": {"enabled": true,
+                  "recovered": {"node": "demo-1", "term": 7, "index": 1234, "time": "2026-01-02T03:04:05Z"}}}}""");
+        assertThat(report.raft().orElseThrow().recovered())
+                .contains("the log of demo-1, which ends with entry 1234 of term 7, of 2026-01-02T03:04:05Z");
+    }
+
+    @Test
+    void aLossThatIsNotedIsNotReportedAgain() {
+        String document =
+                "{\"node_id\": \"a\", \"swim_raft\": {\"raft\": {\"enabled\": true, \"lost_state\": {\"group\": \"1-0000000a\", \"since\": %s}}}}";
+        assertThat(report(document.formatted("null")).raft().orElseThrow().lostState())
+                .contains("1-0000000a");
+        assertThat(report(document.formatted("\"2026-01-02T03:04:05Z\""))
+                        .raft()
+                        .orElseThrow()
+                        .lostState())
+                .isEmpty();
+    }
+
+    @Test
+    void figuresAreNoPartOfTheReport() {
+        StatusDocument.Answer answer = StatusDocument.read("""
+                {"node_id": "a", "certificate_not_after": "2026-01-02T03:04:05Z",
+                 "replicated_state": {"bytes": 5, "limit_bytes": 9, "work": {"pending": 2, "failed": 0}},
+                 "swim_raft": {"raft": {"enabled": true, "applied_index": 7, "disk": {"room": "low", "free_bytes": 3, "used_bytes": 4}}}}""");
+
+        assertThat(answer.figures())
+                .isEqualTo(new AgentFigures(
+                        Optional.of(new AgentFigures.Disk("low", 3, 4)),
+                        Optional.of(new AgentFigures.State(7, 5, 9, Map.of("pending", 2L, "failed", 0L))),
+                        Optional.of(Instant.parse("2026-01-02T03:04:05Z"))));
+        assertThat(StatusDocument.read("{\"node_id\": \"a\", \"certificate_not_after\": \"soon\"}")
+                        .figures())
+                .as("of an agent that says none of it, or says it otherwise")
+                .isEqualTo(new AgentFigures(Optional.empty(), Optional.empty(), Optional.empty()));
+    }
+
+    @Test
+    void timeAloneMakesNoOtherReport() {
+        String document = "{\"node_id\": \"demo-1\", \"uptime_seconds\": %s}";
+        assertThat(report(document.formatted("1.0"))).isEqualTo(report(document.formatted("2.0")));
+    }
+
+    @Test
+    void whatIsMissingIsUnknown() {
+        AgentReport report = report("{\"node_id\": \"demo-1\"}");
+        assertThat(report.generation()).isEmpty();
+        assertThat(report.leader()).isEmpty();
+        assertThat(report.refused()).isEmpty();
+        assertThat(report.view()).containsExactly(Map.entry("demo-1", "ALIVE"));
+    }
+
+    @Test
+    void boundsWhatARefusalMaySay() {
+        String problems = "\"" + "x".repeat(10_000) + "\",".repeat(1) + "\"p\"" + ",\"p\"".repeat(1_000);
+        AgentReport report =
+                report("{\"node_id\": \"d\", \"config\": {\"refused\": {\"problems\": [" + problems + "]}}}");
+        assertThat(report.refused().orElseThrow().problems()).hasSize(20).allMatch(text -> text.length() < 600);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "no json",
+                "[]",
+                "{}",
+                "{\"node_id\": \"a\", \"leader\": \"me\"}",
+                "{\"node_id\": \"a\", \"config\": {\"generation\": \"one\"}}",
+                "{\"node_id\": \"a\", \"peers\": {}}"
+            })
+    void refusesWhatIsNoStatus(String body) {
+        assertThatThrownBy(() -> StatusDocument.read(body))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageStartingWith("the agent's status");
+    }
+
+    @Test
+    void readsWhereARaftPeerIs() {
+        RaftStanding standing = StatusDocument.raft("""
+                {"role": "follower", "commit_index": 7, "applied_index": 5, "voters": ["demo-0", "demo-1"], "more": 1}
+                """);
+        assertThat(standing)
+                .isEqualTo(new RaftStanding(
+                        "follower", OptionalLong.of(7), OptionalLong.of(5), Set.of("demo-0", "demo-1")));
+        assertThat(standing.votes()).isTrue();
+        assertThat(standing.leads()).isFalse();
+
+        RaftStanding off = StatusDocument.raft("{\"raft_enabled\": false, \"commit_index\": null}");
+        assertThat(off).isEqualTo(new RaftStanding("none", OptionalLong.empty(), OptionalLong.empty(), Set.of()));
+        assertThat(off.votes()).isFalse();
+        assertThatThrownBy(() -> StatusDocument.raft("[]")).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    private static AgentReport report(String body) {
+        return StatusDocument.read(body).report();
+    }
+}

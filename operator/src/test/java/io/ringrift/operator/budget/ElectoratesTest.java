@@ -1,0 +1,44 @@
+package io.ringrift.operator.budget;
+
+import static io.ringrift.operator.observation.Reports.healthy;
+import static io.ringrift.operator.observation.Reports.peer;
+import static io.ringrift.operator.observation.Reports.three;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringrift.operator.model.Clusters;
+import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.ClusterObservation;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** A group that has let demo-0 go, whose disk went with its pod. */
+class ElectoratesTest {
+    @Test
+    void aVoterThatWasLetGoIsMissedWhereItHadNoVolume() {
+        assertThat(electors("{stage: 4, replicas: 3}")).containsExactlyInAnyOrder("demo-0", "demo-1", "demo-2");
+        assertThat(electors("{stage: 4, replicas: 3, storage: {size: 1Gi}}")).containsExactly("demo-1", "demo-2");
+    }
+
+    @Test
+    void aVoterThatHasTheLogButNoVoteYetIsAbsent() {
+        var electorate = Electorates.of(Clusters.model("{stage: 4, replicas: 3}"), 4, seen(), Set.of());
+        assertThat(electorate.absent()).containsExactly("demo-0");
+    }
+
+    private static List<String> electors(String spec) {
+        return Electorates.of(Clusters.model(spec), 4, seen(), Set.of()).electors();
+    }
+
+    private static ClusterObservation seen() {
+        var peer = peer("demo-1", 3, "demo-1", "demo-2").withAppliedIndex(OptionalLong.of(7));
+        return three(List.of("demo-0", "demo-1", "demo-2").stream()
+                .map(node -> healthy(node, 1, "demo-1", 4)
+                        .with()
+                        .raft(Optional.of(peer))
+                        .build())
+                .toArray(AgentReport[]::new));
+    }
+}
