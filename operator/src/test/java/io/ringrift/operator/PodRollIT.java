@@ -143,6 +143,25 @@ class PodRollIT {
         }
     }
 
+    @Test
+    void aPauseHoldsThePodsOfAStableCluster() {
+        try (var cluster = new TestCluster(client, namespace, "paused")
+                .create("{stage: 0, replicas: 3}")
+                .run(3)) {
+            cluster.nodes.control(cluster.port);
+            cluster.awaitCondition("Ready", "True");
+
+            cluster.annotate("ringrift.io/rollout", "pause");
+            cluster.edit(MORE_MEMORY);
+            awaitMessage(cluster, "0 of 3 run the new template; the annotation ringrift.io/rollout holds it");
+            assertThat(cluster.nodes.replaced()).isEmpty();
+
+            cluster.annotate("ringrift.io/rollout", null);
+            awaitRolled(cluster);
+            assertThat(cluster.nodes.replaced()).hasSize(3);
+        }
+    }
+
     /** A dead node causes no event that would make the operator look. */
     @Test
     void aPodThatDoesNotEndIsToldOfWithAWayOut() {

@@ -5,8 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.api.HistoryEntry;
 import io.ringrift.operator.api.Phase;
@@ -225,7 +223,7 @@ class RolloutIT {
                     .until(() -> cluster.events("DataLoss").size() == 1);
 
             String since = cluster.status().replicatedState().lost().since();
-            annotate(cluster, "ringrift.io/data-loss-acknowledged", since);
+            cluster.annotate("ringrift.io/data-loss-acknowledged", since);
             cluster.awaitCondition("DataLoss", "False");
             awaitKey(cluster, "RINGRIFT_RAFT_STATE_LOST", Objects::isNull);
             await("the event of the end")
@@ -386,14 +384,14 @@ class RolloutIT {
             assertThat(cluster.status().rollout().message())
                     .matches("stage 1 of 2 not before \\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ");
 
-            annotate(cluster, "ringrift.io/rollout", "promote");
+            cluster.annotate("ringrift.io/rollout", "promote");
             await("stage 1")
                     .atMost(PATIENCE)
                     .until(() -> Integer.valueOf(1).equals(cluster.status().stage()));
             await("the annotation is gone").atMost(PATIENCE).until(() -> annotation(cluster) == null);
             cluster.awaitStatus("the next soak", status -> status.phase() == Phase.SOAKING);
 
-            annotate(cluster, "ringrift.io/rollout", "pause");
+            cluster.annotate("ringrift.io/rollout", "pause");
             cluster.awaitStatus("held", status -> status.phase() == Phase.PAUSED);
             cluster.edit("{stage: 0}");
             await("down though held")
@@ -401,7 +399,7 @@ class RolloutIT {
                     .until(() -> Integer.valueOf(0).equals(cluster.status().stage()));
             assertThat(modes(cluster)).containsOnly("http");
 
-            annotate(cluster, "ringrift.io/rollout", "faster");
+            cluster.annotate("ringrift.io/rollout", "faster");
             cluster.awaitCondition("Degraded", "True");
             assertThat(cluster.condition("Degraded").getMessage()).contains("faster", "pause, promote and abort");
         }
@@ -417,13 +415,6 @@ class RolloutIT {
         return cluster.nodes.agents().stream()
                 .map((FakeAgent agent) -> agent.key("RINGRIFT_MEMBERSHIP_MODE"))
                 .toList();
-    }
-
-    private static void annotate(TestCluster cluster, String name, String text) {
-        cluster.resource()
-                .patch(
-                        PatchContext.of(PatchType.JSON_MERGE),
-                        "{\"metadata\": {\"annotations\": {\"" + name + "\": \"" + text + "\"}}}");
     }
 
     private static String annotation(TestCluster cluster) {

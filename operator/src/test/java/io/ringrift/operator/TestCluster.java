@@ -20,6 +20,7 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.testing.FakeNodes;
 import io.ringrift.operator.testing.FreePorts;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
@@ -90,6 +91,15 @@ final class TestCluster implements AutoCloseable {
                 .patch(
                         PatchContext.of(PatchType.JSON_MERGE),
                         Serialization.asJson(Serialization.unmarshal("spec: " + patch, Object.class)));
+    }
+
+    /** Sets an annotation of the resource; null removes it. */
+    void annotate(String key, String text) {
+        JsonObject metadata = JsonObject.of("annotations", JsonObject.of(key, text));
+        resource()
+                .patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        JsonObject.of("metadata", metadata).encode());
     }
 
     void awaitStatus(String what, Predicate<RingRiftClusterStatus> wanted) {

@@ -214,6 +214,13 @@ public record ClusterObservation(
                 .flatMap(AgentReport::raft);
     }
 
+    /** Whether Raft's leader says that nothing was ever written. An agent that names no group cannot tell. */
+    public boolean stateIsEmpty() {
+        return raftLeader()
+                .filter(peer -> peer.group().isPresent() && !peer.holdsState())
+                .isPresent();
+    }
+
     /** Which of the voters that answer have no part in Raft though it has a leader, and why, by node id. */
     public Map<String, String> idleVoters() {
         Set<String> voters = raftLeader().map(AgentReport.RaftPeer::voters).orElse(Set.of());

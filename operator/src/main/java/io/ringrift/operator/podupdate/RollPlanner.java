@@ -42,7 +42,7 @@ public final class RollPlanner {
             return waitFor("the StatefulSet's controller has not seen the new template yet");
         }
         List<RollPod> worthless = worthless(view);
-        if (!worthless.isEmpty()) {
+        if (!worthless.isEmpty() && !view.paused()) {
             return new RollStep.Evict(worthless, OUTDATED);
         }
         Optional<RollPod> next =

@@ -23,11 +23,12 @@ import java.util.stream.Stream;
  * @param electors whose majority makes a leader: Raft's voters, or in Bully's stages all members
  * @param raft whether Raft decides about the leader
  * @param durable whether Raft's log outlives its pod
- * @param led somebody has led, so that something may have been agreed on
+ * @param led somebody has led, and something may have been written to the replicated state
  * @param leader empty: nobody leads
  * @param standings empty: the voters were not asked
  * @param handOverAsked when this leader was asked to hand over; empty: it was not
  * @param held why no pod that works may be evicted now, as the end of a sentence
+ * @param paused the user holds the roll, so that even pods that never worked stay
  * @param templateKnown the StatefulSet's controller has seen the present template; before that a pod that is evicted might be made
  *     from the old one again
  * @param stranded members whose pod does not come, or does not end, for reasons that are not the template's: no roll waits for them
@@ -45,6 +46,7 @@ public record RollView(
         Optional<Standings> standings,
         Optional<Instant> handOverAsked,
         Optional<String> held,
+        boolean paused,
         boolean templateKnown,
         Set<String> stranded,
         Optional<MisplacedVoter> misplaced)
@@ -88,11 +90,13 @@ public record RollView(
                 Set.copyOf(model.electors(stage)),
                 model.spec().modesAt(stage).consensus() != ConsensusMode.BULLY,
                 model.spec().storage() != null,
-                seen.leadership().filter(leadership -> leadership.epoch() > 0).isPresent(),
+                seen.leadership().filter(leadership -> leadership.epoch() > 0).isPresent()
+                        && (model.state() != null || !seen.stateIsEmpty()),
                 seen.leader(),
                 Optional.empty(),
                 Optional.empty(),
                 held,
+                false,
                 workload.filter(RollView::isObserved).isPresent(),
                 seen.stranded(),
                 Optional.empty());

@@ -77,13 +77,14 @@ final class ClusterObserver {
     /** The pods beside the template that they should be made from. */
     RollView roll(ClusterModel model, ClusterObservation seen, Decision decision, Context<RingRiftCluster> context) {
         return RollView.of(
-                model,
-                objects.live(context, StatefulSet.class, model.name())
-                        .filter(workload -> model.spec().workloadRef() == null),
-                context.getSecondaryResourcesAsStream(Pod.class),
-                seen,
-                decision.assignment().decidingStage(),
-                PodRolls.held(decision.phase()));
+                        model,
+                        objects.live(context, StatefulSet.class, model.name())
+                                .filter(workload -> model.spec().workloadRef() == null),
+                        context.getSecondaryResourcesAsStream(Pod.class),
+                        seen,
+                        decision.assignment().decidingStage(),
+                        PodRolls.held(decision))
+                .withPaused(decision.isPaused());
     }
 
     /** What other budgets over the cluster's pods mean for them, a sentence each. */

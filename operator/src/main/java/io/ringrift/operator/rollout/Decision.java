@@ -25,6 +25,11 @@ public record Decision(
         boolean directiveDone,
         Optional<Duration> recheck) {
 
+    /** Whether the annotation holds the roll-out and every eviction, whatever the phase. */
+    public boolean isPaused() {
+        return state.pausedSince().isPresent();
+    }
+
     /** The same with another sentence for the user. */
     public Decision saying(String sentence) {
         return new Decision(state, assignment, phase, updated, sentence, gates, transitions, directiveDone, recheck);

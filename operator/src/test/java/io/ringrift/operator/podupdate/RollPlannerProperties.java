@@ -84,6 +84,7 @@ class RollPlannerProperties {
                             leader == null ? OptionalLong.empty() : OptionalLong.of(COMMITTED), applied, electors)),
                     Optional.empty(),
                     Optional.empty(),
+                    false,
                     true,
                     Set.of(),
                     Optional.empty());

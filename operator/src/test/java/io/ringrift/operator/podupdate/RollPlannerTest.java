@@ -216,6 +216,9 @@ class RollPlannerTest {
         pods.remove("demo-0");
         held = Optional.of("the change of the stage comes first");
         assertThat(evicted()).isEqualTo("demo-1, demo-3");
+        assertThat(RollPlanner.next(view(Optional.empty()).withPaused(true), NOW))
+                .as("only a pause keeps them")
+                .isInstanceOf(RollStep.Wait.class);
 
         templateKnown = false;
         assertThat(reason()).isEqualTo("the StatefulSet's controller has not seen the new template yet");
@@ -314,6 +317,7 @@ class RollPlannerTest {
                 standings,
                 asked,
                 held,
+                false,
                 templateKnown,
                 stranded,
                 misplaced);

@@ -9,7 +9,9 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.observation.AgentReport.RaftPeer;
 import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.observation.Reports;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +83,22 @@ class RollViewTest {
         RollView raft = RollView.of(model(), Optional.of(workload), Stream.of(), observation(), 4, Optional.empty());
         assertThat(raft.electors()).isEqualTo(Set.of("demo-0", "demo-1", "demo-2"));
         assertThat(raft.raft()).isTrue();
+    }
+
+    @Test
+    void aRaftGroupThatWasNeverWrittenToHasNothingToLose() {
+        RaftPeer unnamed = Reports.peer("demo-0", 1, "demo-0");
+        RaftPeer empty = unnamed.withGroup(Optional.of("1-0000000a"));
+        assertThat(led(empty)).isFalse();
+        assertThat(led(empty.withHoldsState(true))).isTrue();
+        assertThat(led(unnamed)).as("an older agent does not say").isTrue();
+    }
+
+    private static boolean led(RaftPeer leader) {
+        var seen = Reports.three(Reports.withRaft(Reports.healthy("demo-0", 1, "demo-0", 2), leader)
+                .withSource(Optional.of("raft")));
+        return RollView.of(model(), Optional.empty(), Stream.of(), seen, 4, Optional.empty())
+                .led();
     }
 
     private static RollView view(StatefulSet workload, Pod... pods) {

@@ -12,13 +12,12 @@ import java.util.stream.Stream;
 public final class PodRolls {
     private PodRolls() {}
 
-    /** Why no pod may be evicted in that phase, as the end of a sentence. */
-    public static Optional<String> held(Phase phase) {
-        return switch (phase) {
-            case CANARY, VERIFYING, ROLLING_BACK -> Optional.of("the change of the stage comes first");
-            case PAUSED -> Optional.of("the annotation " + RolloutAnnotation.NAME + " holds it");
-            case PENDING, STABLE, SOAKING, DEGRADED -> Optional.empty();
-        };
+    /** Why no pod may be evicted now, as the end of a sentence. A pause also counts at rest, when no phase shows it. */
+    public static Optional<String> held(Decision decision) {
+        if (decision.isPaused()) {
+            return Optional.of("the annotation " + RolloutAnnotation.NAME + " holds it");
+        }
+        return decision.phase().isJudged() ? Optional.of("the change of the stage comes first") : Optional.empty();
     }
 
     /** The decision, telling of the roll where the stage itself gives nothing to tell. */
