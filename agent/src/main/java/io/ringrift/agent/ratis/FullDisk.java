@@ -58,21 +58,12 @@ final class FullDisk {
                         ? Optional.of(answered(applied.apply(state -> state.read(read, request.epoch()))))
                         : Optional.empty();
             }
-            return room == Room.NONE || adds(request.command())
+            return room == Room.NONE || request.command().traits().addsData()
                     ? Optional.of(answered(refusal(room)))
                     : Optional.empty();
         } catch (IOException unreadable) {
             return Optional.empty();
         }
-    }
-
-    /** Work that ends, locks that are renewed and whatever goes have to be written down too, and take little. */
-    private static boolean adds(Command command) {
-        return switch (command) {
-            case Command.Restore restore -> restore.content().length > 0;
-            case Command.PutKey _, Command.AddWork _, Command.AssignJob _, Command.RestoreLarge _ -> true;
-            default -> false;
-        };
     }
 
     /** Not remembered for a retry, which may find room. */

@@ -45,6 +45,26 @@ class FullDiskTest {
     }
 
     @Test
+    void everyKindOfRestoreIsRefusedButAnAbandonedOneCanEnd() throws Exception {
+        byte[] piece = {1};
+        List<Answer> answers = submit(
+                Room.SHORT,
+                new Command.Restore(1, 0, false, piece),
+                new Command.RestoreLarge(1, 0, false, piece),
+                new Command.RestoreAny(1, 0, false, piece));
+
+        assertThat(answers)
+                .extracting(answer -> ((Answer.Refusal) answer).code())
+                .containsOnly(Answer.Code.LIMIT_EXCEEDED);
+        assertThat(state.restoring()).isEmpty();
+
+        log(List.of(encoded(new Command.RestoreAny(1, 0, false, piece))));
+        assertThat(state.restoring()).isPresent();
+        submit(Room.SHORT, Command.endOfRestore());
+        assertThat(state.restoring()).isEmpty();
+    }
+
+    @Test
     void whereNothingCanBeWrittenReadsGoOn() throws Exception {
         List<Answer> answers = submit(Room.NONE, delete("there"), get("there"));
 

@@ -8,6 +8,24 @@ import java.util.Set;
 
 /** What can be asked of the replicated state. JSON documents are bytes here: nobody on the log looks into them. */
 public sealed interface Command {
+    /** Has no default, so that a new command does not compile without it. */
+    Traits traits();
+
+    /**
+     * What the log has to know of a command.
+     *
+     * @param kind the lowest kind of entry that may hold it; see {@link EntryKinds}
+     * @param addsData whether full disks refuse it; they still take what ends, renews or deletes something
+     */
+    record Traits(int kind, boolean addsData) {
+        static Traits addsData(int kind) {
+            return new Traits(kind, true);
+        }
+
+        static Traits addsNoData(int kind) {
+            return new Traits(kind, false);
+        }
+    }
 
     /** Changes nothing, so that it may be answered from what was applied here, where that is good enough. */
     sealed interface Read extends Command {}
@@ -15,20 +33,46 @@ public sealed interface Command {
     // ---------------------------------------------------------------- key-value
 
     /** @param ifVersion the version that the key must have; 0: it must not exist */
-    record PutKey(String key, byte[] value, OptionalLong ifVersion) implements Command {}
+    record PutKey(String key, byte[] value, OptionalLong ifVersion) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsData(EntryKinds.FIRST);
+        }
+    }
 
     /** @param ifVersion the version that the key must have */
-    record DeleteKey(String key, OptionalLong ifVersion) implements Command {}
+    record DeleteKey(String key, OptionalLong ifVersion) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(ifVersion.isEmpty() ? EntryKinds.FIRST : EntryKinds.CONDITIONAL_DELETES);
+        }
+    }
 
-    record GetKey(String key) implements Read {}
+    record GetKey(String key) implements Read {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.FIRST);
+        }
+    }
 
     /** @param after the last key of the page before; keys come in the order of their UTF-16 code units */
-    record ListKeys(String prefix, Optional<String> after, int limit) implements Read {}
+    record ListKeys(String prefix, Optional<String> after, int limit) implements Read {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.FIRST);
+        }
+    }
 
     // ---------------------------------------------------------------- work
 
     /** All of them or none. */
-    record AddWork(List<NewWork> items) implements Command {}
+    record AddWork(List<NewWork> items) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsData(
+                    items.stream().mapToInt(work -> work.terms().kind()).max().orElse(EntryKinds.FIRST));
+        }
+    }
 
     /** @param id empty: one is made up */
     record NewWork(
@@ -59,22 +103,41 @@ public sealed interface Command {
         boolean isNone() {
             return equals(NONE);
         }
+
+        int kind() {
+            return isNone() ? EntryKinds.FIRST : EntryKinds.LEASES;
+        }
     }
 
     /** @param types empty: whatever there is */
     /** @param max as many at most; fewer where they are large */
-    record ClaimWork(String node, Set<String> types, int max) implements Command {}
+    record ClaimWork(String node, Set<String> types, int max) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.FIRST);
+        }
+    }
 
     /** @param attempt of a claim, here and below: refused where that is over, though the same node may hold the work again */
     record StartWork(String id, String node, OptionalInt attempt) implements Command {
         public StartWork(String id, String node) {
             this(id, node, OptionalInt.empty());
         }
+
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(attempt.isEmpty() ? EntryKinds.FIRST : EntryKinds.LEASES);
+        }
     }
 
     record CompleteWork(String id, String node, OptionalInt attempt, byte[] result) implements Command {
         public CompleteWork(String id, String node, byte[] result) {
             this(id, node, OptionalInt.empty(), result);
+        }
+
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(attempt.isEmpty() ? EntryKinds.FIRST : EntryKinds.LEASES);
         }
     }
 
@@ -87,20 +150,51 @@ public sealed interface Command {
         public FailWork(String id, String node, byte[] error) {
             this(id, node, OptionalInt.empty(), error, true, OptionalLong.empty());
         }
+
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(
+                    attempt.isEmpty() && retry && pauseMillis.isEmpty() ? EntryKinds.FIRST : EntryKinds.LEASES);
+        }
     }
 
     /** @param progress empty: as it was */
-    record HeartbeatWork(String id, String node, OptionalInt attempt, Optional<byte[]> progress) implements Command {}
+    record HeartbeatWork(String id, String node, OptionalInt attempt, Optional<byte[]> progress) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.LEASES);
+        }
+    }
 
-    record CancelWork(String id) implements Command {}
+    record CancelWork(String id) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.LEASES);
+        }
+    }
 
     /** Nobody took the answer to a claim. */
-    record ReturnWork(String id, String node, int attempt) implements Command {}
+    record ReturnWork(String id, String node, int attempt) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.LEASES);
+        }
+    }
 
     /** What nobody holds. */
-    record DeleteWork(String id) implements Command {}
+    record DeleteWork(String id) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.ROOM);
+        }
+    }
 
-    record GetWork(String id) implements Read {}
+    record GetWork(String id) implements Read {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.FIRST);
+        }
+    }
 
     /** @param after the last id of the page before */
     record ListWork(
@@ -113,24 +207,60 @@ public sealed interface Command {
         public ListWork(Optional<WorkItem.Status> status, Optional<String> node, Optional<String> after, int limit) {
             this(status, node, Optional.empty(), after, limit);
         }
+
+        @Override
+        public Traits traits() {
+            boolean cancelled = status.equals(Optional.of(WorkItem.Status.CANCELLED));
+            return Traits.addsNoData(type.isEmpty() && !cancelled ? EntryKinds.FIRST : EntryKinds.LEASES);
+        }
     }
 
-    record CountWork() implements Read {}
+    record CountWork() implements Read {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.FIRST);
+        }
+    }
 
     // ---------------------------------------------------------------- jobs
 
-    record AssignJob(String id, String node, byte[] details) implements Command {}
+    record AssignJob(String id, String node, byte[] details) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsData(EntryKinds.FIRST);
+        }
+    }
 
     /** @param node who says so; empty: whoever it was given to */
-    record StartJob(String id, Optional<String> node) implements Command {}
+    record StartJob(String id, Optional<String> node) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.FIRST);
+        }
+    }
 
-    record EndJob(String id, Optional<String> node, boolean success, byte[] outcome) implements Command {}
+    record EndJob(String id, Optional<String> node, boolean success, byte[] outcome) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.FIRST);
+        }
+    }
 
     /** What is finished. */
-    record DeleteJob(String id) implements Command {}
+    record DeleteJob(String id) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.ROOM);
+        }
+    }
 
     /** @param after the last id of the page before */
-    record ListJobs(Optional<String> node, Optional<String> after, int limit) implements Read {}
+    record ListJobs(Optional<String> node, Optional<String> after, int limit) implements Read {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.FIRST);
+        }
+    }
 
     // ---------------------------------------------------------------- locks
 
@@ -139,27 +269,68 @@ public sealed interface Command {
         public AcquireLock(String name, String owner, long ttlMillis) {
             this(name, owner, Optional.empty(), ttlMillis);
         }
+
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(holder.isEmpty() ? EntryKinds.FIRST : EntryKinds.LEASES);
+        }
     }
 
-    record RenewLock(String name, String owner, long token) implements Command {}
+    record RenewLock(String name, String owner, long token) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.FIRST);
+        }
+    }
 
-    record ReleaseLock(String name, String owner, long token) implements Command {}
+    record ReleaseLock(String name, String owner, long token) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.FIRST);
+        }
+    }
 
-    record GetLock(String name) implements Read {}
+    record GetLock(String name) implements Read {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.FIRST);
+        }
+    }
 
     // ---------------------------------------------------------------- housekeeping, by the leader
 
     /** Nothing but the time that comes with its entry: what is overdue ends. */
-    record Tick() implements Command {}
+    record Tick() implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.FIRST);
+        }
+    }
 
     /** Who is FAILED or LEFT, all of them: what they hold goes back to pending. */
-    record NodesDown(Set<String> nodes) implements Command {}
+    record NodesDown(Set<String> nodes) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.FIRST);
+        }
+    }
 
     /** How much the state may hold from now on, in bytes: what the voter with the least memory can. */
-    record LimitState(long bytes) implements Command {}
+    record LimitState(long bytes) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.LEASES);
+        }
+    }
 
     /** One piece of a backup, in order; the last one replaces keys, work, jobs and locks. */
-    record Restore(long id, int piece, boolean last, byte[] content) implements Command {}
+    record Restore(long id, int piece, boolean last, byte[] content) implements Command {
+        @Override
+        public Traits traits() {
+            // The empty piece that ends an abandoned restore frees space.
+            return new Traits(EntryKinds.FIRST, content.length > 0);
+        }
+    }
 
     /** What ends a restore that is under way, and is refused itself. */
     static Command endOfRestore() {
@@ -167,8 +338,18 @@ public sealed interface Command {
     }
 
     /** The same of a backup that is larger than {@link Restore} takes. */
-    record RestoreLarge(long id, int piece, boolean last, byte[] content) implements Command {}
+    record RestoreLarge(long id, int piece, boolean last, byte[] content) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsData(EntryKinds.LARGE_RESTORES);
+        }
+    }
 
     /** The same of any backup that the voters have memory for, and of what came with leases. */
-    record RestoreAny(long id, int piece, boolean last, byte[] content) implements Command {}
+    record RestoreAny(long id, int piece, boolean last, byte[] content) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsData(EntryKinds.LEASES);
+        }
+    }
 }

@@ -30,7 +30,7 @@ final class CommandCodec {
             case Command.ListKeys(var prefix, var after, var limit) ->
                 out.tag(4).text(prefix).optional(after).number(limit);
             case Command.AddWork(var items)
-            when EntryKinds.of(command) == EntryKinds.FIRST -> out.tag(10).many(items, CommandCodec::write);
+            when command.traits().kind() == EntryKinds.FIRST -> out.tag(10).many(items, CommandCodec::write);
             case Command.AddWork(var items) -> out.tag(50).many(items, (to, work) -> write(to, work, work.terms()));
             case Command.ClaimWork(var node, var types, var max) ->
                 out.tag(11).text(node).texts(types).number(max);
@@ -43,7 +43,7 @@ final class CommandCodec {
             case Command.CompleteWork(var id, var node, var attempt, var result) ->
                 out.tag(52).text(id).text(node).number(attempt.getAsInt()).bytes(result);
             case Command.FailWork fail
-            when EntryKinds.of(fail) == EntryKinds.FIRST ->
+            when fail.traits().kind() == EntryKinds.FIRST ->
                 out.tag(14).text(fail.id()).text(fail.node()).bytes(fail.error());
             case Command.FailWork(var id, var node, var attempt, var error, var retry, var pause) ->
                 attempt(out.tag(53).text(id).text(node), attempt)
@@ -57,7 +57,7 @@ final class CommandCodec {
             case Command.ReturnWork(var id, var node, var attempt) ->
                 out.tag(56).text(id).text(node).number(attempt);
             case Command.GetWork(var id) -> out.tag(15).text(id);
-            case Command.ListWork list when EntryKinds.of(list) == EntryKinds.FIRST -> page(list, out.tag(16));
+            case Command.ListWork list when list.traits().kind() == EntryKinds.FIRST -> page(list, out.tag(16));
             case Command.ListWork list -> page(list, out.tag(57).optional(list.type()));
             case Command.CountWork() -> out.tag(17);
             case Command.DeleteWork(var id) -> out.tag(18).text(id);
@@ -93,7 +93,7 @@ final class CommandCodec {
     /** @param kind of the entry that it stands in */
     static Command read(Decoder in, int kind) throws IOException {
         Command command = read(in);
-        if (EntryKinds.of(command) > kind) {
+        if (command.traits().kind() > kind) {
             throw Decoder.malformed("a command that entries of kind " + kind + " do not have");
         }
         return command;

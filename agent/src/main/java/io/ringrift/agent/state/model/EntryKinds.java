@@ -18,7 +18,7 @@ public final class EntryKinds {
     public static final int FIRST = 2;
 
     /** Deletes of a key in one version only. */
-    private static final int CONDITIONAL_DELETES = 3;
+    static final int CONDITIONAL_DELETES = 3;
 
     /**
      * What is finished makes room, its end is always taken, and work and jobs can be deleted. Older commands come to more in such an entry than in an earlier one, so
@@ -27,7 +27,7 @@ public final class EntryKinds {
     public static final int ROOM = 4;
 
     /** Pieces of backups that are larger than what the first version takes. */
-    private static final int LARGE_RESTORES = 5;
+    static final int LARGE_RESTORES = 5;
 
     /** Leases of work, work that waits for a time or for other work, holders of locks, and a limit that follows the voters' memory. */
     public static final int LEASES = 6;
@@ -52,29 +52,6 @@ public final class EntryKinds {
     /** Of an entry as it stands on the log. */
     public static int kind(byte[] entry) {
         return entry.length == 0 ? 0 : entry[0] & 0xFF;
-    }
-
-    /** The lowest kind whose entries may hold a command. */
-    static int of(Command command) {
-        return switch (command) {
-            case Command.DeleteKey(var key, var version) when version.isPresent() -> CONDITIONAL_DELETES;
-            case Command.DeleteWork _, Command.DeleteJob _ -> ROOM;
-            case Command.RestoreLarge _ -> LARGE_RESTORES;
-            case Command.AddWork(var items) ->
-                items.stream().allMatch(work -> work.terms().isNone()) ? FIRST : LEASES;
-            case Command.StartWork start -> start.attempt().isEmpty() ? FIRST : LEASES;
-            case Command.CompleteWork complete -> complete.attempt().isEmpty() ? FIRST : LEASES;
-            case Command.FailWork fail ->
-                fail.attempt().isEmpty() && fail.retry() && fail.pauseMillis().isEmpty() ? FIRST : LEASES;
-            case Command.HeartbeatWork _, Command.CancelWork _, Command.ReturnWork _ -> LEASES;
-            case Command.LimitState _, Command.RestoreAny _ -> LEASES;
-            case Command.ListWork list -> {
-                boolean cancelled = list.status().equals(Optional.of(WorkItem.Status.CANCELLED));
-                yield list.type().isEmpty() && !cancelled ? FIRST : LEASES;
-            }
-            case Command.AcquireLock acquire -> acquire.holder().isEmpty() ? FIRST : LEASES;
-            default -> FIRST;
-        };
     }
 
     /**

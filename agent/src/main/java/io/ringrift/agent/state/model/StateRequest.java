@@ -60,7 +60,7 @@ public record StateRequest(Optional<Once> once, OptionalLong epoch, Command comm
     }
 
     public byte[] encode() {
-        int kind = EntryKinds.of(command);
+        int kind = command.traits().kind();
         return Encoder.bytes(out -> {
             if (kind > EntryKinds.FIRST) {
                 out.tag(LATER | kind);
@@ -83,7 +83,7 @@ public record StateRequest(Optional<Once> once, OptionalLong epoch, Command comm
 
     /** The same for voters that cannot read this one, where it comes to nearly the same there. */
     public Optional<StateRequest> older() {
-        return EntryKinds.of(command) == EntryKinds.FIRST
+        return command.traits().kind() == EntryKinds.FIRST
                 ? Optional.empty()
                 : EntryKinds.older(command).map(same -> new StateRequest(once, epoch, same));
     }
