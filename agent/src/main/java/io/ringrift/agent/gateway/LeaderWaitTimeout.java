@@ -1,7 +1,6 @@
 package io.ringrift.agent.gateway;
 
 import static io.ringrift.agent.time.Durations.min;
-import static io.ringrift.agent.time.Durations.times;
 
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.membership.MemberState;
@@ -51,6 +50,6 @@ public final class LeaderWaitTimeout {
                 .count();
         return 2 * alive > voters.size()
                 ? LONGEST
-                : min(times(RaftTimes.of(seen.config().raft().profile()).max(), 20), WITHOUT_MAJORITY);
+                : min(RaftTimes.of(seen.config().raft().profile()).max().multipliedBy(20), WITHOUT_MAJORITY);
     }
 }

@@ -1,8 +1,5 @@
 package io.ringrift.agent.raft;
 
-import static io.ringrift.agent.time.Durations.part;
-import static io.ringrift.agent.time.Durations.times;
-
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
 import io.ringrift.agent.ratis.transport.AdaptiveElectionTimeout;
 import java.time.Duration;
@@ -28,7 +25,7 @@ public record RaftTimes(Duration min, Duration max, Duration longestBorne) {
 
     /** How long a leader may act after the sending of what a majority of voters answered. */
     public Duration lease() {
-        return part(times(min, 8), 10);
+        return min.multipliedBy(8).dividedBy(10);
     }
 
     /**
@@ -36,6 +33,6 @@ public record RaftTimes(Duration min, Duration max, Duration longestBorne) {
      * election did not wait for the voters' patience, and where clocks differ by 10 % in speed.
      */
     public Duration patience() {
-        return part(times(lease(), 11), 10);
+        return lease().multipliedBy(11).dividedBy(10);
     }
 }

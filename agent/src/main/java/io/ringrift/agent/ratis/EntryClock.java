@@ -1,7 +1,5 @@
 package io.ringrift.agent.ratis;
 
-import static io.ringrift.agent.time.Durations.abs;
-
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.ratis.transport.PeerClock;
 import io.ringrift.agent.state.StateTime;
@@ -59,7 +57,7 @@ final class EntryClock implements PeerClock {
         Duration wall = wall();
         time = time.led(wall, now());
         Duration ahead = wall.minus(time.time());
-        if (abs(ahead).compareTo(FAR) > 0) {
+        if (ahead.abs().compareTo(FAR) > 0) {
             complain(ahead);
         }
         return time.time().toMillis();
@@ -83,7 +81,7 @@ final class EntryClock implements PeerClock {
         log.log(
                 Level.WARNING,
                 "clock",
-                () -> "[Raft] This node's clock is " + abs(ahead).toSeconds() + " s "
+                () -> "[Raft] This node's clock is " + ahead.abs().toSeconds() + " s "
                         + (ahead.isPositive() ? "ahead of" : "behind")
                         + " the group's time, by which claims and locks run out; that follows it by one in a hundred only. Look"
                         + " at the clocks of the nodes (NTP)");

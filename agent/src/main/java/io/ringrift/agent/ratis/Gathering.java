@@ -1,7 +1,6 @@
 package io.ringrift.agent.ratis;
 
 import static io.ringrift.agent.time.Durations.min;
-import static io.ringrift.agent.time.Durations.times;
 
 import java.time.Duration;
 
@@ -42,7 +41,7 @@ final class Gathering {
         }
         expected = waiting + answered;
         worthIt = waiting + answered / 2 + 1;
-        return min(times(took, FACTOR), MOST);
+        return min(took.multipliedBy(FACTOR), MOST);
     }
 
     /** Whether the next entry is to wait on, where so many wait to go into it. */

@@ -1,7 +1,5 @@
 package io.ringrift.agent.config.keys;
 
-import static io.ringrift.agent.time.Durations.times;
-
 import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.config.AgentConfig.LostState;
 import io.ringrift.agent.config.Secret;
@@ -142,7 +140,7 @@ public final class Values {
         if (!units.isPositive() || units.compareTo(Duration.ofSeconds(LONGEST.toMillis() / millis)) > 0) {
             throw new InvalidValue("is out of range");
         }
-        long rounded = times(units, millis).plusMillis(500).toSeconds();
+        long rounded = units.multipliedBy(millis).plusMillis(500).toSeconds();
         return Duration.ofMillis(Math.max(1, rounded));
     }
 

@@ -2,8 +2,6 @@ package io.ringrift.agent.membership.polling;
 
 import static io.ringrift.agent.time.Durations.max;
 import static io.ringrift.agent.time.Durations.min;
-import static io.ringrift.agent.time.Durations.part;
-import static io.ringrift.agent.time.Durations.times;
 
 import io.ringrift.agent.config.AgentConfig.HttpPolling;
 import io.ringrift.agent.config.AgentConfig.Peer;
@@ -374,7 +372,7 @@ public final class HttpMembership implements FailureDetector {
 
     /** Long enough for a starved peer, short enough that two requests to one peer are never under way at once. */
     private Duration timeout() {
-        return min(part(times(polling.interval(), 4), 5), LONGEST_TIMEOUT);
+        return min(polling.interval().multipliedBy(4).dividedBy(5), LONGEST_TIMEOUT);
     }
 
     private static boolean isMember(Watch watch) {

@@ -1,7 +1,5 @@
 package io.ringrift.agent.raft.authority;
 
-import static io.ringrift.agent.time.Durations.times;
-
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.RaftRole;
@@ -27,7 +25,7 @@ public final class ConnectionLoss {
                 .sorted()
                 .toList();
         int rank = candidates.indexOf(self);
-        return rank < 0 ? Optional.empty() : Optional.of(times(STAGGER, rank));
+        return rank < 0 ? Optional.empty() : Optional.of(STAGGER.multipliedBy(rank));
     }
 
     /** Whether it should still stand: nobody else has been elected since. */

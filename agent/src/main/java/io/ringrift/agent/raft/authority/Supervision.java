@@ -1,7 +1,5 @@
 package io.ringrift.agent.raft.authority;
 
-import static io.ringrift.agent.time.Durations.times;
-
 import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.RaftRole;
 import io.ringrift.agent.raft.Streak;
@@ -80,7 +78,7 @@ public final class Supervision {
         }
         failures++;
         startedAt = Optional.empty();
-        Duration wait = failures > QUICK ? SLOW : times(FIRST, 1L << (failures - 1));
+        Duration wait = failures > QUICK ? SLOW : FIRST.multipliedBy(1L << (failures - 1));
         restartAt = Optional.of(now.plus(wait));
         return true;
     }

@@ -39,14 +39,14 @@ public final class RaftSettings {
         RaftServerConfigKeys.Rpc.setTimeoutMin(to, time(times.min()));
         RaftServerConfigKeys.Rpc.setTimeoutMax(to, time(times.max()));
         // A cold process needs longer for its first connections than a warm one for an election.
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(to, time(Durations.times(times.min(), 2)));
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(to, time(Durations.times(times.max(), 2)));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(to, time(times.min().multipliedBy(2)));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(to, time(times.max().multipliedBy(2)));
         RaftServerConfigKeys.Rpc.setRequestTimeout(to, time(Duration.ofSeconds(1)));
         RaftServerConfigKeys.LeaderElection.setPreVote(to, true);
         // The default of 10 s bars every voter from standing whenever one of three is down. A leader that stood still
         // for less learns from its followers whether it still leads.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
-                to, time(Durations.max(Durations.times(times.max(), 2), times.longestBorne())));
+                to, time(Durations.max(times.max().multipliedBy(2), times.longestBorne())));
         RaftServerConfigKeys.setSleepDeviationThreshold(to, time(Duration.ofMillis(300)));
         // A process that was paused takes part again; by default its peer would close for good after a minute.
         RaftServerConfigKeys.setCloseThreshold(to, time(Duration.ofHours(1)));

@@ -1,7 +1,6 @@
 package io.ringrift.agent.ratis.transport;
 
 import static io.ringrift.agent.time.Durations.min;
-import static io.ringrift.agent.time.Durations.times;
 
 import io.ringrift.agent.membership.Address;
 import java.io.Closeable;
@@ -86,7 +85,7 @@ final class PeerLink implements Closeable {
         if (vain && end.ago().compareTo(PAUSE) < 0) {
             throw end.why();
         }
-        patience = end.way() == Connection.Way.SILENT ? min(times(patience, 2), MOST_PATIENCE) : PATIENCE;
+        patience = end.way() == Connection.Way.SILENT ? min(patience.multipliedBy(2), MOST_PATIENCE) : PATIENCE;
         open = null;
     }
 
