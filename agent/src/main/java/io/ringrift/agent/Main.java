@@ -2,7 +2,6 @@ package io.ringrift.agent;
 
 import io.ringrift.agent.config.io.ConfigLoader;
 import io.ringrift.agent.config.parser.ConfigStart;
-import io.ringrift.agent.security.CurveWarmUp;
 import io.ringrift.agent.telemetry.Logs;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -33,9 +32,6 @@ public final class Main {
     }
 
     private static void run(ConfigStart.Started started) {
-        if (started.state().config().security().tlsDir().isPresent()) {
-            CurveWarmUp.start();
-        }
         Logs logs = Logs.configure(started.state().config().logging(), System.out);
         System.Logger log = System.getLogger(Main.class.getName());
         started.warnings().forEach(warning -> log.log(System.Logger.Level.WARNING, "[Config] {0}", warning));

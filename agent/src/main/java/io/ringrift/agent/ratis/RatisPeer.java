@@ -72,9 +72,6 @@ import org.apache.ratis.util.ProtoUtils;
 final class RatisPeer implements Peer {
     private static final long TRANSFER_MILLIS = 3_000;
 
-    /** Names the class that makes them; there is none of this name, so none is made. */
-    private static final String BEAN_SERVERS = "javax.management.builder.initial";
-
     private final System.Logger log = System.getLogger(LoggerNames.RATIS_PEER);
     private volatile Map<String, Address> addresses;
     private final Followers followers = new Followers();
@@ -129,28 +126,10 @@ final class RatisPeer implements Peer {
         List<RaftPeer> first = founder ? peers(plan.founders()) : List.of();
         server = builder.setGroup(RaftGroup.valueOf(group, first)).build();
         try {
-            startWithoutBeans();
+            server.start();
         } catch (IOException | RuntimeException failure) {
             abandon();
             throw failure;
-        }
-    }
-
-    /**
-     * Ratis registers its peer for JMX. Where nobody has asked for that yet, Java would make its own beans first, which takes a third of a peer's start; who asks
-     * later gets them.
-     */
-    private void startWithoutBeans() throws IOException {
-        boolean free = System.getProperty(BEAN_SERVERS) == null;
-        if (free) {
-            System.setProperty(BEAN_SERVERS, "none");
-        }
-        try {
-            server.start();
-        } finally {
-            if (free) {
-                System.clearProperty(BEAN_SERVERS);
-            }
         }
     }
 

@@ -28,7 +28,7 @@ public final class Logs {
     private final Logger ratis = Logger.getLogger("org.apache.ratis");
 
     private final Logger division = Logger.getLogger("org.apache.ratis.server.RaftServer$Division");
-    /** Calls it an error, with two stacks, that the image has no JMX. */
+    /** Nothing reads Ratis' JMX bean, so a failure to register it is no error. */
     private final Logger jmx = Logger.getLogger("org.apache.ratis.util.JmxRegister");
 
     private Logs(StreamHandler handler) {
