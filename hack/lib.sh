@@ -81,7 +81,6 @@ unpack_image() {                                                # unpack_image N
 unpack_program() {
   unpack_image "$1" "$2"
   sed "s#/opt/ringrift#$2/opt/ringrift#" "$2/opt/ringrift/$1.jvm" >"$2/flags"
-  [ ! -f "$2/opt/ringrift/$1.defaults" ] || sed -i "s#=/opt/ringrift#=$2/opt/ringrift#" "$2/opt/ringrift/$1.defaults"
 }
 
 # unpack_operator DIRECTORY: sets OPERATOR to the properties by which the operator's tests start it there

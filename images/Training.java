@@ -33,25 +33,15 @@ record Training(Path home, String name, Map<String, String> environment) {
 
     /** Starts the program, waits until {@code ready} answers 200, exercises it, ends it by SIGTERM, and checks the cache. */
     void run(URI ready, Exercise exercise) throws Exception {
-        record(home.resolve(name + ".aot"), List.of(), ready, exercise);
-    }
-
-    /** The same for a further cache, which is chosen as JDK_JAVA_OPTIONS does it: by options before the image's own. */
-    void run(String cacheName, String heapOption, URI ready, Exercise exercise) throws Exception {
-        Path cache = home.resolve(cacheName);
-        record(cache, List.of("-XX:AOTCache=" + cache, heapOption), ready, exercise);
-    }
-
-    private void record(Path cache, List<String> choice, URI ready, Exercise exercise) throws Exception {
+        Path cache = home.resolve(name + ".aot");
         List<String> recording = new ArrayList<>(arguments());
-        recording.removeIf(argument -> argument.startsWith("-XX:AOTCache=") || argument.startsWith("-XX:Flags="));
+        recording.removeIf(argument -> argument.startsWith("-XX:AOTCache="));
         recording.add(0, "-XX:AOTCacheOutput=" + cache);
         runOnce(recording, ready, exercise);
         if (!Files.exists(cache)) {
             throw new IOException(name + " ended without writing " + cache);
         }
         List<String> strict = new ArrayList<>(arguments());
-        strict.addAll(0, choice);
         strict.add(0, "-XX:AOTMode=on"); // a cache that does not fit is fatal, where the image only starts more slowly
         long start = System.nanoTime();
         runOnce(strict, ready, () -> System.out.printf("%s: ready with its cache in %d ms, %d MB of cache%n",

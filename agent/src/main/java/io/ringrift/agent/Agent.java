@@ -235,27 +235,6 @@ final class Agent {
         loop.subscribe(state::note);
         state.observe(metrics);
         new Housekeeper(view, raft.localLog()).follow(raft);
-        sizeHeap(state);
-    }
-
-    private void sizeHeap(StateGateway state) {
-        HeapSizing sizing = new HeapSizing();
-        Heap heap = new Heap();
-        vertx.setPeriodic(HeapSizing.INTERVAL.toMillis(), due -> {
-            long requests = raft.localLog().appliedRequests() + state.forwardedRequests();
-            // With Raft on, every agent shows a peer; only a voter's has a log.
-            boolean votes = loop.view()
-                    .raft()
-                    .peer()
-                    .filter(peer -> peer.appliedIndex().isPresent())
-                    .isPresent();
-            switch (sizing.look(votes, requests, loop.now())) {
-                case NONE -> {}
-                // Beside the event loop: it loads classes first.
-                case GROW -> Thread.ofPlatform().daemon().name("ringrift-heap").start(heap::grow);
-                case SHRINK -> heap.shrink();
-            }
-        });
     }
 
     private PeerTransport transport(PeerTransport.Limits limits) {

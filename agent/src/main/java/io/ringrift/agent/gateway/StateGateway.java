@@ -426,11 +426,6 @@ public final class StateGateway implements StateApi {
         metrics.gauge("ringrift_state_waiting", "Requests that wait here for work or a lock.", waiters::size);
     }
 
-    /** How many requests were handed to another agent that leads. From any thread. */
-    public long forwardedRequests() {
-        return counters.forwarded.sum();
-    }
-
     /** Takes note of leaders that come and go. From any one thread. */
     public void note(AgentEvent event) {
         startupGrace.note(event);

@@ -107,11 +107,6 @@ public final class LocalLog implements StateLog {
         return withPeer(Peer::snapshot);
     }
 
-    /** How many requests the running peer has applied; 0 if none runs. */
-    public long appliedRequests() {
-        return peer.get().map(Peer::appliedRequests).orElse(0L);
-    }
-
     /** Lets the metrics read what is counted here. */
     public void observe(Metrics metrics) {
         commands.observe(metrics);

@@ -27,9 +27,6 @@ public interface Peer {
     /** The kind of entry in which requests come to most now, whoever reads it. */
     int preferredEntry();
 
-    /** How many requests it has applied since it started. Waits for nothing. */
-    long appliedRequests();
-
     /** Appends an entry; fails with {@link io.ringrift.agent.state.StateLogException}. */
     CompletionStage<Applied> propose(byte[] entry);
 

@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
@@ -48,7 +47,6 @@ final class PeerStateMachine extends BaseStateMachine {
     private final ReplicatedState state = new ReplicatedState();
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private final Map<Long, Pending> proposed = new ConcurrentHashMap<>();
-    private final AtomicLong requests = new AtomicLong();
     private final Runnable changed;
     private final java.util.function.Consumer<String> failed;
     private final EntryClock clock;
@@ -110,10 +108,6 @@ final class PeerStateMachine extends BaseStateMachine {
     /** The kind of entry in which requests come to most now; waits for nobody. */
     int preferredEntry() {
         return preferredEntry;
-    }
-
-    long appliedRequests() {
-        return requests.get();
     }
 
     // ---- Ratis
@@ -204,7 +198,6 @@ final class PeerStateMachine extends BaseStateMachine {
         } finally {
             lock.writeLock().unlock();
         }
-        requests.addAndGet(applied.results().size());
         if (snapshots.applied(data.length)) {
             snapshot();
         }

@@ -263,11 +263,6 @@ final class RatisPeer implements Peer {
     }
 
     @Override
-    public long appliedRequests() {
-        return machine.appliedRequests();
-    }
-
-    @Override
     public <T> T read(Function<ReplicatedState, T> how) {
         return machine.read(how);
     }

@@ -1,65 +1,47 @@
 package io.ringrift.agent.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The heap of the image, by what Java itself logs of it. */
+/** The heap that the image's flags give, under every option that a released operator sets. */
 class HeapIT {
-    private static final Pattern YOUNG_CAPACITY = Pattern.compile("DefNew: \\S+->\\d+K\\((\\d+)K\\)");
-
-    @Test
-    void theYoungGenerationGrowsUnderLoad(@TempDir Path directory) throws IOException {
-        Map<String, String> oneVoter = new HashMap<>(AgentCluster.THREE_VOTERS);
-        oneVoter.put("RAFT_VOTERS", "n-0");
-        List<String> flags = new ArrayList<>(List.of("-Xms3m", "-Xlog:gc,gc+heap"));
+    @ParameterizedTest
+    @CsvSource({"'', 128, 16", "-Xmx32m, 32, 4", "-Xmx96m, 96, 12", "-Xmx256m -Xms16m -Xmn8m, 256, 8"})
+    void theYoungGenerationIsFixedAndLeavesMostOfTheHeapToTheState(String options, long heap, long young)
+            throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         Files.readAllLines(Path.of("../images/agent.jvm")).stream()
-                .filter(line -> line.matches("-Xmx.*|-XX:\\w*(NewSize|NewRatio|HeapFreeRatio)=.*"))
-                .forEach(flags::add);
-        try (AgentCluster cluster = new AgentCluster(directory, 1, oneVoter);
-                ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
-            AgentProcess agent = cluster.agent("n-0").startWith(flags.toArray(String[]::new));
-            cluster.awaitRaft(cluster.agents());
-            assertThat(youngKibibytes(agent)).isLessThan(2 << 10);
+                .filter(line -> line.startsWith("-X") && !line.startsWith("-XX:AOTCache="))
+                .forEach(command::add);
+        command.addAll(List.of("-XX:+PrintFlagsFinal", "-version"));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("JDK_JAVA_OPTIONS", "-Xms6m");
+        builder.environment().put("_JAVA_OPTIONS", options);
+        Process java = builder.start();
+        String flags = new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-            StateClient client = new StateClient(agent);
-            await().atMost(AgentCluster.PATIENCE)
-                    .pollInterval(Duration.ofMillis(1))
-                    .until(() -> {
-                        IntStream.range(0, 32)
-                                .mapToObj(key -> CompletableFuture.runAsync(
-                                        () -> client.put("/kv/" + key, "{\"value\": 1}")
-                                                .expect(200),
-                                        writers))
-                                .toList()
-                                .forEach(CompletableFuture::join);
-                        return agent.output().contains("Pause Full (System.gc())");
-                    });
-            assertThat(youngKibibytes(agent)).isGreaterThan(8 << 10);
-        }
+        assertThat(java.waitFor()).as(flags).isZero();
+        assertThat(mebibytes(flags, "MaxHeapSize")).isEqualTo(heap);
+        assertThat(mebibytes(flags, "NewSize")).isEqualTo(young);
+        assertThat(mebibytes(flags, "MaxNewSize")).isEqualTo(young);
     }
 
-    private static int youngKibibytes(AgentProcess agent) {
-        return YOUNG_CAPACITY
-                .matcher(agent.output())
+    private static long mebibytes(String flags, String name) {
+        return Pattern.compile(" " + name + " += (\\d+)")
+                .matcher(flags)
                 .results()
-                .map(match -> Integer.parseInt(match.group(1)))
-                .toList()
-                .getLast();
+                .mapToLong(match -> Long.parseLong(match.group(1)) >> 20)
+                .findFirst()
+                .orElseThrow();
     }
 }

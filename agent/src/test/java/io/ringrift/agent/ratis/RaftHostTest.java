@@ -139,11 +139,6 @@ class RaftHostTest {
         }
 
         @Override
-        public long appliedRequests() {
-            return 0;
-        }
-
-        @Override
         public <T> T read(Function<ReplicatedState, T> how) {
             throw new UnsupportedOperationException();
         }
