@@ -30,7 +30,6 @@ final class ManyClusters implements AutoCloseable {
     private static final int IN_NAMESPACE = 10;
     private static final int MADE_AT_A_TIME = 16;
     private static final Duration PATIENCE = Duration.ofMinutes(10);
-    /** The operator tidies its heap up when it has been at rest for half a minute. */
     private static final Duration SETTLING = Duration.ofSeconds(Integer.getInteger("ringrift.clusters.settling", 60));
 
     private static final Duration RESTING = Duration.ofSeconds(Integer.getInteger("ringrift.clusters.resting", 60));
