@@ -1,134 +1,220 @@
 package io.ringrift.client;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 
 /**
- * One piece of work from its claim to its end. The function runs in a thread of its own, which may be interrupted at any time; this thread sends
- * the heartbeats and reports the outcome.
+ * One work item from its claim to its end. The function runs in a thread of its own, which may be interrupted at any
+ * time. The thread that calls {@link #run} sends the heartbeats and reports the outcome.
  */
 final class Attempt {
-    private static final System.Logger LOG = System.getLogger("io.ringrift.client");
-
-    /** A quarter of the silence that the work allows. */
-    private static final int BEATS_A_LEASE = 4;
-
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
+    private static final int HEARTBEATS_PER_LEASE = 4;
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+    private static final Duration PROGRESS_DELAY = Duration.ofSeconds(2);
     private static final Duration SHORTEST_PAUSE = Duration.ofMillis(200);
-    private static final int MOST_RESULT = 1_000_000;
-    private static final int MOST_ERROR = 8_000;
+    private static final Duration HANG_REMINDER = Duration.ofMinutes(5);
+    private static final int MAX_RESULT_BYTES = 1_000_000;
     private static final String CANCELLED = "cancelled";
-    /** What an agent answers to a worker that no longer holds the work. */
-    private static final String[] OVER = {"STALE_ATTEMPT", "NOT_CLAIMANT", "WRONG_STATE", "NOT_FOUND"};
 
     private final Api api;
-    private final WorkQueue queue;
     private final WorkItem item;
     private final Work work;
     private final Worker worker;
+    private final Reporter reporter;
     private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     private final Thread function;
-    private volatile boolean ended;
-    private boolean revoked;
+    private final long startNanos = System.nanoTime();
+    private volatile boolean hung;
+    private Optional<JsonNode> sentProgress = Optional.empty();
 
-    /** @param thrown null: it returned */
-    private record Outcome(Object result, Throwable thrown) {}
+    private sealed interface Outcome {}
+
+    private record Returned(JsonNode result) implements Outcome {}
+
+    /** @param unexpected the function did not choose this failure, so the worker itself may be broken */
+    private record Failed(WorkFailure failure, boolean unexpected) implements Outcome {}
+
+    private record Stopped(String why) implements Outcome {}
 
     Attempt(Api api, WorkItem item, WorkFunction function, Worker worker) {
         this.api = api;
-        this.queue = new WorkQueue(api);
         this.item = item;
         this.work = new Work(item, worker);
         this.worker = worker;
+        this.reporter = new Reporter(api, item, worker);
         this.function = new Thread(() -> apply(function), "ringrift-" + item.id());
         this.function.setDaemon(true);
     }
 
-    private void apply(WorkFunction what) {
-        try {
-            outcome.complete(new Outcome(what.apply(work), null));
-        } catch (Throwable thrown) { // Errors are reported too.
-            outcome.complete(new Outcome(null, thrown));
-        }
+    WorkItem item() {
+        return item;
     }
 
-    /** It was taken back before it could be started, as happens when this process runs but its node counts as dead. */
-    boolean wasRevoked() {
-        return revoked;
+    /** Whether the function still runs long after it was interrupted. */
+    boolean isHung() {
+        return hung;
     }
 
-    /** Interrupts the function; the work is given back when it ends. */
-    void end() {
-        ended = true;
+    /** Interrupts the function and tells its processes to end. */
+    void interrupt() {
         function.interrupt();
+        work.subprocesses().terminate();
     }
 
     /** Gives the work back although the function still runs. */
     void abandon() {
-        outcome.complete(new Outcome(null, new InterruptedException()));
+        work.subprocesses().kill();
+        if (outcome.complete(new Stopped(Reporter.WORKER_ENDED))) {
+            logHang(Level.WARNING, "its worker ends");
+        }
     }
 
-    /** Does the work and reports it, however long that takes. Returns the piece that was claimed with the result, if any. */
+    private void apply(WorkFunction what) {
+        Outcome how;
+        try {
+            how = returned(what.apply(work));
+        } catch (Throwable thrown) { // Errors are reported too.
+            how = threw(thrown);
+        }
+        work.subprocesses().terminateAndWait();
+        outcome.complete(how);
+    }
+
+    private static Outcome returned(Object result) {
+        try {
+            return new Returned(Json.snapshot(result, MAX_RESULT_BYTES));
+        } catch (IllegalArgumentException unfit) {
+            return new Failed(
+                    WorkFailure.forGood("The result " + unfit.getMessage() + ": store it elsewhere and return where."),
+                    false);
+        }
+    }
+
+    private Outcome threw(Throwable thrown) {
+        if (thrown instanceof WorkFailure failure) {
+            boolean givesBack = worker.isStopping() && !failure.isForGood();
+            return givesBack ? new Stopped(failure.getMessage()) : new Failed(failure, false);
+        }
+        return worker.isStopping()
+                ? new Stopped(Reporter.WORKER_ENDED)
+                : new Failed(WorkFailure.retry(ErrorText.of(thrown)), true);
+    }
+
+    /** Does the work and reports it, however long that takes. Returns the item that was claimed with the result. */
     Optional<WorkItem> run() {
+        Log.write(
+                Level.INFO, item.label() + " begins" + (item.attempt() > 0 ? ", attempt " + item.attempt() : "") + ".");
         function.start();
         try {
             Optional<Outcome> soon = within(worker.startsAfter());
             if (soon.isEmpty()) {
-                start();
+                reporter.start().ifPresent(this::lose);
             }
-            Outcome how = soon.isPresent() ? soon.get() : outcome();
-            if (work.over().isPresent()) {
-                confirm(work.over().get());
-            } else if (how.thrown() == null) {
-                return complete(how.result(), soon.isEmpty());
-            } else {
-                fail(reason(how.thrown()));
+            Outcome how = soon.isPresent() ? soon.get() : awaitOutcome();
+            // Work that returns at once stays a single request.
+            if (hasNewProgress() && work.over().isEmpty() && !(soon.isPresent() && how instanceof Returned)) {
+                heartbeat(PROGRESS_DELAY);
             }
+            return report(how);
         } catch (InterruptedException | CancellationException late) {
-            LOG.log(Level.WARNING, "What became of work " + item.id() + " could not be said: the worker ends.");
+            Log.write(Level.WARNING, item.label() + " could not be reported before its worker ended.");
         } catch (RingRiftException refused) {
-            LOG.log(Level.ERROR, "What became of work " + item.id() + " could not be said.", refused);
+            Log.write(Level.ERROR, item.label() + " could not be reported: " + refused.getMessage());
         }
         return Optional.empty();
     }
 
-    private void start() {
-        try {
-            queue.start(item);
-        } catch (ApiException refused) {
-            if (!refused.is(OVER)) {
-                throw refused;
+    private Optional<WorkItem> report(Outcome how) {
+        String took = String.format(Locale.ROOT, " after %.1f s", (System.nanoTime() - startNanos) / 1e9);
+        if (work.over().isPresent()) {
+            Log.write(
+                    Level.WARNING,
+                    item.label() + " was ended" + took + ": " + work.over().get());
+            // Cancelled work stays claimed until its worker has stopped; any other belongs to somebody else by now.
+            if (work.over().get().equals(CANCELLED)) {
+                reporter.fail(WorkFailure.forGood(CANCELLED));
             }
-            revoked = true;
-            lose(refused.getMessage());
+        } else if (how instanceof Returned returned) {
+            Log.write(Level.INFO, item.label() + " returned its result" + took + ".");
+            return reporter.complete(returned.result());
+        } else if (how instanceof Failed failed) {
+            Log.write(
+                    Level.WARNING,
+                    item.label() + " failed" + took + ": " + failed.failure().text());
+            if (failed.unexpected()) {
+                worker.backOff(item);
+            }
+            reporter.fail(failed.failure());
+        } else if (how instanceof Stopped stopped) {
+            Log.write(Level.INFO, item.label() + " is given back" + took + ", because its worker ends.");
+            reporter.giveBack(stopped.why());
         }
+        return Optional.empty();
     }
 
     /** Waits for the function's end, with a heartbeat whenever one is due. */
-    private Outcome outcome() throws InterruptedException {
-        Duration pause = pause(Json.seconds(item.json(), "heartbeat_seconds"));
-        while (true) {
-            Optional<Outcome> how = within(pause);
+    private Outcome awaitOutcome() throws InterruptedException {
+        Duration interval = interval(Json.seconds(item.json(), "heartbeat_seconds"));
+        long dueNanos = System.nanoTime() + interval.toNanos();
+        while (work.over().isEmpty()) {
+            Optional<Outcome> how =
+                    within(Patience.shorter(PROGRESS_DELAY, Duration.ofNanos(dueNanos - System.nanoTime())));
             if (how.isPresent()) {
                 return how.get();
             }
-            // Agents of the first version, which name no attempt, take no heartbeats.
-            pause = work.over().isPresent() || item.attempt() == 0 ? LONGEST_PAUSE : beat(pause);
+            if (dueNanos - System.nanoTime() <= 0 || hasNewProgress()) {
+                Optional<Duration> lease = heartbeat(interval);
+                interval = lease.map(Attempt::interval).orElse(interval);
+                // The lease runs out while the agent restarts, so the next try must not wait for a whole interval.
+                Duration pause = lease.isPresent() ? interval : Patience.shorter(interval, Duration.ofSeconds(1));
+                dueNanos = System.nanoTime() + pause.toNanos();
+            }
         }
+        return awaitInterruptedFunction();
+    }
+
+    private boolean hasNewProgress() {
+        return !work.lastProgress().equals(sentProgress);
+    }
+
+    private Outcome awaitInterruptedFunction() throws InterruptedException {
+        Optional<Outcome> how = within(worker.hangsAfter());
+        if (how.isEmpty()) {
+            logHang(Level.WARNING, work.over().orElseThrow());
+            how = within(worker.grace());
+        }
+        while (how.isEmpty()) {
+            hung = true;
+            logHang(Level.ERROR, work.over().orElseThrow());
+            worker.noteHang();
+            how = within(HANG_REMINDER);
+        }
+        return how.get();
+    }
+
+    private void logHang(Level level, String why) {
+        String stack = Arrays.stream(function.getStackTrace())
+                .map(frame -> "\n\tat " + frame)
+                .collect(Collectors.joining());
+        Log.write(
+                level,
+                item.label() + " hangs: its function was interrupted (" + why + ") and has not ended."
+                        + ErrorText.cut(stack));
     }
 
     private Optional<Outcome> within(Duration time) throws InterruptedException {
         try {
-            return Optional.of(outcome.get(time.toMillis(), TimeUnit.MILLISECONDS));
+            return Optional.of(outcome.get(time.toNanos(), TimeUnit.NANOSECONDS));
         } catch (TimeoutException late) {
             return Optional.empty();
         } catch (ExecutionException impossible) {
@@ -136,118 +222,55 @@ final class Attempt {
         }
     }
 
-    private static Duration pause(Duration lease) {
+    private static Duration interval(Duration lease) {
         return lease.isZero()
                 ? LONGEST_PAUSE
-                : Patience.longer(SHORTEST_PAUSE, Patience.shorter(LONGEST_PAUSE, lease.dividedBy(BEATS_A_LEASE)));
+                : Patience.longer(
+                        SHORTEST_PAUSE, Patience.shorter(LONGEST_PAUSE, lease.dividedBy(HEARTBEATS_PER_LEASE)));
     }
 
-    /** @return the pause before the next one */
-    private Duration beat(Duration pause) {
-        WorkQueue hasty = new WorkQueue(api.with(new Patience(pause, pause.dividedBy(2))));
+    /** Returns how long the claim lasts from now on; empty if that is not known. */
+    private Optional<Duration> heartbeat(Duration timeout) {
+        if (item.attempt() == 0) {
+            // Agents that do not number attempts take no heartbeats.
+            return Optional.of(Duration.ZERO);
+        }
         try {
-            Heartbeat answer =
-                    work.said().isPresent() ? hasty.heartbeat(item, work.said().get()) : hasty.heartbeat(item);
+            Optional<JsonNode> progress = work.lastProgress();
+            Heartbeat answer = send(new WorkQueue(api.with(new Patience(timeout, timeout.dividedBy(2)))), progress);
+            sentProgress = progress;
             if (answer.cancelled()) {
                 lose(CANCELLED);
             }
-            return pause(answer.expiresIn());
+            return Optional.of(answer.expiresIn());
         } catch (RingRiftException failure) {
-            if (failure instanceof ApiException refused && refused.is(OVER)) {
+            if (failure instanceof ApiException refused && Reporter.isLost(refused)) {
                 lose(refused.getMessage());
             } else {
                 // The function goes on: only the cluster can say that the work is somebody else's.
-                LOG.log(Level.WARNING, "Work " + item.id() + ": no heartbeat: " + failure.getMessage());
+                Log.write(Level.WARNING, item.label() + " could not send a heartbeat: " + failure.getMessage());
             }
-            return pause;
+            return Optional.empty();
         }
+    }
+
+    /** Progress that an agent refuses must not cost the lease. */
+    private Heartbeat send(WorkQueue queue, Optional<JsonNode> progress) {
+        if (progress.isPresent()) {
+            try {
+                return queue.heartbeat(item, progress.get());
+            } catch (ApiException refused) {
+                if (!Reporter.refusesContent(refused)) {
+                    throw refused;
+                }
+                work.warnOfProgress("was refused: " + refused.getMessage());
+            }
+        }
+        return queue.heartbeat(item);
     }
 
     private void lose(String why) {
         work.end(why);
-        function.interrupt();
-    }
-
-    private Optional<WorkItem> complete(Object result, boolean started) {
-        int size;
-        try {
-            size = Json.write(result).length;
-        } catch (IllegalArgumentException unfit) {
-            fail(WorkFailure.forGood("The result is not JSON: " + unfit.getMessage()));
-            return Optional.empty();
-        }
-        if (size > MOST_RESULT) {
-            fail(WorkFailure.forGood("The result has " + size + " bytes of JSON and may have " + MOST_RESULT
-                    + ": store it elsewhere and return where."));
-            return Optional.empty();
-        }
-        try {
-            return report(result, started);
-        } catch (ApiException refused) {
-            if (refused.is("LIMIT_EXCEEDED", "TOO_LARGE")) {
-                fail(WorkFailure.retry("The result was not taken: " + refused.getMessage()));
-            } else if (refused.is(OVER)) {
-                revoked |= !started;
-                LOG.log(Level.WARNING, "The result of work " + item.id() + " came too late: " + refused.getMessage());
-            } else {
-                throw refused;
-            }
-        }
-        return Optional.empty();
-    }
-
-    private Optional<WorkItem> report(Object result, boolean started) {
-        Set<String> next = worker.nextTypes();
-        if (!next.isEmpty() && item.attempt() > 0) {
-            try {
-                return queue.completeAndClaim(item, result, next);
-            } catch (ApiException refused) {
-                if (!refused.is("INVALID_REQUEST")
-                        || !refused.details().toString().contains("next_types")) {
-                    throw refused;
-                }
-                worker.claimSeparately();
-            }
-        }
-        if (!started) {
-            queue.start(item);
-        }
-        queue.complete(item, result);
-        return Optional.empty();
-    }
-
-    private WorkFailure reason(Throwable thrown) {
-        if (thrown instanceof WorkFailure failure) {
-            return failure;
-        }
-        if (ended) {
-            return WorkFailure.retry("its worker was ended", Duration.ZERO);
-        }
-        LOG.log(Level.WARNING, "Work " + item.id() + " failed: " + thrown);
-        // The error first, for tables; then where it came from.
-        StringWriter text = new StringWriter();
-        thrown.printStackTrace(new PrintWriter(text));
-        return WorkFailure.retry(text.toString()
-                .substring(0, Math.min(MOST_ERROR, text.getBuffer().length())));
-    }
-
-    /** Cancelled work stays claimed until its worker says that it has stopped; any other belongs to somebody else by now. */
-    private void confirm(String why) {
-        if (why.equals(CANCELLED)) {
-            fail(WorkFailure.forGood(CANCELLED));
-        } else {
-            LOG.log(Level.WARNING, "Work " + item.id() + " was ended: " + why);
-        }
-    }
-
-    private void fail(WorkFailure failure) {
-        try {
-            queue.fail(item, failure);
-        } catch (ApiException refused) {
-            if (!refused.is(OVER)) {
-                throw refused;
-            }
-            LOG.log(Level.INFO, "Work " + item.id() + " was no longer ours when it failed.");
-        }
+        interrupt();
     }
 }

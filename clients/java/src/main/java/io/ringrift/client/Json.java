@@ -20,6 +20,7 @@ final class Json {
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+            .addModule(StandardTypes.module())
             .build();
 
     private Json() {}
@@ -40,6 +41,27 @@ final class Json {
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
+    }
+
+    /**
+     * A copy of a user's value as JSON.
+     *
+     * @throws IllegalArgumentException whatever goes wrong; the message continues a sentence such as "The result"
+     */
+    static JsonNode snapshot(Object value, int maxBytes) {
+        JsonNode json;
+        int size;
+        try {
+            json = value instanceof JsonNode node ? node.deepCopy() : tree(value);
+            size = write(json).length;
+        } catch (RuntimeException | Error unfit) { // A cycle overflows the stack, and getters can throw anything.
+            throw new IllegalArgumentException(
+                    "is not JSON (" + ErrorText.of(unfit).lines().findFirst().orElse("") + ")");
+        }
+        if (size > maxBytes) {
+            throw new IllegalArgumentException("has " + size + " bytes of JSON and may have " + maxBytes);
+        }
+        return json;
     }
 
     /** What an agent answered; a missing node where that is no JSON. */

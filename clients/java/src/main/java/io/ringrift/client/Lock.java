@@ -68,7 +68,7 @@ public final class Lock implements AutoCloseable {
                 }
             } catch (CancellationException interrupted) {
                 // It may have been granted to a request whose answer nobody waits for.
-                although(() -> new Locks(api.with(Patience.of(LAST_WORDS)))
+                Interrupts.deferred(() -> new Locks(api.with(Patience.of(LAST_WORDS)))
                         .get(name)
                         .filter(held -> held.owner().equals(owner))
                         .ifPresent(held -> release(api, held)));
@@ -113,7 +113,7 @@ public final class Lock implements AutoCloseable {
         if (closed.getAndSet(true)) {
             return;
         }
-        although(() -> {
+        Interrupts.deferred(() -> {
             stopKeeping();
             if (!lost.isDone() && !isOver()) {
                 release(api, lease);
@@ -148,18 +148,6 @@ public final class Lock implements AutoCloseable {
                 LOG.log(
                         Level.WARNING,
                         "The lock " + held.name() + " was not released, and ends by itself: " + failure.getMessage());
-            }
-        }
-    }
-
-    /** Does something in spite of an interrupt, which the thread keeps. */
-    private static void although(Runnable last) {
-        boolean interrupted = Thread.interrupted();
-        try {
-            last.run();
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
             }
         }
     }

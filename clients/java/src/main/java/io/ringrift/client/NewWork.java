@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 
 /**
  * Work to be submitted. Each method sets one field and returns the same object. Durations are sent in whole seconds, rounded up. Not safe for use
@@ -12,12 +13,14 @@ import java.util.Collection;
  */
 public final class NewWork {
     private static final Duration HEARTBEAT = Duration.ofSeconds(60);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
     private final ObjectNode fields = Json.object();
 
     private NewWork(String type) {
         fields.put("work_type", type);
         heartbeat(HEARTBEAT);
+        retryAfter(RETRY_AFTER);
     }
 
     /** @param type what kind of work it is, of 1 to 128 characters: workers claim by it */
@@ -74,7 +77,7 @@ public final class NewWork {
         return this;
     }
 
-    /** The pause after the first failed attempt, up to an hour; it doubles with each further one. */
+    /** The pause after the first failed attempt, up to an hour; 5 seconds by default. It doubles with each further one. */
     public NewWork retryAfter(Duration pause) {
         fields.put("retry_seconds", Json.seconds(pause));
         return this;
@@ -88,5 +91,10 @@ public final class NewWork {
 
     JsonNode json() {
         return fields;
+    }
+
+    /** For agents that know neither heartbeats nor pauses. */
+    JsonNode withoutLease() {
+        return fields.deepCopy().without(List.of("heartbeat_seconds", "retry_seconds"));
     }
 }

@@ -118,6 +118,10 @@ public final class RingRift {
         return new WorkQueue(api);
     }
 
+    public Cordons cordons() {
+        return new Cordons(api);
+    }
+
     /** A worker, which does nothing until it is given functions by {@code on} and started by {@code run}. */
     public Worker.Builder worker() {
         return new Worker.Builder(api.under(Optional.empty()).with(Patience.FOREVER));
@@ -128,7 +132,7 @@ public final class RingRift {
         return new Locks(api);
     }
 
-    /** Waits for a lock as long as it takes. Should this process die, the lock expires after 30 seconds. */
+    /** Waits for a lock as long as it takes; waiters get it in order. Should this process die, the lock expires after 30 seconds. */
     public Lock lock(String name) {
         return lock(name, LOCKED_FOR);
     }

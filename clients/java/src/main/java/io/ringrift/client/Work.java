@@ -1,8 +1,11 @@
 package io.ringrift.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A piece of work in progress, as a worker's function gets it. Safe for use by several threads. */
 public final class Work {
@@ -10,6 +13,8 @@ public final class Work {
 
     private final WorkItem item;
     private final Worker worker;
+    private final Subprocesses subprocesses = new Subprocesses();
+    private final AtomicBoolean warned = new AtomicBoolean();
     private volatile Optional<JsonNode> progress = Optional.empty();
     private volatile Optional<String> over = Optional.empty();
 
@@ -36,7 +41,15 @@ public final class Work {
         return item.attempt();
     }
 
-    /** Whether the worker is being closed: save what there is, and return or throw {@link WorkFailure#retry} soon. */
+    /** The progress that an earlier attempt reported last; a missing node if there is none. */
+    public JsonNode earlierProgress() {
+        return item.progress();
+    }
+
+    /**
+     * Whether the worker is being closed: save what there is, and return or throw {@link WorkFailure#retry} soon. That
+     * gives the work back, and costs no attempt.
+     */
     public boolean stopping() {
         return worker.isStopping();
     }
@@ -50,7 +63,8 @@ public final class Work {
     }
 
     /**
-     * Sets the progress that is shown with the work from the next heartbeat on: any JSON of up to 4,096 bytes.
+     * Sets the progress that is shown with the work within two seconds: any JSON of up to 4,096 bytes. Any
+     * other value is ignored, with one warning in the log.
      *
      * @throws CancellationException this attempt no longer counts
      */
@@ -58,16 +72,34 @@ public final class Work {
         over.ifPresent(why -> {
             throw new CancellationException(why);
         });
-        JsonNode json = Json.tree(value);
-        int size = Json.write(json).length;
-        if (size > MOST_PROGRESS) {
-            throw new IllegalArgumentException(
-                    "progress of " + size + " bytes of JSON: allowed are up to " + MOST_PROGRESS);
+        try {
+            progress = Optional.of(Json.snapshot(value, MOST_PROGRESS));
+        } catch (IllegalArgumentException unfit) {
+            warnOfProgress(unfit.getMessage());
         }
-        progress = Optional.of(json);
     }
 
-    Optional<JsonNode> said() {
+    /**
+     * Starts a process that ends with this attempt. If the function returns or has to stop, the process and its
+     * descendants get SIGTERM, and SIGKILL five seconds later.
+     *
+     * @throws CancellationException this attempt has been told to stop
+     */
+    public Process start(ProcessBuilder command) throws IOException {
+        return subprocesses.start(command);
+    }
+
+    Subprocesses subprocesses() {
+        return subprocesses;
+    }
+
+    void warnOfProgress(String problem) {
+        if (!warned.getAndSet(true)) {
+            Log.write(Level.WARNING, item.label() + " goes on, but its progress is not shown: it " + problem);
+        }
+    }
+
+    Optional<JsonNode> lastProgress() {
         return progress;
     }
 

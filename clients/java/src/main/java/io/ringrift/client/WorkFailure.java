@@ -7,6 +7,8 @@ import java.util.Optional;
 public final class WorkFailure extends RuntimeException {
     private static final long serialVersionUID = 1;
 
+    private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
+
     private final boolean forGood;
     /** null: as the work says itself. */
     private final Duration pause;
@@ -30,6 +32,18 @@ public final class WorkFailure extends RuntimeException {
     /** The work fails for good, however many attempts are left. */
     public static WorkFailure forGood(String why) {
         return new WorkFailure(why, true, null);
+    }
+
+    /** The message, cut to size. */
+    String text() {
+        return ErrorText.cut(String.valueOf(getMessage()));
+    }
+
+    /** The nearest failure that an agent accepts. */
+    WorkFailure acceptable() {
+        Duration allowed =
+                pause == null ? null : Patience.longer(Duration.ZERO, Patience.shorter(LONGEST_PAUSE, pause));
+        return new WorkFailure(text(), forGood, allowed);
     }
 
     boolean isForGood() {

@@ -41,6 +41,33 @@ public record WorkItem(JsonNode json) {
         return json.path("attempt").asInt();
     }
 
+    /** How often it was given back without using an attempt; 0 with agents before version 0.2. */
+    public int interruptions() {
+        return json.path("interruptions").asInt();
+    }
+
+    /**
+     * Why it is pending: {@code dependencies}, {@code retry_pause}, {@code not_before}, {@code paused}, {@code limit},
+     * {@code busy} or {@code no_worker}. Only {@link WorkQueue#get} and {@link WorkQueue#list} tell, from version 0.2.
+     */
+    public Optional<String> pendingReason() {
+        return Json.text(json, "pending_reason");
+    }
+
+    /** The same as a phrase for people. */
+    public Optional<String> pendingMessage() {
+        return Json.text(json, "pending_message");
+    }
+
+    boolean isLastAttempt() {
+        return json.path("attempts").asInt() >= json.path("max_attempts").asInt(Integer.MAX_VALUE);
+    }
+
+    /** How the log names it. */
+    String label() {
+        return "Work " + id() + " (" + type() + ")";
+    }
+
     /** The node that holds it, or held it last. */
     public Optional<String> claimedBy() {
         return Json.text(json, "claimed_by");

@@ -2,11 +2,13 @@ package io.ringrift.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,6 +21,7 @@ import java.util.stream.Stream;
  */
 public final class WorkQueue {
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
+    private static final AtomicBoolean WARNED_OF_OLD_AGENTS = new AtomicBoolean();
 
     private final Api api;
 
@@ -34,7 +37,25 @@ public final class WorkQueue {
     /** Hands in up to 1,000 pieces: all or none. */
     public List<WorkItem> submit(Collection<NewWork> work) {
         List<JsonNode> items = work.stream().map(NewWork::json).toList();
-        return items(api.change("POST", "/work", items));
+        try {
+            return items(api.change("POST", "/work", items));
+        } catch (ApiException refused) {
+            List<JsonNode> plain = work.stream().map(NewWork::withoutLease).toList();
+            boolean tooOld = refused.is("UPGRADE_PENDING")
+                    || (refused.is("INVALID_REQUEST")
+                            && refused.details().toString().contains("is not known"));
+            if (!tooOld || plain.equals(items)) {
+                throw refused;
+            }
+            List<WorkItem> added = items(api.change("POST", "/work", plain));
+            if (!WARNED_OF_OLD_AGENTS.getAndSet(true)) {
+                Log.write(
+                        Level.WARNING,
+                        "The agents are too old for heartbeats and pauses between attempts: work is submitted without"
+                                + " them, and returns only after its timeout or when its node is gone.");
+            }
+            return added;
+        }
     }
 
     /**
@@ -119,6 +140,14 @@ public final class WorkQueue {
     }
 
     /**
+     * Gives work back: it is pending at once, keeps its progress, and has used no attempt. Refused as {@link #start} is;
+     * agents before version 0.2 also refuse running work ({@code WRONG_STATE}).
+     */
+    public WorkItem release(WorkItem claimed) {
+        return new WorkItem(api.change("POST", path(claimed.id()) + "/release", of(claimed, Json.object())));
+    }
+
+    /**
      * A step that every piece of work takes. It has no Idempotency-Key, because agents remember a limited number of them: where a repeated request
      * is refused, the work's state tells whether an earlier one took effect.
      */
@@ -151,6 +180,21 @@ public final class WorkQueue {
     /** Cancels work for good; a worker that holds it is told with its next heartbeat. */
     public WorkItem cancel(String id) {
         return new WorkItem(api.change("POST", path(id) + "/cancel", null));
+    }
+
+    /**
+     * Runs failed or cancelled work again with all its attempts, and with it the work that failed because of it.
+     *
+     * @throws ApiException {@code WRONG_STATE}: it has another status, or depends on work that has to be retried first;
+     *     {@code NOT_FOUND}: there is none, or the agent is older than version 0.2
+     */
+    public WorkItem retry(String id) {
+        return new WorkItem(api.change("POST", path(id) + "/retry", null));
+    }
+
+    /** Counts, limits and pauses by type of work. */
+    public WorkTypes types() {
+        return new WorkTypes(api);
     }
 
     /** @throws ApiException {@code NOT_FOUND}: there is none, or it ended more than a day ago */

@@ -2,6 +2,7 @@ package io.ringrift.client;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
 
 /**
  * Claims work, calls the function for it, sends heartbeats while that runs, and reports the result. While no agent answers it keeps trying.
@@ -16,31 +18,31 @@ import java.util.concurrent.Semaphore;
  * <p>Safe for use by several threads. Its own threads are daemons, so only {@link Builder#run} keeps a process running.
  */
 public final class Worker implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger("io.ringrift.client");
-
-    private static final Duration CLAIM_WAITS = Duration.ofSeconds(20);
     private static final Duration LAST_WORDS = Duration.ofSeconds(3);
-    private static final Duration LONGEST_REST = Duration.ofSeconds(15);
-    private static final int LARGEST_CLAIM = 1_000;
 
     private final Api api;
     private final Map<String, WorkFunction> functions;
     private final Duration grace;
     private final Duration startsAfter;
+    private final Duration hangsAfter;
+    private final int atOnce;
     private final Semaphore free;
+    private final Backoff backoff = new Backoff();
     /** Each piece of work in progress, and the thread that reports it. */
     private final Map<Attempt, Thread> underWay = new ConcurrentHashMap<>();
 
     private final Thread claiming = daemon(this::claim, "ringrift-worker");
     private volatile boolean stopping;
     private volatile boolean separate;
-    private volatile Duration rest = Duration.ZERO;
+    private volatile boolean stopsIfHung;
     private volatile RuntimeException failure;
 
     private Worker(Builder builder) {
         // Attempts are fenced by their numbers, not by an epoch.
         this.api = builder.api;
         this.functions = Map.copyOf(builder.functions);
+        this.atOnce = builder.atOnce;
+        this.hangsAfter = builder.hangsAfter;
         this.free = new Semaphore(builder.atOnce);
         this.grace = builder.grace;
         this.startsAfter = builder.startsAfter;
@@ -53,6 +55,7 @@ public final class Worker implements AutoCloseable {
         private int atOnce = 1;
         private Duration grace = Duration.ofSeconds(25);
         private Duration startsAfter = Duration.ofMillis(50);
+        private Duration hangsAfter = Duration.ofSeconds(2);
 
         Builder(Api api) {
             this.api = api;
@@ -88,6 +91,12 @@ public final class Worker implements AutoCloseable {
             return this;
         }
 
+        /** A function that runs for so long after it was interrupted is named in the log. */
+        Builder hangsAfter(Duration time) {
+            hangsAfter = time;
+            return this;
+        }
+
         /** Starts to claim work, and returns. */
         public Worker start() {
             if (functions.isEmpty()) {
@@ -102,11 +111,13 @@ public final class Worker implements AutoCloseable {
          * Works until the process gets SIGTERM or SIGINT, which then exits once the work in progress has been reported or given back.
          *
          * @throws RingRiftException claims are refused for a reason that does not pass, such as a wrong credential
+         * @throws IllegalStateException no work can be done any more, because as many functions as {@link #atOnce} allows have ignored their
+         *     interrupt for longer than the {@link #grace}. Let the process exit then, so that its pod restarts.
          */
         public void run() {
             Worker worker = start();
-            // It does nothing where the worker is closed already.
-            Runtime.getRuntime().addShutdownHook(new Thread(worker::close, "ringrift-worker-end"));
+            worker.stopsIfHung = true;
+            Runtime.getRuntime().addShutdownHook(new Thread(worker::closeAtExit, "ringrift-worker-end"));
             try (worker) {
                 worker.join();
             } catch (InterruptedException e) {
@@ -119,13 +130,55 @@ public final class Worker implements AutoCloseable {
         return startsAfter;
     }
 
+    Duration hangsAfter() {
+        return hangsAfter;
+    }
+
+    Duration grace() {
+        return grace;
+    }
+
     boolean isStopping() {
         return stopping;
     }
 
-    /** What to claim with a result: nothing while the worker is being closed. */
+    /** What to claim with a result: nothing while the worker is being closed, and no type that fails here. */
     Set<String> nextTypes() {
-        return stopping || separate ? Set.of() : functions.keySet();
+        return functions.keySet().stream()
+                .filter(type -> !stopping && !separate && !backoff.isFailing(type))
+                .collect(Collectors.toSet());
+    }
+
+    void backOff(WorkItem failed) {
+        Duration pause = backoff.failed(failed.type(), failed.id(), System.nanoTime());
+        if (!pause.isZero()) {
+            Log.write(
+                    Level.WARNING,
+                    "Work of type " + failed.type() + " keeps failing here; none is claimed for "
+                            + pause.toMillis() / 1e3 + " s.");
+        }
+    }
+
+    void noteSuccess(WorkItem item) {
+        backoff.succeeded(item.type());
+    }
+
+    /** Java cannot end a thread, so only a new process helps a worker whose functions all hang. */
+    void noteHang() {
+        List<String> hung = underWay.keySet().stream()
+                .filter(Attempt::isHung)
+                .map(attempt -> attempt.item().label())
+                .toList();
+        if (hung.size() < atOnce) {
+            return;
+        }
+        String message = "No more work can be done, because every function hangs: " + String.join(", ", hung)
+                + ". Restart the process, and let functions end when their thread is interrupted.";
+        Log.write(Level.ERROR, message);
+        if (stopsIfHung) {
+            failure = new IllegalStateException(message);
+            claiming.interrupt();
+        }
     }
 
     /** The agents are of a version that does not claim the next piece with the result of the last. */
@@ -150,17 +203,34 @@ public final class Worker implements AutoCloseable {
      * would wait for them.
      */
     @Override
-    public void close() {
+    public synchronized void close() {
+        if (stopping) {
+            return;
+        }
         stopping = true;
         claiming.interrupt();
         await(Set.of(claiming), LAST_WORDS);
+        underWay.keySet().stream().filter(Attempt::isHung).forEach(Attempt::abandon);
+        if (!underWay.isEmpty()) {
+            Log.write(
+                    Level.INFO,
+                    "The worker ends, and waits up to " + grace.toSeconds() + " s for: "
+                            + underWay.keySet().stream()
+                                    .map(attempt -> attempt.item().label())
+                                    .collect(Collectors.joining(", ")));
+        }
         await(underWay.values(), grace);
-        underWay.keySet().forEach(Attempt::end);
+        underWay.keySet().forEach(Attempt::interrupt);
         await(underWay.values(), LAST_WORDS);
         // Functions that take no notice of an interrupt end with the process; their work is given back now.
         underWay.keySet().forEach(Attempt::abandon);
         await(underWay.values(), LAST_WORDS);
         underWay.values().forEach(Thread::interrupt);
+    }
+
+    private void closeAtExit() {
+        Log.jvmIsExiting();
+        close();
     }
 
     private static void await(Iterable<Thread> threads, Duration atMost) {
@@ -176,27 +246,30 @@ public final class Worker implements AutoCloseable {
     }
 
     private void claim() {
-        WorkQueue queue = new WorkQueue(api);
+        Claimer claimer = new Claimer(api, functions.keySet(), backoff, this::isInProgress);
         try {
-            LOG.log(
+            Log.write(
                     Level.INFO,
-                    "Waits for work as node " + api.nodeId() + ": " + String.join(", ", functions.keySet()));
+                    "Waits for work as node " + api.nodeId() + ", " + atOnce + " at a time: "
+                            + String.join(", ", functions.keySet()));
             while (!stopping) {
-                Thread.sleep(rest.toMillis());
                 free.acquire();
-                int most = Math.min(LARGEST_CLAIM, 1 + free.drainPermits());
-                for (WorkItem item : queue.claim(functions.keySet(), most, CLAIM_WAITS)) {
-                    begin(item);
-                    most--;
-                }
-                free.release(most);
+                int places = 1 + free.drainPermits();
+                List<WorkItem> claimed = claimer.claim(places);
+                claimed.forEach(this::begin);
+                free.release(places - claimed.size());
             }
         } catch (InterruptedException | CancellationException closed) {
-            LOG.log(Level.DEBUG, "Claims nothing more.");
+            Log.write(Level.DEBUG, "Claims nothing more.");
         } catch (RuntimeException refused) {
-            LOG.log(Level.ERROR, "Claims nothing more: " + refused.getMessage());
+            Log.write(Level.ERROR, "Claims nothing more: " + refused.getMessage());
             failure = refused;
         }
+    }
+
+    private boolean isInProgress(String id) {
+        return underWay.keySet().stream()
+                .anyMatch(attempt -> attempt.item().id().equals(id));
     }
 
     private void begin(WorkItem item) {
@@ -228,10 +301,6 @@ public final class Worker implements AutoCloseable {
             next.ifPresent(following -> underWay.put(following, Thread.currentThread()));
             return next;
         } finally {
-            // Claims that come to nothing use up attempts.
-            rest = attempt.wasRevoked()
-                    ? Patience.shorter(LONGEST_REST, Patience.longer(Duration.ofSeconds(1), rest.multipliedBy(2)))
-                    : Duration.ZERO;
             underWay.remove(attempt);
         }
     }

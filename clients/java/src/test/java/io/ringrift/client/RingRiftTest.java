@@ -42,6 +42,26 @@ class RingRiftTest {
     }
 
     @Test
+    void workPausesBetweenAttemptsByDefaultUnlessTheAgentsAreTooOld() throws IOException {
+        Answer unknown = new Answer(400, """
+                {"error": "No.", "code": "INVALID_REQUEST", "details": {"0.retry_seconds": "is not known"}}""");
+        try (StubAgent agent = StubAgent.inTurn(unknown, Answer.ok("{\"items\": [{\"work_id\": \"w\"}]}"))) {
+            assertThat(builder(agent.url())
+                            .build()
+                            .work()
+                            .submit(NewWork.of("t"))
+                            .id())
+                    .isEqualTo("w");
+
+            assertThat(agent.asked())
+                    .extracting(asked -> asked.body().toString())
+                    .containsExactly(
+                            "[{\"work_type\":\"t\",\"heartbeat_seconds\":60,\"retry_seconds\":5}]",
+                            "[{\"work_type\":\"t\"}]");
+        }
+    }
+
+    @Test
     void aChangeIsRepeatedUnderOneKeyUntilItsOutcomeIsKnown() throws IOException {
         try (StubAgent agent = StubAgent.inTurn(UNKNOWN, Answer.refused(503, "NO_QUORUM"), WRITTEN)) {
             assertThat(builder(agent.url()).build().keys().put("a", 1, 2)).isEqualTo(3);

@@ -2,21 +2,33 @@ package io.ringrift.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringrift.client.StubAgent.Answer;
 import io.ringrift.client.StubAgent.Asked;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is said of a piece of work, whatever its function does. */
 class WorkerTest {
@@ -185,11 +197,169 @@ class WorkerTest {
                 if (listens) {
                     assertThat(said(agent, "complete").path("result").asText()).isEqualTo("saved");
                 } else {
-                    JsonNode given = said(agent, "fail");
-                    assertThat(given.path("error").asText()).isEqualTo("its worker was ended");
-                    assertThat(given.path("retry_seconds").asInt(-1)).isZero();
+                    assertThat(said(agent, "release").path("attempt").asInt()).isEqualTo(2);
+                    assertThat(agent.asked()).noneMatch(asked -> isStep(asked, "fail"));
                 }
             }
+        }
+    }
+
+    record Metrics(float loss, Path model, Instant at, Duration took, Optional<LocalDate> day, OptionalInt none) {}
+
+    @Test
+    void numbersTimesPathsAndOptionalsAreValidResults() throws IOException {
+        Instant at = Instant.parse("2026-01-02T03:04:05Z");
+        Metrics metrics = new Metrics(
+                Float.NaN,
+                Path.of("/m"),
+                at,
+                Duration.ofMinutes(90),
+                Optional.of(LocalDate.of(2026, 1, 2)),
+                OptionalInt.empty());
+        List<Object> result =
+                List.of(metrics, Double.NEGATIVE_INFINITY, at.atZone(ZoneId.of("Europe/Paris")), Map.of(at, 1));
+
+        assertThat(said("complete", work -> result).path("result").toString()).isEqualTo("""
+                        [{"loss":"NaN","model":"file:///m","at":"2026-01-02T03:04:05Z","took":5400.0,\
+                        "day":"2026-01-02","none":null},"-Infinity","2026-01-02T04:04:05+01:00",{"2026-01-02T03:04:05Z":1}]""");
+    }
+
+    private static List<Object> cycle() {
+        List<Object> cycle = new ArrayList<>();
+        cycle.add(cycle);
+        return cycle;
+    }
+
+    @Test
+    void aResultThatContainsItselfOrIsRefusedIsReportedAsAFailure() throws IOException {
+        assertThat(said("fail", work -> cycle()).path("error").asText()).startsWith("The result is not JSON");
+
+        try (StubAgent agent =
+                        agent(asked -> isStep(asked, "complete") ? Answer.refused(400, "INVALID_REQUEST") : DONE);
+                Worker worker = worker(agent).on("t", work -> 1).start()) {
+            assertThat(said(agent, "fail").path("error").asText()).startsWith("The result was not taken");
+        }
+    }
+
+    @Test
+    void noProgressEndsTheWork() throws IOException {
+        JsonNode said = said("complete", work -> {
+            work.progress(cycle());
+            work.progress(new Object());
+            work.progress("x".repeat(5_000));
+            work.progress(null);
+            return "done";
+        });
+        assertThat(said.path("result").asText()).isEqualTo("done");
+    }
+
+    @Test
+    void heartbeatsGoOnWithoutProgressThatTheAgentRefuses() throws IOException {
+        CountDownLatch accepted = new CountDownLatch(2);
+        try (StubAgent agent = agent(asked -> {
+                    if (asked.body().has("progress")) {
+                        return Answer.refused(400, "INVALID_REQUEST");
+                    }
+                    if (isStep(asked, "heartbeat")) {
+                        accepted.countDown();
+                    }
+                    return Answer.ok("{\"expires_in_seconds\": 1}");
+                });
+                Worker worker = worker(agent)
+                        .on("t", work -> {
+                            work.progress("nested too deeply");
+                            return accepted.await(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                        })
+                        .start()) {
+            assertThat(said(agent, "complete").path("result").asBoolean()).isTrue();
+        }
+    }
+
+    @Test
+    void aFailureIsCutToSizeAndKeepsItsRootCause() throws IOException {
+        String error = said("fail", work -> {
+                    throw new IllegalStateException("x".repeat(2_000_000), new IOException("disk full"));
+                })
+                .path("error")
+                .asText();
+        assertThat(error)
+                .hasSizeLessThanOrEqualTo(8_000)
+                .startsWith("java.lang.IllegalState")
+                .contains("disk full");
+
+        JsonNode chosen = said("fail", work -> {
+            throw WorkFailure.retry("x".repeat(2_000_000), Duration.ofDays(1));
+        });
+        assertThat(chosen.path("error").asText()).hasSizeLessThanOrEqualTo(8_000);
+        assertThat(chosen.path("retry_seconds").asInt()).isEqualTo(3_600);
+    }
+
+    @Test
+    void aFailureThatCannotBePrintedIsReportedByItsClass() throws IOException {
+        class Unprintable extends Exception {
+            @Override
+            public String getMessage() {
+                throw new UnsupportedOperationException();
+            }
+        }
+        JsonNode said = said("fail", work -> {
+            throw new Unprintable();
+        });
+        assertThat(said.path("error").asText()).endsWith("Unprintable");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"409, WRONG_STATE", "404, NOT_FOUND", "503, UPGRADE_PENDING"})
+    void olderAgentsGetWorkBackAsAFailureWithoutAPause(int status, String code) throws Exception {
+        try (StubAgent agent = agent(asked -> isStep(asked, "release") ? Answer.refused(status, code) : DONE)) {
+            try (Worker worker = worker(agent)
+                    .grace(Duration.ZERO)
+                    .on("t", work -> new CountDownLatch(1).await(1, TimeUnit.HOURS))
+                    .start()) {
+                said(agent, "start");
+            }
+            JsonNode given = said(agent, "fail");
+            assertThat(given.path("error").asText()).isEqualTo("its worker was ended");
+            assertThat(given.path("retry_seconds").asInt(-1)).isZero();
+        }
+    }
+
+    @Test
+    void aWorkerWhoseFunctionsAllHangEndsAndNamesThem() throws IOException {
+        Semaphore never = new Semaphore(0);
+        try (StubAgent agent = agent(asked -> isStep(asked, "heartbeat") ? Answer.refused(409, "WRONG_STATE") : DONE)) {
+            Worker.Builder worker = worker(agent)
+                    .grace(Duration.ZERO)
+                    .hangsAfter(Duration.ofMillis(10))
+                    .on("t", work -> {
+                        never.acquireUninterruptibly();
+                        return null;
+                    });
+            assertThatIllegalStateException().isThrownBy(worker::run).withMessageContaining("hangs: Work w (t)");
+        } finally {
+            never.release();
+        }
+    }
+
+    @Test
+    void theProcessesOfCancelledWorkEndBeforeItIsConfirmed() throws Exception {
+        CompletableFuture<List<ProcessHandle>> tree = new CompletableFuture<>();
+        try (StubAgent agent =
+                        agent(asked -> Answer.ok("{\"expires_in_seconds\": 1, \"cancelled\": " + tree.isDone() + "}"));
+                Worker worker = worker(agent)
+                        .on("t", work -> {
+                            Process shell = work.start(new ProcessBuilder("sh", "-c", "sleep 600 & echo; wait"));
+                            shell.getInputStream().read();
+                            tree.complete(List.of(
+                                    shell.toHandle(),
+                                    shell.children().findFirst().orElseThrow()));
+                            // An interrupt does not end this read; only the end of both processes does.
+                            return shell.getInputStream().read();
+                        })
+                        .start()) {
+            assertThat(said(agent, "fail").path("error").asText()).isEqualTo("cancelled");
+            // A process that has exited has no command, even while nobody has reaped it.
+            assertThat(tree.get()).allMatch(process -> process.info().command().isEmpty());
         }
     }
 

@@ -1,0 +1,59 @@
+package io.ringrift.client;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** The processes that one attempt has started. They end with it, and so do their descendants. Thread-safe. */
+final class Subprocesses {
+    private static final Duration KILL_AFTER = Duration.ofSeconds(5);
+
+    private final Set<ProcessHandle> processes = new HashSet<>();
+    /** null until {@link #terminate} is called. */
+    private volatile CompletableFuture<Void> ended;
+
+    synchronized Process start(ProcessBuilder command) throws IOException {
+        if (ended != null) {
+            throw new CancellationException("the attempt is over, so it starts no process");
+        }
+        processes.removeIf(process -> !process.isAlive());
+        Process process = command.start();
+        processes.add(process.toHandle());
+        return process;
+    }
+
+    /** Sends SIGTERM once, and SIGKILL to what is left later. */
+    synchronized void terminate() {
+        if (ended == null) {
+            List<ProcessHandle> all = withDescendants();
+            all.forEach(ProcessHandle::destroy);
+            ended = CompletableFuture.allOf(
+                            all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture[]::new))
+                    .completeOnTimeout(null, KILL_AFTER.toMillis(), TimeUnit.MILLISECONDS)
+                    .thenRun(this::kill);
+        }
+    }
+
+    void terminateAndWait() {
+        terminate();
+        ended.join();
+    }
+
+    synchronized void kill() {
+        withDescendants().forEach(ProcessHandle::destroyForcibly);
+    }
+
+    /** Descendants are remembered, because they can no longer be found once their parent has exited. */
+    private List<ProcessHandle> withDescendants() {
+        processes.addAll(processes.stream()
+                .filter(ProcessHandle::isAlive)
+                .flatMap(ProcessHandle::descendants)
+                .toList());
+        return List.copyOf(processes);
+    }
+}
