@@ -11,10 +11,12 @@ import java.util.OptionalLong;
  * One valid configuration, complete with defaults and profiles. Immutable; a change is another instance.
  *
  * @param generation the operator's number for this configuration; empty where nobody numbers it
+ * @param pool the pool that this node belongs to; empty for a member that may vote and lead
  */
 public record AgentConfig(
         OptionalLong generation,
         String nodeId,
+        Optional<String> pool,
         String clusterName,
         List<Peer> peers,
         Network network,

@@ -23,7 +23,8 @@ public sealed interface AgentEvent {
             long incarnation,
             List<String> accusers,
             io.ringrift.agent.membership.Member.Source source,
-            Duration at)
+            Duration at,
+            Optional<String> pool)
             implements AgentEvent {}
 
     /** Another leader, none, or another epoch. */

@@ -110,10 +110,11 @@ public record AgentView(
      * @param members what SWIM holds, whoever decides: this node included, by node id; nobody while SWIM is off
      */
     public record SwimView(boolean enabled, boolean available, Optional<String> message, List<Member> members) {
-        /** How many of them are in a state. */
+        /** How many of them are in a state, without pool members. */
         public int count(MemberState state) {
-            return (int)
-                    members.stream().filter(member -> member.state() == state).count();
+            return (int) members.stream()
+                    .filter(member -> member.state() == state && member.pool().isEmpty())
+                    .count();
         }
     }
 

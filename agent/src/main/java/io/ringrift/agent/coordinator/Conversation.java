@@ -27,6 +27,7 @@ final class Conversation {
     private final MembershipTable table;
     private final Bully bully;
     private final RaftSide raft;
+    private final Optional<LeaderPoller> poller;
     private final Outbox outbox;
     private final RandomGenerator random;
 
@@ -37,6 +38,7 @@ final class Conversation {
             MembershipTable table,
             Bully bully,
             RaftSide raft,
+            Optional<LeaderPoller> poller,
             Outbox outbox,
             RandomGenerator random) {
         this.own = own;
@@ -45,6 +47,7 @@ final class Conversation {
         this.table = table;
         this.bully = bully;
         this.raft = raft;
+        this.poller = poller;
         this.outbox = outbox;
         this.random = random;
     }
@@ -151,6 +154,11 @@ final class Conversation {
             case KNOWN, CHANGED, FIRST_HEARD, NEWER_RUN -> {}
         }
         http.heard(identity.nodeId(), admission, asked, now);
+        if (from.modes().pool().isPresent()) {
+            // Nothing that a pool member says may bear on elections or on Raft's group.
+            return Optional.empty();
+        }
+        poller.ifPresent(leader -> leader.heard(identity.nodeId(), from.election(), now));
         raft.heard(identity.nodeId(), from.raft(), now);
         outbox.bully(
                 bully.heard(identity.nodeId(), identity.instanceId(), from.election(), isForThisRun(message), now));
@@ -242,7 +250,8 @@ final class Conversation {
             return new Body.Polling(new PollMessage.PollAnswer(viewHash, List.of()));
         }
         List<PollMessage.Hint> living = table.members().stream()
-                .filter(member -> member.state() == MemberState.ALIVE)
+                .filter(member ->
+                        member.state() == MemberState.ALIVE && member.pool().isEmpty())
                 .filter(member -> !member.nodeId().equals(own.identity().nodeId()))
                 .flatMap(member -> directory.address(member.nodeId()).stream()
                         .map(address -> new PollMessage.Hint(member.nodeId(), address)))

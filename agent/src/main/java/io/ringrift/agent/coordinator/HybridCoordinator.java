@@ -72,13 +72,14 @@ public final class HybridCoordinator {
         this.swim = swim;
         own = new OwnRun(new Identity(config.nodeId(), boot.instanceId(), boot.incarnation()));
         http = new HttpMembership(config.nodeId(), directory, config.http(), now);
-        membership = new MembershipRouter(http, swim);
+        membership = new MembershipRouter(http, swim, config.pool().isPresent());
         seeds = new SwimSeeds(config.nodeId(), directory, http, swim);
         Bully bully = new Bully(own.identity(), boot.remembered(), random, now);
         outbox = new Outbox(own, directory, this::letterhead);
         raft = new RaftSide(config, boot, bully, directory, outbox);
-        leadership = new LeadershipRouter(config.nodeId(), bully, raft);
-        conversation = new Conversation(own, directory, http, membership.table(), bully, raft, outbox, random);
+        Optional<LeaderPoller> poller = config.pool().map(pool -> new LeaderPoller(directory, outbox, random));
+        leadership = new LeadershipRouter(config.nodeId(), bully, raft, poller);
+        conversation = new Conversation(own, directory, http, membership.table(), bully, raft, poller, outbox, random);
         apply(now);
         if (config.consensusMode() == ConsensusMode.BULLY) {
             // So from the start, hence no news.
@@ -321,7 +322,8 @@ public final class HybridCoordinator {
                 member.incarnation(),
                 change.accusers(),
                 member.source(),
-                now);
+                now,
+                member.pool());
     }
 
     private Verdict self(Member.Source source) {

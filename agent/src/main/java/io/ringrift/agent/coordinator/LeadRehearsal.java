@@ -64,6 +64,7 @@ public final class LeadRehearsal {
         return new AgentConfig(
                 config.generation(),
                 config.nodeId(),
+                config.pool(),
                 config.clusterName(),
                 List.of(),
                 config.network(),

@@ -31,6 +31,10 @@ final class LeadershipRouter {
     private final String self;
     private final Bully bully;
     private final RaftSide raft;
+
+    /** A pool member has this in place of a part in elections. */
+    private final Optional<LeaderPoller> poller;
+
     private final Fallback fallback = new Fallback();
     /** Members that were heard where the configuration does not name them all; they count until they say goodbye. */
     private final Set<String> everHeard = new HashSet<>();
@@ -56,7 +60,8 @@ final class LeadershipRouter {
         }
     }
 
-    LeadershipRouter(String self, Bully bully, RaftSide raft) {
+    LeadershipRouter(String self, Bully bully, RaftSide raft, Optional<LeaderPoller> poller) {
+        this.poller = poller;
         this.self = self;
         this.bully = bully;
         this.raft = raft;
@@ -77,6 +82,7 @@ final class LeadershipRouter {
                 config.bully().quorum(),
                 config.generation().orElse(0));
         raft.configure(config);
+        poller.ifPresent(leader -> leader.configure(config));
     }
 
     /** Takes the mode; returns whether the fallback became active or ended. */
@@ -108,7 +114,7 @@ final class LeadershipRouter {
 
     /** When {@link #observe} and {@link #settle} are wanted next. */
     Duration nextDeadline() {
-        Duration next = min(bully.nextDeadline(), raft.nextDeadline());
+        Duration next = min(poller.map(LeaderPoller::nextDeadline).orElseGet(bully::nextDeadline), raft.nextDeadline());
         boolean waits = awaitsRaft && !fallback.isActive();
         return waits ? min(next, raftSeen.orElse(next).plus(FALLBACK_DELAY)) : next;
     }
@@ -116,6 +122,12 @@ final class LeadershipRouter {
     /** Tells the election what membership holds, and does what is due. */
     List<BullyEffect> settle(
             ConsensusMode mode, boolean participating, MembershipTable table, HttpMembership http, Duration now) {
+        if (poller.isPresent()) {
+            poller.get().settle(table, now);
+            List<BullyEffect> out = new ArrayList<>(bully.participate(false, now));
+            out.addAll(raft.settle(false, now));
+            return out;
+        }
         Basis current = new Basis(peers, table.members(), http.unknownPeers(), http.discoveryComplete());
         if (!current.isSame(basis)) {
             basis = current;
@@ -132,7 +144,7 @@ final class LeadershipRouter {
     }
 
     Leadership current(Duration now) {
-        return bully.leadership(now);
+        return poller.map(leader -> leader.leadership(now)).orElseGet(() -> bully.leadership(now));
     }
 
     /** To whom this node would hand leadership over; empty where it does not lead, or nobody could take over. */
@@ -155,7 +167,7 @@ final class LeadershipRouter {
         return Optional.of(
                 mode == ConsensusMode.RAFT
                         ? raft.view(Leadership.none(0)).message().orElse("Raft's leader was elected a moment ago.")
-                        : bully.leaderless(now));
+                        : poller.isPresent() ? "No member says that it leads." : bully.leaderless(now));
     }
 
     /** The leadership if it is another than was told last. */
@@ -198,7 +210,8 @@ final class LeadershipRouter {
 
     private static Set<String> nodesIn(Basis from, Set<MemberState> states) {
         return from.members.stream()
-                .filter(member -> states.contains(member.state()))
+                .filter(member ->
+                        states.contains(member.state()) && member.pool().isEmpty())
                 .map(Member::nodeId)
                 .collect(Collectors.toUnmodifiableSet());
     }

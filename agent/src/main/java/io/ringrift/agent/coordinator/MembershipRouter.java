@@ -29,6 +29,7 @@ final class MembershipRouter {
 
     private final HttpMembership http;
     private final FailureDetector swim;
+    private final boolean poolMember;
     private final MembershipTable table = new MembershipTable();
     private final Fallback fallback = new Fallback();
     /** By node id, the incarnation whose goodbye to SWIM was seen. */
@@ -47,7 +48,8 @@ final class MembershipRouter {
     /** What the table was filled from last. */
     private record Feed(Map<String, Verdict> covered, long http, Verdict self) {}
 
-    MembershipRouter(HttpMembership http, FailureDetector swim) {
+    MembershipRouter(HttpMembership http, FailureDetector swim, boolean poolMember) {
+        this.poolMember = poolMember;
         this.http = http;
         this.swim = swim;
     }
@@ -130,12 +132,17 @@ final class MembershipRouter {
         recheck = Optional.empty();
         covered = swimDecides ? countingVerdicts(mode, now) : Map.of();
         if (swimDecides) {
-            covered.values().forEach(verdict -> http.follow(verdict, now));
+            covered.values().stream().filter(this::isPolled).forEach(verdict -> http.follow(verdict, now));
             noteGoodbyes(now);
         }
         if (swimDecides && mode == MembershipMode.HYBRID) {
             askAccused(now);
         }
+    }
+
+    /** Pool members never poll each other, because the cost would grow with the square of their number. */
+    private boolean isPolled(Verdict peer) {
+        return !poolMember || peer.modes().flatMap(Member.Modes::pool).isEmpty();
     }
 
     private Map<String, Verdict> countingVerdicts(MembershipMode mode, Duration now) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Who is who and where: the newest run of every node that is configured or was heard, and its addresses. Here, and nowhere
@@ -26,6 +27,17 @@ public final class Directory {
         private Optional<Sighting> sighting = Optional.empty();
         private Optional<Address> heardAt = Optional.empty();
         private int unanswered;
+
+        /** What another failure detector says of a pool member that was not heard here. */
+        private Optional<Member.Modes> poolModes = Optional.empty();
+
+        private Optional<Member.Modes> modes() {
+            return sighting.map(Sighting::modes).or(() -> poolModes);
+        }
+
+        private boolean isPoolMember() {
+            return modes().flatMap(Member.Modes::pool).isPresent();
+        }
     }
 
     /** What a sighting turned out to be. */
@@ -71,6 +83,9 @@ public final class Directory {
         }
         Sighting newest = newest(seen, contact);
         boolean changed = contact.sighting.filter(newest::equals).isEmpty();
+        if (changed) {
+            nodeIds = null;
+        }
         contact.sighting = Optional.of(newest);
         contact.heardAt = Optional.of(seen.address());
         contact.unanswered = 0;
@@ -88,6 +103,22 @@ public final class Directory {
         }
         contact.hinted = Optional.of(address);
         return true;
+    }
+
+    /** Notes that a known node belongs to a pool, which must hold before it is heard here. */
+    public void inPool(String nodeId, Member.Modes modes) {
+        Contact contact = contacts.get(nodeId);
+        if (contact != null) {
+            if (!contact.isPoolMember()) {
+                nodeIds = null;
+            }
+            contact.poolModes = Optional.of(modes);
+        }
+    }
+
+    /** What a node runs, if that is known. */
+    public Optional<Member.Modes> modes(String nodeId) {
+        return Optional.ofNullable(contacts.get(nodeId)).flatMap(Contact::modes);
     }
 
     /** Somebody else answers at {@code address}: it is asked there no more unless the configuration says so. */
@@ -159,10 +190,13 @@ public final class Directory {
                 .findFirst();
     }
 
-    /** Every node that is configured, hinted at or was heard. */
+    /** Every node that is configured, hinted at or was heard, except pool members. */
     public Set<String> nodeIds() {
         if (nodeIds == null) {
-            nodeIds = Set.copyOf(contacts.keySet());
+            nodeIds = contacts.entrySet().stream()
+                    .filter(entry -> !entry.getValue().isPoolMember())
+                    .map(Map.Entry::getKey)
+                    .collect(Collectors.toUnmodifiableSet());
         }
         return nodeIds;
     }

@@ -28,6 +28,11 @@ public record Member(
         boolean udpUnreachable,
         Optional<Modes> modes) {
 
+    /** The pool that it belongs to; empty for a member that may vote and lead. */
+    public Optional<String> pool() {
+        return modes.flatMap(Modes::pool);
+    }
+
     /** The protocol that a state comes from. */
     public enum Source implements Token {
         SWIM,
@@ -35,10 +40,16 @@ public record Member(
     }
 
     /** What a node runs, as it tells everybody, so that a half-finished roll-out is visible from any node. */
-    public record Modes(MembershipMode membership, ConsensusMode consensus, OptionalLong configGeneration) {
+    public record Modes(
+            MembershipMode membership, ConsensusMode consensus, OptionalLong configGeneration, Optional<String> pool) {
+        /** The modes of a member outside any pool. */
+        public Modes(MembershipMode membership, ConsensusMode consensus, OptionalLong configGeneration) {
+            this(membership, consensus, configGeneration, Optional.empty());
+        }
+
         /** What a node with this configuration runs. */
         public static Modes of(AgentConfig config) {
-            return new Modes(config.membershipMode(), config.consensusMode(), config.generation());
+            return new Modes(config.membershipMode(), config.consensusMode(), config.generation(), config.pool());
         }
     }
 }

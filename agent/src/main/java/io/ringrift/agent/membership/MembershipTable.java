@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * <p>Two nodes' views are equal when their {@link #viewHash()} is: it covers node id and state, not addresses, incarnations or
  * times, which differ between nodes that agree. FAILED and LEFT count as one state there, because whoever missed a goodbye
  * finds the same member FAILED; and a gone member that no configuration names does not count at all, because each node forgets
- * it in its own time.
+ * it in its own time. Pool members never count, because they come and go all the time.
  *
  * <p>Not thread-safe: it belongs to the core's one thread.
  */
@@ -95,7 +95,7 @@ public final class MembershipTable {
         long hash = FNV_OFFSET;
         for (Entry entry : entries.values()) {
             boolean gone = isGone(entry.member.state());
-            if (!gone || entry.configured) {
+            if ((!gone || entry.configured) && entry.member.pool().isEmpty()) {
                 hash = add(hash, entry.member.nodeId() + '\0' + (gone ? "GONE" : entry.member.state()) + '\0');
             }
         }

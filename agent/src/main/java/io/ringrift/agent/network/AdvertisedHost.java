@@ -35,6 +35,7 @@ public record AdvertisedHost(String host, Optional<String> how, boolean certain)
         return new AgentConfig(
                 config.generation(),
                 config.nodeId(),
+                config.pool(),
                 config.clusterName(),
                 config.peers(),
                 new AgentConfig.Network(

@@ -76,6 +76,7 @@ public final class MessageCodec {
                 .put("membership", sender.modes().membership().token())
                 .put("consensus", sender.modes().consensus().token());
         sender.modes().configGeneration().ifPresent(generation -> modes.put("generation", generation));
+        sender.modes().pool().ifPresent(pool -> modes.put("pool", pool));
         JsonObject json = new JsonObject()
                 .put("version", VERSION)
                 .put("node", sender.identity().nodeId())
@@ -112,7 +113,8 @@ public final class MessageCodec {
                 new Member.Modes(
                         modes.token("membership", MembershipMode.HYBRID),
                         modes.token("consensus", ConsensusMode.HYBRID),
-                        modes.optionalNumber("generation", 0)),
+                        modes.optionalNumber("generation", 0),
+                        modes.optionalNodeId("pool")),
                 bully,
                 VoterCodec.read(from.object("raft"), bully.leads() > 0 && bully.source() == Leadership.Source.RAFT));
     }

@@ -169,13 +169,19 @@ public final class Metrics {
     }
 
     private void registerMembers() {
+        registerMembers("ringrift_members", "Members by state, this node included, without pool members.", false);
+        registerMembers("ringrift_pool_members", "Pool members by state.", true);
+    }
+
+    private void registerMembers(String name, String description, boolean inPool) {
         for (MemberState state : MemberState.values()) {
             Gauge.builder(
-                            "ringrift_members",
+                            name,
                             () -> view.get().members().stream()
-                                    .filter(member -> member.state() == state)
+                                    .filter(member -> member.state() == state
+                                            && member.pool().isPresent() == inPool)
                                     .count())
-                    .description("Members by state, this node included.")
+                    .description(description)
                     .tag("state", state.name().toLowerCase(Locale.ROOT))
                     .register(registry);
         }

@@ -54,7 +54,8 @@ class EventStreamsTest {
                 3,
                 List.of("demo-0"),
                 Member.Source.HTTP,
-                Duration.ofSeconds(90));
+                Duration.ofSeconds(90),
+                Optional.empty());
     }
 
     private static AgentEvent leads(String nodeId, long epoch) {

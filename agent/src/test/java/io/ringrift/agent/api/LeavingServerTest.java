@@ -24,7 +24,14 @@ class LeavingServerTest {
     void anAgentStaysWhileItHoldsARequestForTheNextLeader() throws Exception {
         try (TestAgent agent = new TestAgent(TestAgent.Setup.standard().view(LeavingServerTest::leaderless))) {
             agent.state.note(new AgentEvent.MemberChanged(
-                    "demo-1", MemberState.ALIVE, Optional.empty(), 1, List.of(), Member.Source.HTTP, agent.now.get()));
+                    "demo-1",
+                    MemberState.ALIVE,
+                    Optional.empty(),
+                    1,
+                    List.of(),
+                    Member.Source.HTTP,
+                    agent.now.get(),
+                    Optional.empty()));
             var answer = CompletableFuture.supplyAsync(() -> agent.get("/kv/x"));
             await().until(agent.state::isHolding);
             Future<Void> quiet = agent.server.awaitQuiet();

@@ -53,7 +53,8 @@ class ReadRoutesTest {
                    "hybrid_status": {"swim_fallback_active": false, "raft_fallback_active": true}},
                  "replicated_state": null, "certificate_not_after": null,
                  "peers": [{"node_id": "demo-1", "state": "SUSPECTED", "membership_mode": "http", "consensus_mode": "bully",
-                            "config_generation": 12}]}"""));
+                            "config_generation": 12}],
+                 "pools": []}"""));
         }
     }
 

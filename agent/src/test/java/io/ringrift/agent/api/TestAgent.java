@@ -262,6 +262,7 @@ final class TestAgent implements AutoCloseable {
         return new AgentConfig(
                 OptionalLong.of(12),
                 "demo-0",
+                Optional.empty(),
                 "default/demo",
                 List.of(),
                 new AgentConfig.Network("127.0.0.1", Optional.empty(), port, 7947, 4321),
@@ -293,6 +294,7 @@ final class TestAgent implements AutoCloseable {
         return new AgentConfig(
                 config.generation(),
                 config.nodeId(),
+                config.pool(),
                 config.clusterName(),
                 config.peers(),
                 new AgentConfig.Network(bindAddress, Optional.empty(), port, 7947, 4321),

@@ -40,6 +40,7 @@ class GoodConfigurationTest {
                 .isEqualTo(new AgentConfig(
                         OptionalLong.empty(),
                         "host-7",
+                        Optional.empty(),
                         "ringrift",
                         List.of(),
                         new Network("0.0.0.0", Optional.empty(), 8770, 7947, 4321),
@@ -99,6 +100,7 @@ class GoodConfigurationTest {
                 .isEqualTo(new AgentConfig(
                         OptionalLong.of(12),
                         "demo-0",
+                        Optional.empty(),
                         "team-a/demo",
                         List.of(
                                 new Peer.Named("demo-1", "demo-1.demo-peers.team-a.svc", OptionalInt.empty()),

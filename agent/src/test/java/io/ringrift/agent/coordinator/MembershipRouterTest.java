@@ -34,7 +34,7 @@ class MembershipRouterTest {
     private final Directory directory = new Directory();
     private final HttpMembership http = new HttpMembership("self", directory, POLLING, Duration.ZERO);
     private final FakeSwim swim = new FakeSwim();
-    private final MembershipRouter router = new MembershipRouter(http, swim);
+    private final MembershipRouter router = new MembershipRouter(http, swim, false);
     private MembershipMode mode = MembershipMode.SWIM;
     private Duration clock = Duration.ZERO;
     private final List<String> asked = new ArrayList<>();

@@ -47,7 +47,14 @@ class StartupGraceTest {
 
     private void hear(String peer, int second) {
         startupGrace.note(new AgentEvent.MemberChanged(
-                peer, MemberState.ALIVE, Optional.empty(), 1, List.of(), Member.Source.HTTP, ofSeconds(second)));
+                peer,
+                MemberState.ALIVE,
+                Optional.empty(),
+                1,
+                List.of(),
+                Member.Source.HTTP,
+                ofSeconds(second),
+                Optional.empty()));
     }
 
     private boolean holdsAt(int second) {

@@ -98,9 +98,14 @@ public record Configs(
     }
 
     public AgentConfig build() {
+        return build(Optional.empty());
+    }
+
+    public AgentConfig build(Optional<String> pool) {
         return new AgentConfig(
                 generation,
                 nodeId,
+                pool,
                 "test",
                 peers,
                 new Network("127.0.0.1", host, port, 7947, 4321),

@@ -69,6 +69,7 @@ public final class Simulation {
         public Remembered stored = Remembered.NOTHING;
         public boolean raftOnly;
         public boolean diskRefuses;
+        public Optional<String> pool = Optional.empty();
         private long bootedAt;
         private long frozenUntil;
         private int addresses;
@@ -215,7 +216,7 @@ public final class Simulation {
     public AgentConfig config(Node node) {
         List<Peer> peers = new ArrayList<>();
         for (Node other : nodes) {
-            if (other != node) {
+            if (other != node && other.pool.isEmpty()) {
                 peers.add(new Peer.Named(other.id, other.id, OptionalInt.of(PORT)));
             }
         }
@@ -223,7 +224,7 @@ public final class Simulation {
                 .host(Optional.of(node.host()))
                 .peers(peers)
                 .http(Duration.ofSeconds(2), Duration.ofSeconds(6), Duration.ofSeconds(10));
-        return settings.apply(node, config).build();
+        return settings.apply(node, config).build(node.pool);
     }
 
     /** The nodes that lead at this moment, and may act. */

@@ -21,7 +21,9 @@ class LogLinesTest {
 
     private static LogLines.Line member(MemberState state, Member.Source source) {
         return LogLines.of(
-                new AgentEvent.MemberChanged("node-456", state, Optional.empty(), 1, List.of(), source, AT), "node-1");
+                new AgentEvent.MemberChanged(
+                        "node-456", state, Optional.empty(), 1, List.of(), source, AT, Optional.empty()),
+                "node-1");
     }
 
     private static LogLines.Line leader(Leadership leadership) {

@@ -58,6 +58,7 @@ public record EventDocuments(WallClock times) {
                         .put("previous", member.previous().map(Enum::name).orElse(null))
                         .put("incarnation", member.incarnation())
                         .put("accusers", new JsonArray(member.accusers()))
+                        .mergeIn(Documents.pool(member.pool()))
                         .put("at", times.at(member.at())));
     }
 
@@ -70,6 +71,7 @@ public record EventDocuments(WallClock times) {
                         .putNull("previous")
                         .put("incarnation", member.incarnation())
                         .put("accusers", new JsonArray())
+                        .mergeIn(Documents.pool(member.pool()))
                         .put("at", times.at(member.since())));
     }
 

@@ -21,8 +21,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /** The view as JSON: every document of the read routes, from one immutable value. */
@@ -41,6 +43,7 @@ public record Documents(WallClock times, String version) {
             Optional<Instant> certificateEnds) {
         return new JsonObject()
                 .put("node_id", view.nodeId())
+                .mergeIn(pool(view.config().pool()))
                 .put("cluster", view.config().clusterName())
                 .put("version", version)
                 .put("incarnation", view.incarnation())
@@ -61,7 +64,8 @@ public record Documents(WallClock times, String version) {
                 .put(
                         "certificate_not_after",
                         certificateEnds.map(Instant::toString).orElse(null))
-                .put("peers", list(peers(view), Documents::peer));
+                .put("peers", list(peers(view), Documents::peer))
+                .put("pools", pools(view));
     }
 
     public JsonObject members(AgentView view) {
@@ -242,7 +246,8 @@ public record Documents(WallClock times, String version) {
                 .put("incarnation", member.incarnation())
                 .put("source", member.source().token())
                 .put("since", times.at(member.since()))
-                .put("udp_unreachable", member.udpUnreachable());
+                .put("udp_unreachable", member.udpUnreachable())
+                .mergeIn(pool(member.pool()));
     }
 
     private static JsonObject peer(Member member) {
@@ -305,8 +310,35 @@ public record Documents(WallClock times, String version) {
 
     private static List<Member> peers(AgentView view) {
         return view.members().stream()
-                .filter(member -> !member.nodeId().equals(view.nodeId()))
+                .filter(member ->
+                        !member.nodeId().equals(view.nodeId()) && member.pool().isEmpty())
                 .toList();
+    }
+
+    /** The field that only pool members have. */
+    public static JsonObject pool(Optional<String> pool) {
+        return pool.map(name -> JsonObject.of("pool", name)).orElseGet(JsonObject::new);
+    }
+
+    /** Pool members are only counted here, so that the status stays small however many there are. */
+    private static JsonArray pools(AgentView view) {
+        Map<String, JsonObject> pools = new TreeMap<>();
+        for (Member member : view.members()) {
+            member.pool().ifPresent(name -> {
+                JsonObject counts = pools.computeIfAbsent(name, Documents::emptyPool);
+                String state = member.state().name().toLowerCase(Locale.ROOT);
+                counts.put(state, counts.getInteger(state) + 1);
+            });
+        }
+        return new JsonArray(List.copyOf(pools.values()));
+    }
+
+    private static JsonObject emptyPool(String name) {
+        JsonObject counts = new JsonObject().put("name", name);
+        for (MemberState state : MemberState.values()) {
+            counts.put(state.name().toLowerCase(Locale.ROOT), 0);
+        }
+        return counts;
     }
 
     private static <T> JsonArray list(List<T> values, Function<T, JsonObject> document) {

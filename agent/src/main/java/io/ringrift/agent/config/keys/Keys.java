@@ -33,6 +33,11 @@ public final class Keys {
             Values.NODE_ID,
             "the host name's first label",
             "Who this node is; unique in the cluster.");
+    public static final Key<String> POOL = Key.fixed(
+            "RINGRIFT_POOL",
+            Values.NODE_ID,
+            "none",
+            "The pool that this node belongs to. A pool member never votes, leads or counts towards a majority, and no list of peers names it.");
     public static final Key<String> CLUSTER_NAME = Key.fixed(
             "RINGRIFT_CLUSTER_NAME",
             Values.NAME_OF_CLUSTER,
@@ -183,6 +188,7 @@ public final class Keys {
             CONFIG_DIR,
             CONFIG_GENERATION,
             NODE_ID,
+            POOL,
             CLUSTER_NAME,
             PEERS,
             BIND_ADDR,

@@ -45,6 +45,7 @@ final class ConfigParser {
         ConsensusMode consensus = settings.value(Keys.CONSENSUS_MODE);
         Nodes nodes = new Nodes(settings, fixed, findings);
         List<Peer> peers = nodes.peers();
+        nodes.checkPoolMember();
         boolean raftEnabled =
                 enabled(Keys.RAFT_ENABLED, Keys.CONSENSUS_MODE, consensus, consensus != ConsensusMode.BULLY);
         Raft raft = new Raft(
@@ -56,6 +57,7 @@ final class ConfigParser {
         return new AgentConfig(
                 settings.get(Keys.CONFIG_GENERATION).map(OptionalLong::of).orElseGet(OptionalLong::empty),
                 fixed.nodeId(),
+                fixed.pool(),
                 fixed.clusterName(),
                 peers,
                 fixed.network(),

@@ -18,6 +18,7 @@ import java.util.function.Function;
 /** The part of the configuration that holds for the life of the process. */
 public record Fixed(
         String nodeId,
+        Optional<String> pool,
         String clusterName,
         Network network,
         Path dataDir,
@@ -39,6 +40,7 @@ public record Fixed(
         checkPorts(settings, findings);
         return new Fixed(
                 nodeId,
+                settings.get(Keys.POOL),
                 settings.value(Keys.CLUSTER_NAME),
                 network,
                 settings.get(Keys.DATA_DIR)
@@ -73,6 +75,7 @@ public record Fixed(
     public static List<Part> parts() {
         return List.of(
                 new Part(Keys.NODE_ID, Fixed::nodeId),
+                new Part(Keys.POOL, Fixed::pool),
                 new Part(Keys.CLUSTER_NAME, Fixed::clusterName),
                 new Part(Keys.BIND_ADDR, fixed -> fixed.network().bindAddress()),
                 new Part(Keys.ADVERTISE_HOST, fixed -> fixed.network().advertiseHost()),

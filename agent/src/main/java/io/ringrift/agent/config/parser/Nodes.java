@@ -26,11 +26,34 @@ final class Nodes {
     /** The peers without this node, which may be listed so that every node can have the same list. */
     List<Peer> peers() {
         List<Peer> peers = settings.get(Keys.PEERS).orElse(List.of()).stream()
-                .filter(peer ->
-                        !(peer instanceof Peer.Named named && named.nodeId().equals(fixed.nodeId())))
+                .filter(peer -> !isSelf(peer))
                 .toList();
         checkAddresses(peers);
         return peers;
+    }
+
+    /** The others would count a pool member that their lists name, though it never votes. */
+    void checkPoolMember() {
+        if (fixed.pool().isEmpty()) {
+            return;
+        }
+        String because = "%s=%s".formatted(Keys.POOL.name(), fixed.pool().get());
+        List<Peer> peers = settings.get(Keys.PEERS).orElse(List.of());
+        if (peers.isEmpty() && settings.usable(Keys.PEERS)) {
+            wrong(Keys.PEERS, "is not set, and %s needs the members to join".formatted(because));
+        }
+        String namesSelf = "names this node, %s, which never votes because of %s; remove one of the two"
+                .formatted(fixed.nodeId(), because);
+        if (peers.stream().anyMatch(this::isSelf)) {
+            wrong(Keys.PEERS, namesSelf);
+        }
+        if (settings.get(Keys.RAFT_VOTERS).orElse(List.of()).contains(fixed.nodeId())) {
+            wrong(Keys.RAFT_VOTERS, namesSelf);
+        }
+    }
+
+    private boolean isSelf(Peer peer) {
+        return peer instanceof Peer.Named named && named.nodeId().equals(fixed.nodeId());
     }
 
     private void checkAddresses(List<Peer> peers) {

@@ -35,6 +35,7 @@ public final class ShutdownGrace {
                         .isPresent()
                 || seen.members().stream()
                         .noneMatch(member -> member.state() == MemberState.ALIVE
+                                && member.pool().isEmpty()
                                 && !member.nodeId().equals(seen.nodeId()));
     }
 

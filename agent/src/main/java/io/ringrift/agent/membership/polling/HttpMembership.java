@@ -119,6 +119,9 @@ public final class HttpMembership implements FailureDetector {
     /** What another detector holds of a peer, so that this one begins there when it takes over. */
     public void follow(Verdict seen, Duration now) {
         seen.address().ifPresent(address -> directory.hint(seen.nodeId(), address));
+        seen.modes()
+                .filter(modes -> modes.pool().isPresent())
+                .ifPresent(modes -> directory.inPool(seen.nodeId(), modes));
         Watch watch = watch(seen.nodeId(), now);
         watch.enter(seen.state(), seen.since());
         boolean lives = seen.state() == MemberState.ALIVE || seen.state() == MemberState.SUSPECTED;
@@ -281,7 +284,7 @@ public final class HttpMembership implements FailureDetector {
                 watch.configured,
                 directory.address(nodeId),
                 seen.map(sighting -> sighting.identity().incarnation()).orElse(0L),
-                seen.map(Sighting::modes),
+                directory.modes(nodeId),
                 accused ? List.of(self) : List.of(),
                 false);
     }

@@ -96,10 +96,15 @@ final class Bootstrap {
     /** Pings a member held FAILED; the packet says so, and if it lives it refutes. */
     private void raise() {
         if (table.count(MemberState.FAILED) > 0) {
-            for (int at : table.pick(1, random, i -> table.state(i) == MemberState.FAILED)) {
+            for (int at : table.pick(1, random, this::isWorthRaising)) {
                 outbox.send(table.record(at), new Message.Ping(numbers.next()));
             }
         }
+    }
+
+    /** A pool member that lives finds its way back by itself. */
+    private boolean isWorthRaising(int at) {
+        return table.state(at) == MemberState.FAILED && !table.record(at).isPoolMember();
     }
 
     /** A seed at whose address no live member is known. */

@@ -56,6 +56,19 @@ final class Dissemination {
         }
     }
 
+    /** Tells the members outside of pools at once, because gossip about hundreds of deaths takes many seconds. */
+    void announceOfPoolMember(Update update) {
+        announce(update);
+        if (table.live() > SwimSettings.SMALL_CLUSTER) {
+            for (int at : table.pick(
+                    SwimSettings.SMALL_CLUSTER,
+                    random,
+                    i -> table.isLive(i) && !table.record(i).isPoolMember())) {
+                outbox.tell(table.record(at), update);
+            }
+        }
+    }
+
     private void schedule(long delay) {
         scheduled = true;
         timers.in(delay, this::round);

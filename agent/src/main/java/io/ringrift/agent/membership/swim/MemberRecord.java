@@ -62,7 +62,7 @@ public record MemberRecord(
         return isNodeId(nodeId) && (int) instance != 0 && instance >>> 32 == nameHash(nodeId);
     }
 
-    private static boolean isNodeId(String nodeId) {
+    static boolean isNodeId(String nodeId) {
         for (int i = 0; i < nodeId.length(); i++) {
             char c = nodeId.charAt(i);
             if (!(c >= 'a' && c <= 'z'
@@ -75,6 +75,11 @@ public record MemberRecord(
             }
         }
         return !nodeId.isEmpty() && nodeId.length() <= MAX_NODE_ID;
+    }
+
+    /** Pool members come and go in great numbers, so their silence says nothing about the network. */
+    boolean isPoolMember() {
+        return modes.isPresent() && modes.get().pool().isPresent();
     }
 
     /** Where its REST API listens. */

@@ -175,7 +175,8 @@ final class MemberTable {
     /** Hash of one member as it counts for the view and its bucket. */
     static long hashOf(MemberRecord member, MemberState state) {
         long life = state == MemberState.FAILED ? 1 : state == MemberState.LEFT ? 2 : 0;
-        return mix(member.instance() + mix(member.incarnation() * 4 + life));
+        // Each node forgets a dead pool member in its own time, which must not make the views differ.
+        return life != 0 && member.isPoolMember() ? 0 : mix(member.instance() + mix(member.incarnation() * 4 + life));
     }
 
     static int bucketOf(long instance) {

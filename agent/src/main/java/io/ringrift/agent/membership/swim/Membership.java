@@ -356,7 +356,11 @@ final class Membership {
                 + suspicion.accusers().size() + " accusers";
         fail(subject, self.instance(), reason, suspectedFor);
         Update news = new Update.Failed(subject.instance(), subject.incarnation(), self.instance());
-        announce(news);
+        if (subject.isPoolMember() && !health.isolated()) {
+            dissemination.announceOfPoolMember(news);
+        } else {
+            announce(news);
+        }
     }
 
     /** What a node finds while it hears nobody is its own affair: should it come back just then, it must not bury a healthy cluster. */

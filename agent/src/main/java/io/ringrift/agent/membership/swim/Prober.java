@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -21,6 +22,9 @@ import java.util.random.RandomGenerator;
 final class Prober {
     /** Probes in a row that a member answered over TCP alone before that is said of it: one lost packet says nothing. */
     private static final int TCP_ONLY = 3;
+
+    private static final int FIRST_SWEEP = 8;
+    private static final int LARGEST_SWEEP = 128;
 
     private final Supplier<SwimSettings> settings;
     private final Timers timers;
@@ -40,7 +44,20 @@ final class Prober {
 
     private enum Stream {
         RING,
-        RANDOM
+        RANDOM,
+        /** Outside of the two streams, for a cause. No other probe follows it. */
+        EXTRA
+    }
+
+    /** Probes of neighbours in the ring that run at once. */
+    private static final class Sweep {
+        private final int size;
+        private int accused;
+        private long last;
+
+        private Sweep(int size) {
+            this.size = size;
+        }
     }
 
     private static final class Probe {
@@ -50,6 +67,12 @@ final class Prober {
         private final long startedAt;
         private final List<Long> relays = new ArrayList<>();
         private final Set<Long> nacks = new LinkedHashSet<>();
+
+        /** The relays outside of pools: only their silence speaks against this node's own health. */
+        private final List<Long> steadyRelays = new ArrayList<>();
+
+        private Optional<Sweep> sweep = Optional.empty();
+
         /** Members that could have been asked to relay, however few were. */
         private int othersToAsk;
         /** When they were asked, and its REST API was. */
@@ -128,11 +151,35 @@ final class Prober {
             timers.in(settings.get().interval(), () -> begin(stream));
             return;
         }
-        Probe probe = new Probe(stream, target.get(), numbers.next(), timers.now());
+        ping(stream, target.get());
+    }
+
+    private Probe ping(Stream stream, MemberRecord target) {
+        Probe probe = new Probe(stream, target, numbers.next(), timers.now());
         open.put(probe.number, probe);
         outbox.send(probe.target, new Message.Ping(probe.number));
         long patience = settings.get().directTimeout(roundTrips) * health.multiplier();
         probe.next = timers.in(patience, () -> directMissed(probe));
+        return probe;
+    }
+
+    /** Pool members die in blocks. Probes the next ones together, and twice as many if all of those are dead too. */
+    private void sweep(long after, int size) {
+        Sweep sweep = new Sweep(size);
+        sweep.last = after;
+        for (int i = 0; i < Math.min(size, table.count(MemberState.ALIVE)) && !stopped; i++) {
+            MemberRecord member = table.record(table.neighbour(sweep.last, 1, this::isAlive));
+            sweep.last = member.instance();
+            if (member.isPoolMember() && !isProbed(member) && open.size() < 2 * LARGEST_SWEEP) {
+                ping(Stream.EXTRA, member).sweep = Optional.of(sweep);
+            } else {
+                sweep.accused++;
+            }
+        }
+    }
+
+    private boolean isProbed(MemberRecord member) {
+        return open.values().stream().anyMatch(probe -> probe.target.instance() == member.instance());
     }
 
     private Optional<MemberRecord> choose(Stream stream) {
@@ -140,6 +187,7 @@ final class Prober {
             case RING -> table.neighbour(self.instance(), 1, this::isAlive);
             case RANDOM ->
                 table.pick(1, random, this::isAlive).stream().findFirst().orElse(-1);
+            case EXTRA -> -1;
         };
         return at < 0 ? Optional.empty() : Optional.of(table.record(at));
     }
@@ -155,12 +203,11 @@ final class Prober {
         long target = probe.target.instance();
         probe.askedAt = timers.now();
         probe.othersToAsk = table.count(MemberState.ALIVE) - 1;
-        for (int at : table.pick(
-                settings.get().indirectProbes(),
-                random,
-                i -> isAlive(i) && table.record(i).instance() != target)) {
-            MemberRecord relay = table.record(at);
+        for (MemberRecord relay : relays(target)) {
             probe.relays.add(relay.instance());
+            if (!relay.isPoolMember()) {
+                probe.steadyRelays.add(relay.instance());
+            }
             outbox.send(relay, new Message.PingRequest(probe.number, target, probe.target.endpoint(), budget));
         }
         outbox.add(new SwimEffect.TcpProbe(
@@ -171,6 +218,18 @@ final class Prober {
                 probe.target.endpoint(),
                 Duration.ofNanos(left)));
         probe.next = timers.in(left, () -> verdict(probe));
+    }
+
+    /** One relay is from outside of pools, so that a node can tell a preempted pool from its own deafness. */
+    private List<MemberRecord> relays(long target) {
+        IntPredicate eligible = at -> isAlive(at) && table.record(at).instance() != target;
+        List<MemberRecord> relays = new ArrayList<>();
+        table.pick(settings.get().indirectProbes(), random, eligible).forEach(at -> relays.add(table.record(at)));
+        if (!relays.isEmpty() && relays.stream().allMatch(MemberRecord::isPoolMember)) {
+            table.pick(1, random, eligible.and(at -> !table.record(at).isPoolMember()))
+                    .forEach(at -> relays.add(table.record(at)));
+        }
+        return relays;
     }
 
     /** An answer to a ping of either stream. Returns whether the number was one of this prober's. */
@@ -286,7 +345,7 @@ final class Prober {
             next(probe);
             return;
         }
-        if (probe.nacks.size() < probe.relays.size() && !probe.refused) {
+        if (!probe.nacks.containsAll(probe.steadyRelays) && !probe.refused) {
             health.worse();
         }
         String evidence =
@@ -296,6 +355,12 @@ final class Prober {
         if (accused) {
             witnesses.ask(probe.target);
         }
+        if (accused && probe.stream == Stream.RING && probe.target.isPoolMember()) {
+            sweep(probe.target.instance(), FIRST_SWEEP);
+        }
+        probe.sweep
+                .filter(sweep -> ++sweep.accused == sweep.size)
+                .ifPresent(sweep -> sweep(sweep.last, Math.min(2 * sweep.size, LARGEST_SWEEP)));
         if (accused && probe.stream == Stream.RING) {
             // A block of dead neighbours is walked through at once, not one of them in each interval.
             begin(Stream.RING);
@@ -305,6 +370,9 @@ final class Prober {
     }
 
     private void next(Probe probe) {
+        if (probe.stream == Stream.EXTRA) {
+            return;
+        }
         long at = probe.startedAt + settings.get().interval() * health.multiplier();
         timers.in(at - timers.now(), () -> begin(probe.stream));
     }

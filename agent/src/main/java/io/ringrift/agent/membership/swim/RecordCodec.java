@@ -11,15 +11,15 @@ final class RecordCodec {
     private static final int IPV4 = 4;
     private static final int IPV6 = 16;
 
+    /** Marks the optional field that names the member's pool. */
+    private static final int POOL = 0x50;
+
     private RecordCodec() {}
 
     static void write(WireWriter out, MemberRecord member) {
         out.u64(member.instance());
         out.varint(member.incarnation());
-        out.u8(member.nodeId().length());
-        for (int i = 0; i < member.nodeId().length(); i++) {
-            out.u8(member.nodeId().charAt(i));
-        }
+        write(out, member.nodeId());
         write(out, member.endpoint());
         out.u16(member.httpPort());
         out.u16(member.raftPort());
@@ -27,6 +27,28 @@ final class RecordCodec {
         out.u8(member.modes().map(RecordCodec::modeBits).orElse(0));
         OptionalLong generation = member.modes().map(Modes::configGeneration).orElse(OptionalLong.empty());
         out.varint(generation.isPresent() ? generation.getAsLong() + 1 : 0);
+        member.modes().flatMap(Modes::pool).ifPresent(pool -> {
+            out.u8(POOL);
+            write(out, pool);
+        });
+    }
+
+    private static void write(WireWriter out, String name) {
+        out.u8(name.length());
+        for (int i = 0; i < name.length(); i++) {
+            out.u8(name.charAt(i));
+        }
+    }
+
+    /** Anything else that follows the known fields belongs to a later version. */
+    private static Optional<String> readPool(WireReader in) {
+        if (in.remaining() < 2 || in.u8() != POOL) {
+            return Optional.empty();
+        }
+        int length = in.u8();
+        return length > in.remaining()
+                ? Optional.empty()
+                : Optional.of(in.text(length)).filter(MemberRecord::isNodeId);
     }
 
     /** The record at the reader's position; empty, with the reader marked bad, if there is none. */
@@ -57,7 +79,7 @@ final class RecordCodec {
                 endpoint.get(),
                 httpPort,
                 raftPort,
-                modes(bits, configGeneration),
+                modes(bits, configGeneration, readPool(in)),
                 wireVersion));
     }
 
@@ -100,7 +122,7 @@ final class RecordCodec {
     }
 
     /** Bits that a later version gave a meaning read as "unknown", not as an error. */
-    private static Optional<Modes> modes(int bits, OptionalLong generation) {
+    private static Optional<Modes> modes(int bits, OptionalLong generation, Optional<String> pool) {
         Optional<MembershipMode> membership = switch (bits >>> 4) {
             case 1 -> Optional.of(MembershipMode.HTTP);
             case 2 -> Optional.of(MembershipMode.SWIM);
@@ -113,6 +135,6 @@ final class RecordCodec {
             case 3 -> Optional.of(ConsensusMode.HYBRID);
             default -> Optional.empty();
         };
-        return membership.flatMap(m -> consensus.map(c -> new Modes(m, c, generation)));
+        return membership.flatMap(m -> consensus.map(c -> new Modes(m, c, generation, pool)));
     }
 }

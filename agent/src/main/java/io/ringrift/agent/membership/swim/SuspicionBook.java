@@ -108,7 +108,8 @@ final class SuspicionBook {
             outbox.add(new SwimEffect.PartitionSuspected(open.size(), table.live() + 1));
         }
         massSuspicion = mass;
-        if (mass && !suspicion.held() && suspicion.own()) {
+        // Pool members do die together, when their machines are preempted.
+        if (mass && !suspicion.held() && suspicion.own() && !suspicion.subject().isPoolMember()) {
             suspicion.hold();
             why.note(
                     suspicion.subject().nodeId(),

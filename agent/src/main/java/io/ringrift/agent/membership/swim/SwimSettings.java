@@ -110,6 +110,11 @@ public record SwimSettings(
         return Math.min(maxTransmissions, enough);
     }
 
+    /** A pool member gets more witnesses, because its neighbours may have been preempted with it. */
+    static int witnesses(MemberRecord subject) {
+        return subject.isPoolMember() ? 3 * WITNESSES : WITNESSES;
+    }
+
     /** Confirmations that shorten a suspicion all the way, in a cluster of that size: 0 of 2, 1 of 3, 3 from 7 on. */
     static int confirmations(int members) {
         return Math.min(Suspicion.MAX_ACCUSERS - 1, (members - 1) / 2);

@@ -11,6 +11,11 @@ final class Tombstones {
     private static final long HOUR = 3_600_000_000_000L;
     static final long COUNTED = 12 * HOUR;
     static final long KEPT = 24 * HOUR;
+    /** The same for pool members, of which thousands may come and go in a day. */
+    static final long POOL_COUNTED = HOUR / 6;
+
+    static final long POOL_KEPT = HOUR / 3;
+
     private static final long SWEEP = 60_000_000_000L;
 
     private final Timers timers;
@@ -31,9 +36,10 @@ final class Tombstones {
         List<Long> forgotten = new ArrayList<>();
         for (int at = 0; at < table.size(); at++) {
             long age = table.isLive(at) ? 0 : timers.wall() - table.since(at);
-            if (age >= KEPT) {
+            boolean inPool = table.record(at).isPoolMember();
+            if (age >= (inPool ? POOL_KEPT : KEPT)) {
                 forgotten.add(table.record(at).instance());
-            } else if (age >= COUNTED && !table.isAged(at)) {
+            } else if (age >= (inPool ? POOL_COUNTED : COUNTED) && !table.isAged(at)) {
                 table.age(at);
             }
         }

@@ -43,7 +43,7 @@ final class Witnesses {
     }
 
     void ask(MemberRecord subject) {
-        Set<Long> asked = neighbours(subject.instance());
+        Set<Long> asked = neighbours(subject.instance(), SwimSettings.witnesses(subject));
         if (asked.isEmpty()) {
             return;
         }
@@ -76,10 +76,10 @@ final class Witnesses {
         }
     }
 
-    private Set<Long> neighbours(long subject) {
+    private Set<Long> neighbours(long subject, int count) {
         Set<Long> chosen = new LinkedHashSet<>();
         for (int step : new int[] {1, -1}) {
-            for (int i = 0; i < SwimSettings.WITNESSES / 2; i++) {
+            for (int i = 0; i < count / 2; i++) {
                 int at = table.neighbour(
                         subject, step, j -> isWitness(table.record(j).instance(), subject, chosen) && table.isLive(j));
                 if (at >= 0) {

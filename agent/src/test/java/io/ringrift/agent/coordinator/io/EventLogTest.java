@@ -44,7 +44,14 @@ class EventLogTest {
 
     private void member(String nodeId) {
         events.accept(new AgentEvent.MemberChanged(
-                nodeId, MemberState.ALIVE, Optional.empty(), 1, List.of(), Member.Source.HTTP, Duration.ZERO));
+                nodeId,
+                MemberState.ALIVE,
+                Optional.empty(),
+                1,
+                List.of(),
+                Member.Source.HTTP,
+                Duration.ZERO,
+                Optional.empty()));
     }
 
     private static Leadership led(String leader, long epoch) {

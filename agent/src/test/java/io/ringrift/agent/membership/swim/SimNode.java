@@ -27,8 +27,6 @@ final class SimNode {
     /** About what a socket buffer of 212,992 bytes holds. */
     private static final int SOCKET_BUFFER = 300;
 
-    private static final Modes MODES = new Modes(MembershipMode.SWIM, ConsensusMode.BULLY, OptionalLong.of(1));
-
     /** Which comes first when a frozen process thaws. */
     enum Wake {
         TIMERS_FIRST,
@@ -41,6 +39,7 @@ final class SimNode {
     private final Deque<Incoming> buffer = new ArrayDeque<>();
     private final Deque<Incoming> held = new ArrayDeque<>();
     private final Set<Long> taken = new HashSet<>();
+    private Optional<String> pool = Optional.empty();
     private Endpoint address;
     private Swim core;
     private Envelope envelope;
@@ -95,7 +94,7 @@ final class SimNode {
                 address,
                 8770,
                 4321,
-                Optional.of(MODES),
+                Optional.of(modes(1)),
                 Wire.VERSION);
         envelope = simulation
                 .keyring
@@ -129,10 +128,17 @@ final class SimNode {
     }
 
     void configure(SwimSettings settings, long generation) {
-        run(core.configure(
-                localTime(),
-                settings,
-                Optional.of(new Modes(MODES.membership(), MODES.consensus(), OptionalLong.of(generation)))));
+        run(core.configure(localTime(), settings, Optional.of(modes(generation))));
+    }
+
+    private Modes modes(long generation) {
+        return new Modes(MembershipMode.SWIM, ConsensusMode.BULLY, OptionalLong.of(generation), pool);
+    }
+
+    /** Takes effect at the next boot. */
+    SimNode inPool(String name) {
+        pool = Optional.of(name);
+        return this;
     }
 
     void freeze() {

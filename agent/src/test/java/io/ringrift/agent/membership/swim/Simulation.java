@@ -106,9 +106,17 @@ final class Simulation {
 
     /** A cluster that has been up for long: everybody knows everybody. */
     List<SimNode> established(int count) {
+        return established(count, 0);
+    }
+
+    /** The same with pool members, which come last in the list. */
+    List<SimNode> established(int count, int poolMembers) {
         List<SimNode> added = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             added.add(add("node-" + nodes.size()));
+        }
+        for (int i = 0; i < poolMembers; i++) {
+            added.add(add("pool-" + nodes.size()).inPool("gpu"));
         }
         added.forEach(SimNode::boot);
         List<MemberRecord> records = new ArrayList<>();

@@ -21,7 +21,8 @@ public final class Simulator {
             restart    all processes end and start anew
             quiet      nothing happens; what that costs on the network
             reuse      a member's address goes to another cluster
-            multitude  thousands of members in this process [10000]
+            preempt    pool members lose their hosts within a second: --percent N [50]
+              multitude  thousands of members in this process [10000]
 
             --seeds runs FROM and all after it up to, not including, TO; --profile is default, fast or low-bandwidth;
             --trace yes prints every fault and every change of a view. Exit 1: a rule was broken; its seed is printed.""";
@@ -113,6 +114,9 @@ public final class Simulator {
             case "restart" -> String.format("equal views after %.2f s", Scenarios.massRestart(simulation, nodes));
             case "quiet" -> String.format("%.0f B/s a node, sealed", Scenarios.quiet(simulation, nodes));
             case "reuse" -> Scenarios.reusedAddress(simulation) + " changes of state in the other cluster";
+            case "preempt" ->
+                PreemptionTrial.run(simulation, nodes, (int) number("--percent", 50))
+                        .toString();
             case "multitude" -> Scenarios.multitude(simulation, nodes).toString();
             default -> throw new IllegalArgumentException("--scenario " + scenario + " is not known");
         };
