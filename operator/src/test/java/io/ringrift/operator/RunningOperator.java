@@ -5,7 +5,6 @@ import io.javaoperatorsdk.operator.Operator;
 import io.ringrift.operator.agents.AgentSync;
 import io.ringrift.operator.metrics.ClusterMetrics;
 import io.ringrift.operator.model.Platform;
-import io.ringrift.operator.reconcile.ReconcilerParts;
 import io.ringrift.operator.reconcile.RingRiftClusterReconciler;
 import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.status.io.FormerClusters;
@@ -30,7 +29,7 @@ final class RunningOperator implements AutoCloseable {
         this.operator = new Operator(
                 configuration -> configuration.withKubernetesClient(client).checkingCRDAndValidateLocalModel(false));
         var agents = new AgentSync(vertx, period);
-        var parts = new ReconcilerParts(
+        var reconciler = new RingRiftClusterReconciler(
                 client,
                 agents,
                 new ClusterMetrics(agents::figures),
@@ -39,7 +38,7 @@ final class RunningOperator implements AutoCloseable {
                 () -> Platform.PLAIN,
                 new FormerClusters(client, namespaces[0], "former-clusters", InstantSource.system()),
                 InstantSource.system());
-        operator.register(new RingRiftClusterReconciler(parts), override -> override.settingNamespaces(namespaces));
+        operator.register(reconciler, override -> override.settingNamespaces(namespaces));
         operator.start();
     }
 

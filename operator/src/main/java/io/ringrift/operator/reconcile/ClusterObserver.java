@@ -2,58 +2,139 @@ package io.ringrift.operator.reconcile;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.agents.AgentEndpoint;
+import io.ringrift.operator.agents.AgentSync;
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.budget.OtherBudgets;
+import io.ringrift.operator.events.PodFailures;
+import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Platform;
 import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.PodObservation;
-import io.ringrift.operator.podupdate.RollView;
-import io.ringrift.operator.podupdate.io.PodRolls;
-import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
+import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.secrets.ClusterSecrets;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
-/** Gathers what the caches and the agents show of one cluster. */
+/** The observe step: gathers what the caches and the agents show of one cluster, and changes nothing. */
 final class ClusterObserver {
     private final ClusterObjects objects;
+    private final AgentSync agents;
+    private final Hooks hooks;
+    private final PodFailures failures;
+    private final Supplier<Platform> platform;
     private final String defaultAgentImage;
+    private final InstantSource clock;
 
     /** @param defaultAgentImage the agent that new clusters get */
-    ClusterObserver(ClusterObjects objects, String defaultAgentImage) {
+    ClusterObserver(
+            ClusterObjects objects,
+            AgentSync agents,
+            Hooks hooks,
+            PodFailures failures,
+            Supplier<Platform> platform,
+            String defaultAgentImage,
+            InstantSource clock) {
         this.objects = objects;
+        this.agents = agents;
+        this.hooks = hooks;
+        this.failures = failures;
+        this.platform = platform;
         this.defaultAgentImage = defaultAgentImage;
+        this.clock = clock;
+    }
+
+    Observation observe(RingRiftCluster cluster, Optional<StatefulSet> foreign, Context<RingRiftCluster> context) {
+        String image = agentImage(cluster, context);
+        ClusterModel model = ClusterModel.of(cluster, image).on(platform.get()).with(ownWorkload(cluster, context));
+        Supplier<Map<String, Secret>> secrets = objects.secrets(model);
+        boolean complete = isComplete(model);
+        List<Pod> pods = pods(context);
+        ClusterObservation seen = failures.explain(
+                model.namespace(), cluster.workloadName(), foreign.or(model::existing), members(model, pods));
+        return new Observation(
+                cluster,
+                foreign,
+                image,
+                model,
+                pods,
+                seen,
+                complete,
+                agents.written(cluster),
+                highestGeneration(model, seen, context),
+                hooks.consent(id(model), model.spec().rollout().knownHooks()),
+                secrets,
+                clock.instant());
+    }
+
+    /** The members and voters that run, whatever a refused spec asks for. Empty if nothing has run yet. */
+    Optional<ClusterModel> running(
+            RingRiftCluster cluster, Optional<StatefulSet> foreign, Context<RingRiftCluster> context) {
+        RingRiftClusterStatus status = cluster.knownStatus();
+        if (cluster.getSpec() == null || status.stage() == null || status.rollout() == null) {
+            return Optional.empty();
+        }
+        return foreign.or(() -> ownWorkload(cluster, context))
+                .map(workload -> ClusterModel.of(
+                                ForeignWorkload.sized(cluster, Optional.of(workload)), agentImage(cluster, context))
+                        .on(platform.get())
+                        .withVoters(status.rollout().voters()));
+    }
+
+    /** The StatefulSet that was made for the cluster, as it was seen or written last. */
+    Optional<StatefulSet> ownWorkload(RingRiftCluster cluster, Context<RingRiftCluster> context) {
+        return objects.live(context, StatefulSet.class, cluster.getMetadata().getName());
+    }
+
+    /** Whether every agent has been asked once. */
+    boolean isComplete(ClusterModel model) {
+        return agents.replies(id(model)).isPresent();
+    }
+
+    static ResourceID id(ClusterModel model) {
+        return new ResourceID(model.name(), model.namespace());
+    }
+
+    /** All pods that carry the cluster's label, members or not. */
+    static List<Pod> pods(Context<RingRiftCluster> context) {
+        return context.getSecondaryResourcesAsStream(Pod.class).toList();
     }
 
     /**
      * The image that this cluster got when it was first seen: an upgrade of the operator alone changes no pod. Where the
      * status is lost the workload remembers it.
      */
-    String agentImage(RingRiftCluster cluster, Context<RingRiftCluster> context) {
+    private String agentImage(RingRiftCluster cluster, Context<RingRiftCluster> context) {
         return Optional.ofNullable(cluster.knownStatus().agentImage())
-                .or(() -> objects.live(
-                                context,
-                                StatefulSet.class,
-                                cluster.getMetadata().getName())
-                        .flatMap(ClusterModel::agentImageIn))
+                .or(() -> ownWorkload(cluster, context).flatMap(ClusterModel::agentImageIn))
                 .orElse(defaultAgentImage);
     }
 
     /** Pods and replies of members; what others have of both is none of this cluster's. */
-    static ClusterObservation observe(
-            ClusterModel model, Map<String, AgentReply> replies, Context<RingRiftCluster> context) {
+    ClusterObservation members(ClusterModel model, Context<RingRiftCluster> context) {
+        return members(model, pods(context));
+    }
+
+    /** The same of pods that were just read. */
+    ClusterObservation members(ClusterModel model, List<Pod> live) {
+        Map<String, AgentReply> replies = agents.replies(id(model)).orElse(Map.of());
         Set<String> members = Set.copyOf(model.members());
         Map<String, PodObservation> pods = new HashMap<>();
-        context.getSecondaryResourcesAsStream(Pod.class)
+        live.stream()
                 .filter(pod -> members.contains(pod.getMetadata().getName()))
                 .forEach(pod -> pods.put(
                         pod.getMetadata().getName(),
@@ -67,31 +148,18 @@ final class ClusterObserver {
     }
 
     /** The highest number of a configuration that can be seen anywhere; 0: none. */
-    long highestGeneration(ClusterModel model, ClusterObservation seen, Context<RingRiftCluster> context) {
+    private long highestGeneration(ClusterModel model, ClusterObservation seen, Context<RingRiftCluster> context) {
         long stored = objects.live(context, ConfigMap.class, model.runtimeConfigMap())
                 .map(RuntimeDocuments::highestGeneration)
                 .orElse(0L);
         return Math.max(stored, seen.highestGeneration());
     }
 
-    /** The pods beside the template that they should be made from. */
-    RollView roll(ClusterModel model, ClusterObservation seen, Decision decision, Context<RingRiftCluster> context) {
-        return RollView.of(
-                        model,
-                        objects.live(context, StatefulSet.class, model.name())
-                                .filter(workload -> model.spec().workloadRef() == null),
-                        context.getSecondaryResourcesAsStream(Pod.class),
-                        seen,
-                        decision.assignment().decidingStage(),
-                        PodRolls.held(decision))
-                .withPaused(decision.isPaused());
-    }
-
     /** What other budgets over the cluster's pods mean for them, a sentence each. */
     List<String> otherBudgets(ClusterModel model, Context<RingRiftCluster> context) {
         return OtherBudgets.problems(
                 model,
-                context.getSecondaryResourcesAsStream(Pod.class).toList(),
+                pods(context),
                 context.getSecondaryResourcesAsStream(PodDisruptionBudget.class).toList());
     }
 

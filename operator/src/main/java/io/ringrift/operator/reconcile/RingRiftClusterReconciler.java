@@ -1,6 +1,7 @@
 package io.ringrift.operator.reconcile;
 
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
 import io.javaoperatorsdk.operator.api.config.informer.Informer;
@@ -15,22 +16,41 @@ import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 import io.quarkiverse.operatorsdk.runtime.api.ConfigurableReconciler;
+import io.ringrift.operator.agents.AgentSync;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.budget.io.BudgetGuards;
+import io.ringrift.operator.events.EventRecorder;
+import io.ringrift.operator.events.PodFailures;
 import io.ringrift.operator.injection.ForeignWorkload;
+import io.ringrift.operator.injection.io.SidecarInjector;
 import io.ringrift.operator.injection.io.WorkloadReleases;
 import io.ringrift.operator.kube.ObjectApplier;
 import io.ringrift.operator.kube.Refusals;
 import io.ringrift.operator.kube.UnansweredException;
-import io.ringrift.operator.status.FormerCluster;
+import io.ringrift.operator.metrics.ClusterMetrics;
+import io.ringrift.operator.model.Platform;
+import io.ringrift.operator.podupdate.io.LeaderDrainer;
+import io.ringrift.operator.podupdate.io.PodRoller;
+import io.ringrift.operator.podupdate.io.VoterMoves;
+import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.status.StatusReport;
+import io.ringrift.operator.status.io.FormerClusters;
+import io.ringrift.operator.status.io.StatusRecorder;
+import io.ringrift.operator.status.io.StatusWriter;
 import io.ringrift.operator.status.io.StatusWriter.StaleException;
+import io.ringrift.operator.storage.io.StorageCorrector;
 import io.ringrift.operator.validation.SpecValidator;
+import io.ringrift.operator.workload.io.PodMonitors;
+import io.ringrift.operator.workload.io.PodPatcher;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
  * Validates a resource and has a {@link Reconciliation} do the rest, each time anew: nothing that it remembers from the last
@@ -49,82 +69,119 @@ public final class RingRiftClusterReconciler
     /** A cache that has nothing of a namespace yet fills in a moment. */
     private static final Duration SEE_AGAIN = Duration.ofSeconds(2);
 
-    private final Tools tools;
-    private final ApiErrorLog apiErrorLog;
+    private final KubernetesClient client;
+    private final AgentSync agents;
+    private final ClusterMetrics metrics;
+    private final FormerClusters formerClusters;
+    private final InstantSource clock;
+    private final BudgetGuards budgets;
+    private final SidecarInjector injector;
+    private final StatusRecorder statuses;
+    private final PlanRecorder recorder;
+    private final Reconciliation reconciliation;
+    private final Upkeep upkeep;
+    private final ApiErrorLog apiErrorLog = new ApiErrorLog();
 
-    public RingRiftClusterReconciler(ReconcilerParts parts) {
-        this.tools = Tools.of(parts);
-        this.apiErrorLog = new ApiErrorLog();
+    /**
+     * @param agentImage the agent that new clusters get
+     * @param platform where the operator runs; it throws while that is not known
+     * @param clock wall-clock time, for the status and for certificates
+     */
+    public RingRiftClusterReconciler(
+            KubernetesClient client,
+            AgentSync agents,
+            ClusterMetrics metrics,
+            Hooks hooks,
+            @ConfigProperty(name = "ringrift.agent-image") String agentImage,
+            Supplier<Platform> platform,
+            FormerClusters formerClusters,
+            InstantSource clock) {
+        this.client = client;
+        this.agents = agents;
+        this.metrics = metrics;
+        this.formerClusters = formerClusters;
+        this.clock = clock;
+        var events = new EventRecorder(client, clock, hooks::tell);
+        var writer = new StatusWriter(client, ObjectApplier.FIELD_MANAGER, clock);
+        this.budgets = new BudgetGuards(client);
+        this.injector = new SidecarInjector(client, clock);
+        this.statuses = new StatusRecorder(writer, events, metrics, formerClusters, clock);
+        this.recorder = new PlanRecorder(statuses, formerClusters, injector);
+
+        var objects = new ClusterObjects(client, clock);
+        var patcher = new PodPatcher(client, clock);
+        var observer = new ClusterObserver(
+                objects, agents, hooks, new PodFailures(client, clock), platform, agentImage, clock);
+        var leaderActor = new LeaderActor(observer, new LeaderDrainer(agents, clock), patcher, events);
+        var objectActor = new ObjectActor(
+                objects,
+                new AgentActor(agents),
+                budgets,
+                new PodMonitors(client, clock),
+                injector,
+                new StorageCorrector(client, clock),
+                events);
+        var podActor = new PodActor(
+                observer,
+                patcher,
+                new PodRoller(client, agents, clock),
+                new VoterMoves(client, clock),
+                injector,
+                events,
+                clock);
+        this.reconciliation = new Reconciliation(
+                observer,
+                recorder,
+                new ClusterActor(leaderActor, hooks, objectActor, podActor),
+                new StatusReporter(observer, statuses, metrics, hooks, client, clock));
+        this.upkeep = new Upkeep(observer, leaderActor, objectActor, statuses, agents, clock);
     }
 
     @Override
     public void updateConfigurationFrom(ControllerConfigurationOverrider<RingRiftCluster> configuration) {
-        ClusterSources.keepPacked(configuration, tools.client());
+        ClusterSources.keepPacked(configuration, client);
     }
 
     @Override
     public List<EventSource<?, RingRiftCluster>> prepareEventSources(EventSourceContext<RingRiftCluster> context) {
-        tools.metrics().follow(() -> context.getPrimaryCache().keys().collect(Collectors.toSet()));
-        List<EventSource<?, RingRiftCluster>> sources = ClusterSources.informers(context, tools.budgets()::saw);
-        sources.add(tools.budgets());
-        sources.add(tools.agents());
-        sources.add(tools.formerClusters());
-        sources.add(new WorkloadReleases(tools.injector(), tools.statuses()));
+        metrics.follow(() -> context.getPrimaryCache().keys().collect(Collectors.toSet()));
+        List<EventSource<?, RingRiftCluster>> sources = ClusterSources.informers(context, budgets::saw);
+        sources.add(budgets);
+        sources.add(agents);
+        sources.add(formerClusters);
+        sources.add(new WorkloadReleases(injector, statuses));
         return sources;
     }
 
     @Override
     public UpdateControl<RingRiftCluster> reconcile(RingRiftCluster stored, Context<RingRiftCluster> context) {
-        Optional<Reconciliation> look = Optional.empty();
         try {
             if (!ClusterSources.areFilled(stored.getMetadata().getNamespace(), context)) {
                 return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(SEE_AGAIN);
             }
-            Optional<StatefulSet> foreign = tools.injector().workload(stored);
+            Optional<StatefulSet> foreign = injector.workload(stored);
             RingRiftCluster cluster = ForeignWorkload.sized(stored, foreign);
             List<String> problems = problems(cluster);
-            Optional<Duration> next;
-            if (problems.isEmpty()) {
-                look = Optional.of(new Reconciliation(tools, inherited(cluster, context), foreign, context));
-                next = look.get().run();
-            } else {
-                next = new Upkeep(tools, cluster, context).run(problems, foreign);
-            }
+            Optional<Duration> next = problems.isEmpty()
+                    ? reconciliation.run(recorder.inherit(cluster, context), foreign, context)
+                    : upkeep.run(cluster, problems, foreign, context);
             apiErrorLog.over(stored);
-            tools.metrics().failing(ResourceID.fromResource(stored), false);
-            return UpdateControl.<RingRiftCluster>noUpdate()
-                    .rescheduleAfter(next.orElse(tools.agents().rest()));
+            metrics.failing(ResourceID.fromResource(stored), false);
+            return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(next.orElse(agents.rest()));
         } catch (StaleException e) {
-            return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(Reconciliation.LOOK_AGAIN);
+            return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(Requeue.FOR_NEWER_VERSION);
         } catch (UnansweredException e) {
-            look.ifPresent(Reconciliation::followLeader);
-            return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(Reconciliation.LOOK_FOR_ANSWERS);
+            return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(Requeue.FOR_ANSWERS);
         } catch (KubernetesClientException e) {
-            look.ifPresent(Reconciliation::followLeader);
             return later(stored, Refusals.words(e), context);
-        } catch (RuntimeException defect) {
-            look.ifPresent(Reconciliation::followLeader);
-            throw defect;
         }
-    }
-
-    /** A resource that is made again goes on with what its name is known for, from before its agents are told anything. */
-    private RingRiftCluster inherited(RingRiftCluster cluster, Context<RingRiftCluster> context) throws StaleException {
-        if (cluster.knownStatus().rollout() != null) {
-            return cluster;
-        }
-        Optional<FormerCluster> former = tools.formerClusters().before(cluster);
-        if (former.isEmpty()) {
-            return cluster;
-        }
-        return tools.statuses().store(cluster, former.get().inherited(cluster), context);
     }
 
     /** The API server is away, or does not let the operator do something: no defect, so it takes a line in the log and no more. */
     private UpdateControl<RingRiftCluster> later(
             RingRiftCluster cluster, String words, Context<RingRiftCluster> context) {
         Duration wait = apiErrorLog.met(cluster, words);
-        tools.metrics().failing(ResourceID.fromResource(cluster), true);
+        metrics.failing(ResourceID.fromResource(cluster), true);
         try {
             report(cluster, words, context);
         } catch (KubernetesClientException | StaleException e) {
@@ -136,7 +193,7 @@ public final class RingRiftClusterReconciler
     @Override
     public ErrorStatusUpdateControl<RingRiftCluster> updateErrorStatus(
             RingRiftCluster cluster, Context<RingRiftCluster> context, Exception error) {
-        tools.metrics().failing(ResourceID.fromResource(cluster), true);
+        metrics.failing(ResourceID.fromResource(cluster), true);
         try {
             report(cluster, error.getMessage(), context);
         } catch (StaleException | RuntimeException e) {
@@ -147,9 +204,8 @@ public final class RingRiftClusterReconciler
     }
 
     private void report(RingRiftCluster cluster, String words, Context<RingRiftCluster> context) throws StaleException {
-        RingRiftClusterStatus failed =
-                StatusReport.failed(cluster, words, tools.clock().instant());
-        tools.statuses().write(cluster, failed, context);
+        RingRiftClusterStatus failed = StatusReport.failed(cluster, words, clock.instant());
+        statuses.write(cluster, failed, context);
     }
 
     private static List<String> problems(RingRiftCluster cluster) {

@@ -10,7 +10,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheus.PrometheusMeterRegistry;
 import io.ringrift.operator.agents.AgentSync;
 import io.ringrift.operator.metrics.ClusterMetrics;
-import io.ringrift.operator.reconcile.ReconcilerParts;
+import io.ringrift.operator.model.Platform;
 import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.status.io.FormerClusters;
 import io.vertx.core.Vertx;
@@ -23,6 +23,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Joins the parts. */
@@ -66,22 +67,24 @@ final class OperatorBeans {
 
     @Produces
     @Singleton
-    ReconcilerParts parts(
-            KubernetesClient client, AgentSync agents, ClusterMetrics metrics, Hooks hooks, OperatorConfig config) {
+    InstantSource clock() {
         // Times are read by people in the status: milliseconds are enough.
-        InstantSource clock = Clock.tickMillis(ZoneOffset.UTC);
-        return new ReconcilerParts(
+        return Clock.tickMillis(ZoneOffset.UTC);
+    }
+
+    @Produces
+    @Singleton
+    Supplier<Platform> platform(KubernetesClient client, OperatorConfig config) {
+        return new PlatformFinder(client, config);
+    }
+
+    @Produces
+    @Singleton
+    FormerClusters formerClusters(KubernetesClient client, OperatorConfig config, InstantSource clock) {
+        return new FormerClusters(
                 client,
-                agents,
-                metrics,
-                hooks,
-                config.agentImage(),
-                new PlatformFinder(client, config),
-                new FormerClusters(
-                        client,
-                        config.leaseNamespace().orElse(null),
-                        config.leaseName().orElse("ringrift-operator") + "-former-clusters",
-                        clock),
+                config.leaseNamespace().orElse(null),
+                config.leaseName().orElse("ringrift-operator") + "-former-clusters",
                 clock);
     }
 

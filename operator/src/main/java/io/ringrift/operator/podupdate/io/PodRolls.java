@@ -1,12 +1,15 @@
 package io.ringrift.operator.podupdate.io;
 
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.api.Phase;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.podupdate.RollView;
 import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.rollout.io.RolloutAnnotation;
-import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** How the roll of pods and the change of a stage get along: one at a time, and one of them is told of. Pure. */
 public final class PodRolls {
@@ -28,9 +31,24 @@ public final class PodRolls {
                 : decision;
     }
 
-    /** The soonest of the looks that are due. */
-    @SafeVarargs
-    public static Optional<Duration> earliest(Optional<Duration>... looks) {
-        return Stream.of(looks).flatMap(Optional::stream).min(Duration::compareTo);
+    /**
+     * The pods beside the template that they should be made from.
+     *
+     * @param workload the StatefulSet that was made for the cluster
+     */
+    public static RollView view(
+            ClusterModel model,
+            Optional<StatefulSet> workload,
+            List<Pod> pods,
+            ClusterObservation seen,
+            Decision decision) {
+        return RollView.of(
+                        model,
+                        workload.filter(any -> model.spec().workloadRef() == null),
+                        pods.stream(),
+                        seen,
+                        decision.assignment().decidingStage(),
+                        held(decision))
+                .withPaused(decision.isPaused());
     }
 }

@@ -1,0 +1,44 @@
+package io.ringrift.operator.reconcile;
+
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.rollout.HookVerdict;
+import io.ringrift.operator.rollout.hooks.Hooks;
+import java.util.Optional;
+
+/** The act step: carries out a plan that has been recorded. Every action may be repeated. */
+final class ClusterActor {
+    private final LeaderActor leader;
+    private final Hooks hooks;
+    private final ObjectActor objects;
+    private final PodActor pods;
+
+    ClusterActor(LeaderActor leader, Hooks hooks, ObjectActor objects, PodActor pods) {
+        this.leader = leader;
+        this.hooks = hooks;
+        this.objects = objects;
+        this.pods = pods;
+    }
+
+    Outcome act(Observation observed, Plan plan, Context<RingRiftCluster> context) {
+        leader.drainIfLeaving(observed.cluster(), observed.seen());
+        if (plan.needsVerdict()) {
+            hooks.ask(
+                    observed.id(),
+                    observed.hooks(),
+                    HookVerdict.question(plan.decision().state()));
+        }
+        ObjectActor.Result applied = objects.apply(observed, plan, context);
+        if (applied.awaitsAnswer() || !observed.complete()) {
+            leader.moveLabel(observed, context);
+            return new Outcome(applied, Optional.empty());
+        }
+        return new Outcome(applied, Optional.of(pods.update(observed, plan, context)));
+    }
+
+    /** Does the part that needs no plan, so that a failed step leaves the cluster with a leader that can be found. */
+    void followLeader(Observation observed, Context<RingRiftCluster> context) {
+        leader.drainIfLeaving(observed.cluster(), observed.seen());
+        leader.moveLabel(observed, context);
+    }
+}

@@ -1,0 +1,55 @@
+package io.ringrift.operator.reconcile;
+
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.events.EventRecorder;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.podupdate.io.LeaderDrainer;
+import io.ringrift.operator.workload.io.PodPatch;
+import io.ringrift.operator.workload.io.PodPatcher;
+import java.time.Duration;
+
+/** Keeps leadership off a pod that is being deleted, and the leader's Service on the pod that leads. */
+final class LeaderActor {
+    private final ClusterObserver observer;
+    private final LeaderDrainer drainer;
+    private final PodPatcher patcher;
+    private final EventRecorder events;
+
+    LeaderActor(ClusterObserver observer, LeaderDrainer drainer, PodPatcher patcher, EventRecorder events) {
+        this.observer = observer;
+        this.drainer = drainer;
+        this.patcher = patcher;
+        this.events = events;
+    }
+
+    void drainIfLeaving(RingRiftCluster cluster, ClusterObservation seen) {
+        drainer.drain(
+                        ResourceID.fromResource(cluster),
+                        seen,
+                        cluster.getSpec().ports().http())
+                .ifPresent(news -> events.publish(cluster, news));
+    }
+
+    /** Moves the leader's label as a side task of a run that ends early. */
+    void moveLabel(Observation observed, Context<RingRiftCluster> context) {
+        // An operator that has just started knows of no leader, which is no reason to take the label away.
+        if (!observed.complete()) {
+            return;
+        }
+        try {
+            moveLabel(observed.model(), observer.members(observed.model(), context), observed.leaderless());
+        } catch (KubernetesClientException unwell) {
+            // The caller has a failure of its own to report, and runs again soon.
+        }
+    }
+
+    /** Returns whether the label is where it should be. */
+    boolean moveLabel(ClusterModel model, ClusterObservation seen, Duration leaderless) {
+        return patcher.patch(model.namespace(), PodPatch.labels(seen, leaderless))
+                .isEmpty();
+    }
+}

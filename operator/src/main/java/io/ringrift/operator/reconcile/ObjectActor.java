@@ -1,0 +1,133 @@
+package io.ringrift.operator.reconcile;
+
+import io.fabric8.kubernetes.api.model.Secret;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.budget.Electorate;
+import io.ringrift.operator.budget.io.BudgetGuards;
+import io.ringrift.operator.events.EventRecorder;
+import io.ringrift.operator.injection.io.SidecarInjector;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Obstacle;
+import io.ringrift.operator.model.Transition;
+import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.secrets.ClusterSecrets;
+import io.ringrift.operator.secrets.GossipAnnotation;
+import io.ringrift.operator.secrets.KnownCertificates;
+import io.ringrift.operator.storage.io.StorageCorrector;
+import io.ringrift.operator.storage.io.StorageCorrector.Volumes;
+import io.ringrift.operator.workload.io.PodMonitors;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Applies a cluster's Kubernetes objects, and has its agents configured at the right moment in between. */
+final class ObjectActor {
+    private final ClusterObjects objects;
+    private final AgentActor agents;
+    private final BudgetGuards budgets;
+    private final PodMonitors podMonitors;
+    private final SidecarInjector injector;
+    private final StorageCorrector storage;
+    private final EventRecorder events;
+    private final KnownCertificates certificates = new KnownCertificates();
+    private final SecureRandom random = new SecureRandom();
+
+    ObjectActor(
+            ClusterObjects objects,
+            AgentActor agents,
+            BudgetGuards budgets,
+            PodMonitors podMonitors,
+            SidecarInjector injector,
+            StorageCorrector storage,
+            EventRecorder events) {
+        this.objects = objects;
+        this.agents = agents;
+        this.budgets = budgets;
+        this.podMonitors = podMonitors;
+        this.injector = injector;
+        this.storage = storage;
+        this.events = events;
+    }
+
+    /**
+     * What came of applying the objects.
+     *
+     * @param obstacles why some objects are not as they should be
+     */
+    record Result(ClusterSecrets secrets, Volumes volumes, List<Obstacle> obstacles) {
+        /** The API server has refused nothing so far, and has yet to answer a write. */
+        boolean awaitsAnswer() {
+            return obstacles.stream().anyMatch(Obstacle::isUnanswered)
+                    && obstacles.stream().noneMatch(Obstacle::isRefused);
+        }
+    }
+
+    Result apply(Observation observed, Plan plan, Context<RingRiftCluster> context) {
+        RingRiftCluster cluster = observed.cluster();
+        ClusterModel model = observed.model();
+        agents.pace(observed, plan);
+        Map<String, Secret> stored = observed.secrets().get();
+        ClusterSecrets secrets = secrets(cluster, model, stored, observed.seen(), observed.now());
+        // The push need not wait for the ConfigMap: whoever takes over from here writes the same into it.
+        // Only a new credential has to be stored before the agents hear of it.
+        boolean pushFirst = secrets.changes().isEmpty();
+        if (pushFirst) {
+            agents.push(observed, plan.documents(), secrets);
+        }
+        DesiredObjects desired = DesiredObjects.of(
+                model,
+                plan.electorate().map(electorate -> budgets.guard(model, electorate, context)),
+                plan.documents(),
+                secrets,
+                podMonitors.supported(model.namespace()));
+        List<Obstacle> obstacles = new ArrayList<>(objects.apply(model, desired, stored, context));
+        injector.reconcile(model, cluster, observed.workload()).ifPresent(obstacles::add);
+        announce(cluster, secrets, obstacles);
+        if (!pushFirst) {
+            agents.push(observed, plan.documents(), secrets);
+        }
+        Volumes volumes = storage.read(model, observed.seen());
+        obstacles.addAll(storage.correct(model, volumes, news -> events.publish(cluster, news)));
+        return new Result(secrets, volumes, obstacles);
+    }
+
+    /** Keeps only the Secrets and the disruption budget current. Returns whether all of them are as they should be. */
+    boolean maintain(
+            RingRiftCluster cluster,
+            ClusterModel model,
+            ClusterObservation seen,
+            Optional<Electorate> electorate,
+            Instant now,
+            Context<RingRiftCluster> context) {
+        Map<String, Secret> stored = objects.secrets(model).get();
+        ClusterSecrets secrets = secrets(cluster, model, stored, seen, now);
+        Optional<Electorate> guarded = electorate.map(known -> budgets.guard(model, known, context));
+        List<Obstacle> obstacles =
+                objects.apply(model, DesiredObjects.upkeep(model, guarded, secrets), stored, context);
+        announce(cluster, secrets, obstacles);
+        agents.pollOnly(model, seen, secrets);
+        return obstacles.isEmpty();
+    }
+
+    private ClusterSecrets secrets(
+            RingRiftCluster cluster,
+            ClusterModel model,
+            Map<String, Secret> stored,
+            ClusterObservation seen,
+            Instant now) {
+        return ClusterSecrets.decide(
+                model, stored, GossipAnnotation.occasion(cluster, model, seen), certificates, now, random);
+    }
+
+    /** Publishes an Event for each Secret that was made or replaced, unless the API server has refused one. */
+    private void announce(RingRiftCluster cluster, ClusterSecrets secrets, List<Obstacle> obstacles) {
+        if (obstacles.stream().noneMatch(obstacle -> obstacle.kind().equals("Secret") && obstacle.isRefused())) {
+            secrets.changes()
+                    .forEach(change -> events.publish(cluster, new Transition(false, "SecretChanged", change)));
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.ringrift.operator.reconcile;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import io.ringrift.operator.api.HooksSpec;
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.injection.ForeignWorkload;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.rollout.HookVerdict;
+import io.ringrift.operator.status.StatusReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * What the observe step found of one valid resource.
+ *
+ * @param foreign the workload that the resource refers to, if it does
+ * @param agentImage the agents' image if the spec names none
+ * @param pods all that carry the cluster's label, members or not
+ * @param seen the members' pods and their agents' replies
+ * @param complete every agent has been asked once; until then nobody can say how the cluster is
+ * @param writtenGroup the Raft group that holds state by an agent's event, if the status does not name it yet
+ * @param highestGeneration the highest number of a configuration that can be seen anywhere
+ * @param verdict what the resource's gate hook says to the next step; empty if it has none
+ * @param secrets waits for the cluster's Secrets, which are read in the background while the plan is recorded
+ */
+record Observation(
+        RingRiftCluster cluster,
+        Optional<StatefulSet> foreign,
+        String agentImage,
+        ClusterModel model,
+        List<Pod> pods,
+        ClusterObservation seen,
+        boolean complete,
+        Optional<String> writtenGroup,
+        long highestGeneration,
+        Optional<HookVerdict> verdict,
+        Supplier<Map<String, Secret>> secrets,
+        Instant now) {
+
+    ResourceID id() {
+        return ResourceID.fromResource(cluster);
+    }
+
+    /** Whether the workload that the resource refers to may get the agent; empty if it refers to none. */
+    Optional<ForeignWorkload.State> workload() {
+        return ForeignWorkload.state(cluster, foreign);
+    }
+
+    HooksSpec hooks() {
+        return model.spec().rollout().knownHooks();
+    }
+
+    /** How long the status has said that nobody leads. */
+    Duration leaderless() {
+        return StatusReport.leaderless(cluster.knownStatus(), now);
+    }
+}

@@ -1,0 +1,10 @@
+package io.ringrift.operator.reconcile;
+
+import java.util.Optional;
+
+/**
+ * What came of the act step.
+ *
+ * @param pods empty if the pods were left alone, because an answer of the API server or of an agent is outstanding
+ */
+record Outcome(ObjectActor.Result objects, Optional<PodActor.Result> pods) {}

@@ -1,0 +1,78 @@
+package io.ringrift.operator.reconcile;
+
+import io.ringrift.operator.api.ReplicatedStateStatus;
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.api.RolloutStatus;
+import io.ringrift.operator.budget.Electorate;
+import io.ringrift.operator.budget.Electorates;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.podupdate.RollView;
+import io.ringrift.operator.podupdate.io.PodRolls;
+import io.ringrift.operator.rollout.Assignment;
+import io.ringrift.operator.rollout.Decision;
+import io.ringrift.operator.rollout.Gate;
+import io.ringrift.operator.rollout.RolloutRecord;
+import io.ringrift.operator.rollout.config.RuntimeDocuments;
+import io.ringrift.operator.rollout.io.RolloutAnnotation;
+import io.ringrift.operator.rollout.io.RolloutPlanner;
+import io.ringrift.operator.status.StateMemory;
+import io.ringrift.operator.status.StatusReport;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The decide step and its result. Pure.
+ *
+ * @param decision which stage and configuration each agent gets, and why
+ * @param status what has to be recorded before anybody acts on the decision
+ * @param documents the configuration of each agent
+ * @param electorate what the disruption budget protects; empty until every agent has been asked
+ */
+record Plan(
+        Decision decision, RingRiftClusterStatus status, RuntimeDocuments documents, Optional<Electorate> electorate) {
+
+    static Plan decide(Observation observed) {
+        RingRiftCluster cluster = observed.cluster();
+        ClusterObservation seen = observed.seen();
+        Instant now = observed.now();
+        ClusterModel model = observed.model().remembering(replicatedState(observed));
+
+        Decision next = RolloutPlanner.decide(
+                cluster, model, seen, observed.complete(), observed.highestGeneration(), observed.verdict(), now);
+        RollView pods = PodRolls.view(model, model.existing(), observed.pods(), seen, next);
+        Decision decision = PodRolls.described(next, pods);
+        RolloutStatus rollout = RolloutAnnotation.recorded(
+                cluster,
+                decision,
+                RolloutRecord.write(decision, cluster.knownStatus().rollout(), now));
+        int stage = decision.assignment().decidingStage();
+        return new Plan(
+                decision,
+                StatusReport.decided(cluster, decision, rollout, model.state(), seen, observed.agentImage(), now),
+                RolloutPlanner.documents(model, decision.assignment()),
+                observed.complete()
+                        ? Optional.of(Electorates.of(model, stage, seen, pods.outdatedMembers()))
+                        : Optional.empty());
+    }
+
+    private static ReplicatedStateStatus replicatedState(Observation observed) {
+        return StateMemory.next(
+                observed.model().state(),
+                observed.model().spec().consensus().recoveryGeneration(),
+                observed.cluster().acknowledgedLoss(),
+                observed.writtenGroup(),
+                observed.seen(),
+                observed.now());
+    }
+
+    Assignment assignment() {
+        return decision.assignment();
+    }
+
+    /** Whether the next step waits for the resource's gate hook. */
+    boolean needsVerdict() {
+        return decision.gates().stream().anyMatch(gate -> gate.name() == Gate.Name.CONSENT);
+    }
+}

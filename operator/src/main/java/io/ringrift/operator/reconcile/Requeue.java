@@ -1,0 +1,62 @@
+package io.ringrift.operator.reconcile;
+
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.events.PodFailures;
+import io.ringrift.operator.injection.io.SidecarInjector;
+import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.status.StatusReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Says when to reconcile a cluster again although no event has come. Pure. */
+final class Requeue {
+    /** The watch brings a newer version of the resource within a moment. */
+    static final Duration FOR_NEWER_VERSION = Duration.ofMillis(25);
+
+    /** No event tells that the API server has answered a slow request. */
+    static final Duration FOR_ANSWERS = Duration.ofSeconds(1);
+
+    /** The quotas, policies and objects of others that are in the way are not watched. */
+    private static final Duration FOR_OBSTACLES = Duration.ofSeconds(10);
+
+    /** Why a pod does not start may show only in Events, which are not watched either. */
+    private static final Duration FOR_PODS = Duration.ofSeconds(3);
+
+    private Requeue() {}
+
+    /** Returns the earliest time that anything asks for; empty if the cluster is at rest. */
+    static Optional<Duration> after(Observation observed, Plan plan, Outcome outcome, RingRiftCluster reported) {
+        if (outcome.objects().awaitsAnswer()) {
+            return Optional.of(FOR_ANSWERS);
+        }
+        List<Duration> due = new ArrayList<>();
+        plan.decision().recheck().ifPresent(due::add);
+        SidecarInjector.recheck(observed.workload()).ifPresent(due::add);
+        outcome.pods().ifPresent(pods -> {
+            // A member that was kept only for its vote may go now.
+            if (!reported.memberNames().equals(observed.model().members())) {
+                due.add(FOR_NEWER_VERSION);
+            }
+            if (!outcome.objects().obstacles().isEmpty() || pods.stuck().isPresent()) {
+                due.add(FOR_OBSTACLES);
+            }
+            forStartingPods(observed.seen()).ifPresent(due::add);
+            PodFailures.recheck(observed.seen(), observed.now()).ifPresent(due::add);
+            StatusReport.recheck(reported.knownStatus()).ifPresent(due::add);
+            pods.nextPatch().ifPresent(due::add);
+            pods.unpatched().ifPresent(pod -> due.add(pod.isUnanswered() ? FOR_ANSWERS : FOR_PODS));
+            pods.roll().recheck().ifPresent(due::add);
+        });
+        return due.stream().min(Duration::compareTo);
+    }
+
+    /** A better explanation may follow the first, and its cause may be repaired. */
+    private static Optional<Duration> forStartingPods(ClusterObservation seen) {
+        boolean starting = seen.members().stream()
+                .map(seen.pods()::get)
+                .anyMatch(pod -> pod == null || (!pod.ready() && !pod.agentRan()));
+        return starting ? Optional.of(seen.troubles().isEmpty() ? FOR_PODS : FOR_OBSTACLES) : Optional.empty();
+    }
+}

@@ -1,0 +1,115 @@
+package io.ringrift.operator.reconcile;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.injection.ForeignWorkload;
+import io.ringrift.operator.injection.io.SidecarInjector;
+import io.ringrift.operator.kube.ResourceWrites;
+import io.ringrift.operator.metrics.ClusterMetrics;
+import io.ringrift.operator.model.Obstacle;
+import io.ringrift.operator.rollout.hooks.Hooks;
+import io.ringrift.operator.rollout.io.RolloutAnnotation;
+import io.ringrift.operator.status.CorrectableFields;
+import io.ringrift.operator.status.Facts;
+import io.ringrift.operator.status.StatusReport;
+import io.ringrift.operator.status.io.StatusRecorder;
+import io.ringrift.operator.status.io.StatusWriter.StaleException;
+import io.ringrift.operator.validation.PlatformProblems;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The report step: tells users how the cluster is, by its status, Events and metrics. */
+final class StatusReporter {
+    private final ClusterObserver observer;
+    private final StatusRecorder statuses;
+    private final ClusterMetrics metrics;
+    private final Hooks hooks;
+    private final KubernetesClient client;
+    private final ResourceWrites annotationWrites;
+
+    StatusReporter(
+            ClusterObserver observer,
+            StatusRecorder statuses,
+            ClusterMetrics metrics,
+            Hooks hooks,
+            KubernetesClient client,
+            InstantSource clock) {
+        this.observer = observer;
+        this.statuses = statuses;
+        this.metrics = metrics;
+        this.hooks = hooks;
+        this.client = client;
+        this.annotationWrites = new ResourceWrites(client, clock);
+    }
+
+    /**
+     * Returns the resource with its new status. While answers are outstanding the recorded status stands, because a
+     * report would have to guess them.
+     */
+    RingRiftCluster report(
+            Observation observed,
+            Plan plan,
+            RingRiftCluster recorded,
+            Outcome outcome,
+            Context<RingRiftCluster> context)
+            throws StaleException {
+        if (outcome.pods().isEmpty()) {
+            return recorded;
+        }
+        Facts facts = facts(
+                observed, plan, recorded, outcome.objects(), outcome.pods().get(), context);
+        RingRiftClusterStatus status = StatusReport.withNewLeader(
+                        StatusReport.of(facts), observer.members(observed.model(), context))
+                .withCorrectable(CorrectableFields.fields(
+                        recorded,
+                        plan.assignment().decidingStage(),
+                        observed.seen(),
+                        outcome.objects().volumes().lacking(),
+                        SidecarInjector.isKept(observed.cluster())));
+        RingRiftCluster reported = statuses.write(recorded, status, context);
+        metrics.silent(observed.id(), observed.seen().silent().size());
+        acknowledgeDirective(plan, reported);
+        return ForeignWorkload.sized(reported, observed.foreign());
+    }
+
+    private Facts facts(
+            Observation observed,
+            Plan plan,
+            RingRiftCluster recorded,
+            ObjectActor.Result objects,
+            PodActor.Result pods,
+            Context<RingRiftCluster> context) {
+        List<Obstacle> obstacles = Stream.concat(objects.obstacles().stream(), pods.unpatched().stream())
+                .filter(obstacle -> !obstacle.isUnanswered())
+                .toList();
+        List<String> warnings = new ArrayList<>(objects.secrets().problems());
+        pods.stuck().ifPresent(warnings::add);
+        warnings.addAll(PlatformProblems.of(observed.model(), observed.workload()));
+        RolloutAnnotation.problem(observed.cluster()).ifPresent(warnings::add);
+        hooks.trouble(observed.id(), observed.hooks()).ifPresent(warnings::add);
+        warnings.addAll(observer.otherBudgets(observed.model(), context));
+        return new Facts(
+                recorded,
+                observed.seen(),
+                plan.decision(),
+                plan.status().rollout(),
+                observed.agentImage(),
+                obstacles,
+                warnings,
+                pods.roll().progress(),
+                observed.workload(),
+                pods.placement(),
+                observed.now());
+    }
+
+    /** Users see that {@code promote} or {@code abort} was carried out when its annotation goes. */
+    private void acknowledgeDirective(Plan plan, RingRiftCluster reported) {
+        if (plan.decision().directiveDone() || RolloutAnnotation.lingers(client, reported)) {
+            RolloutAnnotation.remove(client, annotationWrites, reported);
+        }
+    }
+}
