@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.Secret;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The released operator, chart and agents, and then this version's operator on what they made. Takes minutes, and the first time some more for the images of that
@@ -21,14 +25,20 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 @OnKubernetes
 @Order(8)
 @EnabledIfEnvironmentVariable(named = "RINGRIFT_E2E_RELEASED", matches = ".+")
+@ParameterizedClass
+@MethodSource("io.ringrift.e2e.Released#firstAndLast")
 class ReleasedVersionIT {
     private static RingRift cluster;
     private static Map<String, String> lives;
     private static Map<String, Map<String, String>> secrets;
 
-    @BeforeAll
-    static void installTheReleasedVersion(Kubernetes kubernetes, Release release) {
-        String images = released("images");
+    @Parameter
+    Released released;
+
+    @BeforeParameterizedClassInvocation
+    static void installTheReleasedVersion(Released released, Kubernetes kubernetes, Release release) {
+        Path images = released.make("images");
+        String tag = "released-" + released.name();
         Command.run(
                         Tools.project("hack/cluster").toString(),
                         "load",
@@ -40,9 +50,9 @@ class ReleasedVersionIT {
         helm(
                 kubernetes,
                 "install",
-                released("sources") + "/helm/ringrift",
+                released.make("sources") + "/helm/ringrift",
                 "--create-namespace",
-                "--set=image.tag=released,agent.image.tag=released,logging.level=DEBUG");
+                "--set=image.tag=" + tag + ",agent.image.tag=" + tag + ",logging.level=DEBUG");
         cluster = RingRift.of(
                 kubernetes,
                 "former",
@@ -54,11 +64,10 @@ class ReleasedVersionIT {
         secrets = secrets(kubernetes);
     }
 
-    @AfterAll
-    static void remove() {
-        if (cluster != null) {
-            cluster.close();
-        }
+    @AfterParameterizedClassInvocation
+    static void remove(Released released, Kubernetes kubernetes) {
+        // It waits, because the next release is installed into the same namespace.
+        kubernetes.kubectl("delete", "namespace", "former", "--ignore-not-found");
     }
 
     @Test
@@ -128,10 +137,6 @@ class ReleasedVersionIT {
         await().atMost(Duration.ofSeconds(90))
                 .untilAsserted(() -> assertThat(cluster.objects()).contains("service/former"));
         cluster.awaitReadyWith(3);
-    }
-
-    private static String released(String what) {
-        return Command.run(Tools.project("hack/released").toString(), what).ok().strip();
     }
 
     private static void helm(Kubernetes kubernetes, String verb, String chart, String... more) {

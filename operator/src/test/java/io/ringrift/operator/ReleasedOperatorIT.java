@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the released operator made passes to this one, and back, and again: both jars as processes, one after the other. */
 @Tag("long")
@@ -42,9 +43,10 @@ class ReleasedOperatorIT {
         api.close();
     }
 
-    @Test
-    void nothingRestartsAndStagesGoOnWhicheverOperatorLooksAfterThem() throws Exception {
-        Path released = released();
+    @ParameterizedTest
+    @ValueSource(strings = {"first", "last"})
+    void nothingRestartsAndStagesGoOnWhicheverOperatorLooksAfterThem(String release) throws Exception {
+        Path released = released(release);
         Path present = Path.of(System.getProperty("ringrift.operator.jar", "target/ringrift-operator.jar"));
         String home = api.newNamespace();
         String namespace = api.newNamespace();
@@ -115,8 +117,8 @@ class ReleasedOperatorIT {
         return objects.stream().collect(Collectors.toMap(name, value));
     }
 
-    private static Path released() throws IOException, InterruptedException {
-        Process script = new ProcessBuilder("../hack/released", "operator")
+    private static Path released(String release) throws IOException, InterruptedException {
+        Process script = new ProcessBuilder("../hack/released", "operator", release)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         String printed = new String(script.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Half a minute of what {@code bench/run history} does for hours, and an upgrade under the same clients. Needs root, for networks of its own. */
 class HistoryIT {
@@ -30,23 +32,30 @@ class HistoryIT {
 
     /** Once down through the stages; {@code -Dringrift.upgrades=2} goes up again, so that each stage sees both directions. */
     @Tag("long")
-    @Test
-    void agentsAreReplacedByAnotherVersionAndBackAtEveryStage() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"first", "last"})
+    void agentsAreReplacedByAnotherVersionAndBackAtEveryStage(String release) throws Exception {
         String rounds = System.getProperty("ringrift.upgrades", "1");
-        run(Long.parseLong(rounds) * 300, "--beside", ReleasedVersion.agentJar().toString(), "--upgrades", rounds);
+        run(
+                Long.parseLong(rounds) * 300,
+                "--beside",
+                ReleasedVersion.agentJar(release).toString(),
+                "--upgrades",
+                rounds);
     }
 
     /** The long form: agents of both versions under every fault, each start in one of them. */
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"first", "last"})
     @EnabledIfSystemProperty(named = "ringrift.upgrades.seconds", matches = "\\d+")
-    void agentsOfBothVersionsUnderFaults() throws Exception {
+    void agentsOfBothVersionsUnderFaults(String release) throws Exception {
         String seconds = System.getProperty("ringrift.upgrades.seconds");
         run(
                 Long.parseLong(seconds),
                 "--seconds",
                 seconds,
                 "--beside",
-                ReleasedVersion.agentJar().toString());
+                ReleasedVersion.agentJar(release).toString());
     }
 
     private void run(long seconds, String... arguments) throws IOException, InterruptedException {

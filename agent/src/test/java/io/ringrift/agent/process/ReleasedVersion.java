@@ -3,22 +3,41 @@ package io.ringrift.agent.process;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 
-/** The version that is out, built from the repository's history and kept in a cache by {@code hack/released}. */
+/** The versions that are out, built from the repository's history and kept in a cache by {@code hack/released}. */
 public final class ReleasedVersion {
     private ReleasedVersion() {}
 
-    /** Its jar; the first call on a machine takes a minute. */
-    public static synchronized Path agentJar() {
+    /** The names of all releases, oldest first. */
+    public static List<String> names() {
+        return script("list").lines().toList();
+    }
+
+    /** The jar of the first release. */
+    public static Path agentJar() {
+        return agentJar("first");
+    }
+
+    /**
+     * The first call on a machine takes a minute.
+     *
+     * @param release "first", "last" or one of {@link #names}
+     */
+    public static Path agentJar(String release) {
+        return Path.of(script("agent " + release));
+    }
+
+    private static String script(String arguments) {
         try {
-            Process script = new ProcessBuilder("../hack/released", "agent")
+            Process script = new ProcessBuilder(("../hack/released " + arguments).split(" "))
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
             String printed = new String(script.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
             if (script.waitFor() != 0) {
-                throw new IllegalStateException("hack/released agent failed: it says above why");
+                throw new IllegalStateException("hack/released " + arguments + " failed: it says above why");
             }
-            return Path.of(printed);
+            return printed;
         } catch (IOException e) {
             throw new IllegalStateException("hack/released cannot be run", e);
         } catch (InterruptedException e) {

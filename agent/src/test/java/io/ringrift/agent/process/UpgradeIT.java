@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three voters of the released version, whose disks are full of it, are replaced by this one; a fourth agent runs this one from the start. */
+/** Three voters of a release are replaced by this version one by one, and then by the release again. */
 class UpgradeIT {
     private static final int ROUNDS = 10;
     private static final int KEYS_A_ROUND = 10;
@@ -60,6 +60,35 @@ class UpgradeIT {
                             .getString("code"))
                     .isEqualTo("VERSION_CONFLICT");
             goBack(cluster, voters, newer);
+        }
+    }
+
+    @Test
+    void whatTheLastReleaseStoredOpensWholeAndItOpensWhatThisOneStored() {
+        try (AgentCluster cluster = new AgentCluster(root, 3, AgentCluster.THREE_VOTERS)) {
+            List<AgentProcess> voters = cluster.agents();
+            StateClient client = new StateClient(voters.getFirst());
+            Path released = ReleasedVersion.agentJar("last");
+            voters.forEach(voter -> voter.use(released));
+            cluster.start();
+            cluster.awaitRaft(voters);
+
+            for (Path next : List.of(AgentProcess.jar(), released)) {
+                String name = next.equals(released) ? "by-this-one" : "by-the-release";
+                String leased = "{\"work_id\": \"" + name + "\", \"work_type\": \"t\", \"heartbeat_seconds\": 600}";
+                await().atMost(AgentCluster.PATIENCE)
+                        .until(() -> ask(client, "POST", "/work", leased).status() == 201);
+                fill(client, name);
+                String before = content(client);
+                for (AgentProcess voter : voters) {
+                    voter.stop();
+                    voter.use(next).start();
+                    awaitFollowing(cluster, voter);
+                    assertThat(content(client))
+                            .as("%s, after %s", name, voter.nodeId())
+                            .isEqualTo(before);
+                }
+            }
         }
     }
 

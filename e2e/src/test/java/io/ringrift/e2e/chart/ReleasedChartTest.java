@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringrift.e2e.Command;
+import io.ringrift.e2e.Released;
 import io.ringrift.e2e.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,10 +12,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@code helm upgrade} from the released chart with all of its values, and {@code helm rollback}: neither may meet what an API server refuses to change. */
+/** {@code helm upgrade} from each released chart with all of its values, and {@code helm rollback}: neither may meet what an API server refuses to change. */
 class ReleasedChartTest {
     /** What no object may change while it lives, by kind. */
     private static final Map<String, List<String>> IMMUTABLE = Map.of(
@@ -24,18 +25,10 @@ class ReleasedChartTest {
             "Service", List.of("/spec/clusterIP"),
             "CustomResourceDefinition", List.of("/spec/group", "/spec/names", "/spec/scope"));
 
-    private static Path released;
-
-    @BeforeAll
-    static void unpack() {
-        released = Path.of(Command.run(Tools.project("hack/released").toString(), "sources")
-                        .ok()
-                        .strip())
-                .resolve("helm/ringrift");
-    }
-
-    @Test
-    void itsValuesAreTakenAndItsObjectsCanBecomeTheNewOnes() throws IOException {
+    @ParameterizedTest
+    @MethodSource("io.ringrift.e2e.Released#all")
+    void itsValuesAreTakenAndItsObjectsCanBecomeTheNewOnes(Released release) throws IOException {
+        Path released = release.make("sources").resolve("helm/ringrift");
         for (String more : List.of("", "replicas: 2\n", "watch: {namespaces: [team]}\n")) {
             Path file = Files.writeString(Files.createTempFile("values", ".yaml"), more);
             try {

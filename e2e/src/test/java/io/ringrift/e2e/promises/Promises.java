@@ -46,7 +46,8 @@ final class Promises {
                 "log", read.log(),
                 "resource", read.resource(),
                 "chart", read.chart(),
-                "commands", read.commands()));
+                "commands", read.commands(),
+                "java", JavaClientApi.of(tree)));
     }
 
     private String text(String file) throws IOException {

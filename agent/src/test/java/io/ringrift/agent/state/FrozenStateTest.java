@@ -1,0 +1,79 @@
+package io.ringrift.agent.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringrift.agent.process.ReleasedVersion;
+import io.ringrift.agent.state.model.EntryKinds;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * What a release has stored gives the answers that the release gave. If this fails, a change needs a higher entry kind
+ * or snapshot version: never make the fixtures of a release again to get it green.
+ */
+class FrozenStateTest {
+    private static final Path FIXTURES = Path.of("src/test/resources/released");
+    private static final String JAR = "ringrift.released.jar";
+
+    /** The first release has no fixtures; {@link FrozenKindsIT} runs its jar. */
+    static List<Path> releases() throws IOException {
+        return ReleasedVersion.names().stream().skip(1).map(FIXTURES::resolve).toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void itsLogGivesTheSameAnswersAndTheSameSnapshot(Path release) throws IOException {
+        ReplicatedState state = new ReplicatedState();
+
+        replay(release.resolve(StateFixtures.LOG), state);
+
+        assertThat(Replica.snapshot(state)).isEqualTo(Files.readAllBytes(release.resolve(StateFixtures.SNAPSHOT)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void itsSnapshotOpensWhole(Path release) throws IOException {
+        ReplicatedState state = Replica.restored(Files.readAllBytes(release.resolve(StateFixtures.SNAPSHOT)));
+
+        replay(release.resolve(StateFixtures.AFTER_SNAPSHOT), state);
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void itsRestoreGivesTheSameAnswers(Path release) throws IOException {
+        replay(release.resolve(StateFixtures.RESTORE), new ReplicatedState());
+    }
+
+    /** {@code hack/released freeze} runs this. */
+    @Test
+    @EnabledIfSystemProperty(named = JAR, matches = ".+")
+    void fixturesAreMade() throws Exception {
+        Path directory = Files.createDirectories(FIXTURES.resolve(System.getProperty("ringrift.released.name")));
+        try (ReleasedState release = new ReleasedState(Path.of(System.getProperty(JAR)))) {
+            new StateFixtures(release).write(directory);
+
+            assertThat(Files.readAllLines(directory.resolve(StateFixtures.LOG)).stream()
+                            .map(line -> EntryKinds.kind(StateFixtures.entry(line)))
+                            .distinct())
+                    .as("the log has every entry kind; else add commands to StateFixtures")
+                    .hasSize(release.newestKind());
+        }
+    }
+
+    private static void replay(Path file, ReplicatedState state) throws IOException {
+        List<String> lines = Files.readAllLines(file);
+        assertThat(lines).isNotEmpty();
+        for (int i = 0; i < lines.size(); i++) {
+            byte[] entry = StateFixtures.entry(lines.get(i));
+            assertThat(StateFixtures.line(entry, state.apply(entry).results()))
+                    .as("%s, line %d", file, i + 1)
+                    .isEqualTo(lines.get(i));
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.ringrift.agent.state;
+
+import io.ringrift.agent.state.codec.Decoder;
+import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.StateRequest;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+
+/** The replicated state of a released jar. Classes move between releases, so they are found by their simple names. */
+final class ReleasedState implements AutoCloseable {
+    private final URLClassLoader loader;
+    private final List<String> classFiles;
+    private final Class<?> type;
+    private Object state;
+
+    ReleasedState(Path jar) throws IOException, ReflectiveOperationException {
+        try (JarFile file = new JarFile(jar.toFile())) {
+            classFiles = file.stream()
+                    .map(JarEntry::getName)
+                    .filter(name -> name.startsWith("io/ringrift/agent/"))
+                    .toList();
+        }
+        loader = new URLClassLoader(new URL[] {jar.toUri().toURL()}, ClassLoader.getPlatformClassLoader());
+        type = named("ReplicatedState");
+        clear();
+    }
+
+    /** Starts again with an empty state. */
+    void clear() throws ReflectiveOperationException {
+        state = type.getConstructor().newInstance();
+    }
+
+    /** The highest entry kind that the release reads. */
+    int newestKind() throws ReflectiveOperationException {
+        return has("EntryKinds") ? named("EntryKinds").getField("NEWEST").getInt(null) : EntryKinds.FIRST;
+    }
+
+    /** Returns the encoded answer to each request of the entry. */
+    @SuppressWarnings("unchecked")
+    List<byte[]> apply(byte[] entry) throws ReflectiveOperationException {
+        Object applied = type.getMethod("apply", byte[].class).invoke(state, (Object) entry);
+        return (List<byte[]>) applied.getClass().getMethod("results").invoke(applied);
+    }
+
+    /** The entry as the release itself encodes it, without the requests that it does not know. */
+    byte[] encode(byte[] entry) throws IOException, ReflectiveOperationException {
+        Decoder in = new Decoder(entry);
+        int kind = Math.min(in.tag(), newestKind());
+        long epoch = in.number();
+        if (kind < EntryKinds.FIRST) {
+            return (byte[]) type.getMethod("begin", long.class, String.class).invoke(null, epoch, in.text());
+        }
+        long now = in.number();
+        Class<?> request = named("StateRequest");
+        List<Object> requests = new ArrayList<>();
+        for (byte[] one : in.many(Decoder::bytes)) {
+            if (StateRequest.kind(one) <= kind) {
+                Object decoded = request.getMethod("decode", byte[].class).invoke(null, (Object) one);
+                requests.add(request.getMethod("encode").invoke(decoded));
+            }
+        }
+        return (byte[]) type.getMethod("batch", int.class, long.class, long.class, List.class)
+                .invoke(null, kind, epoch, now, requests);
+    }
+
+    byte[] snapshot() throws ReflectiveOperationException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        Class<?> sink = named("Sink");
+        Object writer = Proxy.newProxyInstance(loader, new Class<?>[] {sink}, (proxy, method, arguments) -> {
+            bytes.write((byte[]) arguments[0], (int) arguments[1], (int) arguments[2]);
+            return null;
+        });
+        if (Arrays.stream(type.getMethods()).map(Method::getName).anyMatch("writeSnapshot"::equals)) {
+            type.getMethod("writeSnapshot", sink).invoke(state, writer);
+        } else {
+            Object snapshot = type.getMethod("snapshot").invoke(state);
+            named("Snapshot").getMethod("writeTo", sink).invoke(snapshot, writer);
+        }
+        return bytes.toByteArray();
+    }
+
+    byte[] backup() throws ReflectiveOperationException {
+        Object backup = named("Backup").getMethod("of", type).invoke(null, state);
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        byte[] piece;
+        do {
+            piece = (byte[]) backup.getClass().getMethod("next").invoke(backup);
+            all.writeBytes(piece);
+        } while (piece.length > 0);
+        return all.toByteArray();
+    }
+
+    private boolean has(String simpleName) {
+        return classFiles.stream().anyMatch(file -> file.endsWith("/" + simpleName + ".class"));
+    }
+
+    /** Other packages may have a class of the same name, so only those of the state count. */
+    private Class<?> named(String simpleName) throws ClassNotFoundException {
+        String file = classFiles.stream()
+                .filter(name -> name.contains("/state/") && name.endsWith("/" + simpleName + ".class"))
+                .findFirst()
+                .orElseThrow(() -> new ClassNotFoundException(simpleName));
+        return loader.loadClass(file.replace(".class", "").replace('/', '.'));
+    }
+
+    @Override
+    public void close() throws IOException {
+        loader.close();
+    }
+}

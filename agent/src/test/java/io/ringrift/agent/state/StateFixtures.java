@@ -1,0 +1,187 @@
+package io.ringrift.agent.state;
+
+import static io.ringrift.agent.state.Replica.json;
+
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.StateRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Has a release write the files that {@link FrozenStateTest} replays. This class only chooses the requests: the
+ * release encodes and answers them. A line of a log is an entry followed by its answers, each in Base64.
+ */
+final class StateFixtures {
+    static final String LOG = "log.txt";
+    static final String SNAPSHOT = "snapshot.bin";
+    static final String AFTER_SNAPSHOT = "after-snapshot.txt";
+    static final String BACKUP = "backup.gz";
+    static final String RESTORE = "restore.txt";
+
+    private static final long START = 1_750_000_000_000L;
+    private static final long EPOCH = 1_000;
+    private static final long HOUR = 3_600_000;
+
+    private final ReleasedState release;
+    private final List<String> lines = new ArrayList<>();
+    private long now = START;
+    private int keys;
+
+    StateFixtures(ReleasedState release) {
+        this.release = release;
+    }
+
+    static byte[] entry(String line) {
+        return Base64.getDecoder().decode(line.split(" ", 2)[0]);
+    }
+
+    static String line(byte[] entry, List<byte[]> answers) {
+        return Stream.concat(Stream.of(entry), answers.stream())
+                .map(Base64.getEncoder()::encodeToString)
+                .collect(Collectors.joining(" "));
+    }
+
+    void write(Path directory) throws IOException, ReflectiveOperationException {
+        append(ReplicatedState.begin(EPOCH, "n2"));
+        ask(new Command.PutKey("from the start", json("1"), OptionalLong.empty()));
+        byte[] plain = release.backup();
+        release.clear();
+        lines.clear();
+
+        for (byte[] entry : ReplicatedStateProperties.entries(new Random(1))) {
+            append(entry);
+        }
+        append(ReplicatedState.begin(EPOCH, "n2"));
+        ask(new Command.Restore(1, 0, true, plain), new Command.RestoreLarge(2, 0, true, plain));
+        fillWork();
+        fillTheRest();
+        save(directory.resolve(LOG));
+
+        byte[] backup = release.backup();
+        Files.write(directory.resolve(SNAPSHOT), release.snapshot());
+        Files.write(directory.resolve(BACKUP), backup);
+        long taken = now;
+        fillWork(); // These are repeats, which get the remembered answers.
+        goOn();
+        save(directory.resolve(AFTER_SNAPSHOT));
+
+        release.clear();
+        now = taken;
+        append(ReplicatedState.begin(EPOCH, "n3"));
+        ask(
+                new Command.RestoreAny(3, 0, false, Arrays.copyOf(backup, 100)),
+                new Command.RestoreAny(3, 1, true, Arrays.copyOfRange(backup, 100, backup.length)));
+        goOn();
+        save(directory.resolve(RESTORE));
+    }
+
+    /** Leaves a work item in every status, and with every kind of lease. */
+    private void fillWork() throws IOException, ReflectiveOperationException {
+        keys = 100;
+        for (String id : List.of("claimed", "running", "completed", "failed", "retried", "cancelling", "returned")) {
+            ask(work(id, new Command.Terms(600_000, 0, 60_000, List.of())), new Command.ClaimWork("w", Set.of(id), 1));
+        }
+        OptionalInt first = OptionalInt.of(1);
+        ask(
+                new Command.StartWork("running", "w", first),
+                new Command.HeartbeatWork("running", "w", first, Optional.of(json("{\"step\":7}"))),
+                new Command.StartWork("completed", "w"),
+                new Command.CompleteWork("completed", "w", first, json("{\"loss\":0.1}")),
+                new Command.FailWork("failed", "w", first, json("\"for good\""), false, OptionalLong.empty()),
+                new Command.FailWork("retried", "w", json("\"again\"")),
+                new Command.CancelWork("cancelling"),
+                new Command.ReturnWork("returned", "w", 1),
+                work("plain", Command.Terms.NONE),
+                work("later", new Command.Terms(0, START + HOUR, 0, List.of())),
+                work("dependent", new Command.Terms(0, 0, 0, List.of("running", "completed"))),
+                work("cancelled", Command.Terms.NONE),
+                new Command.CancelWork("cancelled"),
+                work("deleted", Command.Terms.NONE),
+                new Command.DeleteWork("deleted"));
+    }
+
+    private void fillTheRest() throws IOException, ReflectiveOperationException {
+        ask(
+                new Command.PutKey("\u8a9e/\uD83D\uDE00", json("\"\u00e4\""), OptionalLong.of(0)),
+                new Command.PutKey("gone", json("1"), OptionalLong.empty()),
+                new Command.DeleteKey("gone", OptionalLong.of(99)),
+                new Command.DeleteKey("gone", OptionalLong.empty()),
+                new Command.AssignJob("job", "gone-node", json("{\"image\":\"trainer\"}")),
+                new Command.StartJob("job", Optional.empty()),
+                new Command.AssignJob("ended", "w", json("{}")),
+                new Command.EndJob("ended", Optional.empty(), true, json("2")),
+                new Command.AcquireLock("plain", "a", HOUR),
+                new Command.AcquireLock("held", "a", Optional.of("thread-1"), HOUR),
+                new Command.NodesDown(Set.of("gone-node")),
+                new Command.LimitState(40 << 20));
+    }
+
+    /** Reads everything, uses every counter, lets leases and locks expire, and reads again. */
+    private void goOn() throws IOException, ReflectiveOperationException {
+        keys = 1_000;
+        readAll();
+        ask(
+                new Command.PutKey("gone", json("2"), OptionalLong.empty()),
+                new Command.AcquireLock("new", "b", HOUR),
+                new Command.AcquireLock("held", "a", Optional.of("thread-2"), HOUR),
+                new Command.AddWork(List.of(new Command.NewWork(Optional.empty(), "t", json("{}"), 50, 3, HOUR))),
+                new Command.CompleteWork("running", "w", json("3")),
+                new Command.ClaimWork("w", Set.of("dependent", "returned", "later", "retried"), 4));
+        now += 2 * HOUR;
+        readAll();
+    }
+
+    private void readAll() throws IOException, ReflectiveOperationException {
+        for (Command read : reads()) {
+            append(ReplicatedState.batch(
+                    EPOCH, now, List.of(StateRequest.of(read).encode())));
+        }
+    }
+
+    /** Together they show the whole state. */
+    static List<Command.Read> reads() {
+        return List.of(
+                new Command.ListKeys("", Optional.empty(), 1_000),
+                new Command.ListWork(Optional.empty(), Optional.empty(), Optional.empty(), 1_000),
+                new Command.CountWork(),
+                new Command.ListJobs(Optional.empty(), Optional.empty(), 1_000),
+                new Command.GetLock("plain"),
+                new Command.GetLock("held"));
+    }
+
+    private static Command work(String id, Command.Terms terms) {
+        return new Command.AddWork(
+                List.of(new Command.NewWork(Optional.of(id), id, json("{\"n\":1}"), 50, 3, HOUR, terms)));
+    }
+
+    /** Each command gets an entry and an idempotency key of its own. */
+    private void ask(Command... commands) throws IOException, ReflectiveOperationException {
+        for (Command command : commands) {
+            StateRequest.Once key = new StateRequest.Once.Key("fixture-" + keys++, false);
+            StateRequest request = new StateRequest(Optional.of(key), OptionalLong.empty(), command);
+            append(ReplicatedState.batch(EPOCH, ++now, List.of(request.encode())));
+        }
+    }
+
+    private void append(byte[] wanted) throws IOException, ReflectiveOperationException {
+        byte[] entry = release.encode(wanted);
+        lines.add(line(entry, release.apply(entry)));
+    }
+
+    private void save(Path file) throws IOException {
+        Files.write(file, lines);
+        lines.clear();
+    }
+}

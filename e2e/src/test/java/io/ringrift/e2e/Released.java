@@ -1,0 +1,47 @@
+package io.ringrift.e2e;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A release that {@code hack/released freeze} has frozen.
+ *
+ * @param name its short commit id
+ * @param version what it calls itself
+ */
+public record Released(String name, String version) {
+    /** Has a directory of lists for each release. */
+    public static final Path LISTS = Tools.project("e2e/src/test/resources/released");
+
+    /** The oldest comes first. */
+    public static List<Released> all() throws IOException {
+        return Files.readAllLines(LISTS.resolve("releases.txt")).stream()
+                .map(line -> line.split(" "))
+                .map(words -> new Released(words[0], words[2]))
+                .toList();
+    }
+
+    public static Released last() throws IOException {
+        return all().getLast();
+    }
+
+    static List<Released> firstAndLast() throws IOException {
+        return List.of(all().getFirst(), last());
+    }
+
+    /** The lines of one of its lists; none if it did not have that part of the product. */
+    public Set<String> lines(String list) throws IOException {
+        Path file = LISTS.resolve(name).resolve(list + ".txt");
+        return Files.exists(file) ? Set.copyOf(Files.readAllLines(file)) : Set.of();
+    }
+
+    /** Returns the path of its "sources" or "images", which the first call on a machine makes. */
+    public Path make(String what) {
+        return Path.of(Command.run(Tools.project("hack/released").toString(), what, name)
+                .ok()
+                .strip());
+    }
+}
