@@ -12,6 +12,7 @@ import (
 // Pod is a member's pod in words.
 type Pod struct {
 	Name string `json:"name"`
+	UID  string `json:"-"`
 	// Cluster is the name of its RingRiftCluster.
 	Cluster string `json:"-"`
 	Node    string `json:"node,omitempty"`
@@ -29,7 +30,7 @@ type Pod struct {
 
 // DescribePod says how a pod stands.
 func DescribePod(pod *corev1.Pod) Pod {
-	described := Pod{Name: pod.Name, Cluster: pod.Labels[Label], Node: pod.Spec.NodeName, Ending: pod.DeletionTimestamp != nil}
+	described := Pod{Name: pod.Name, UID: string(pod.UID), Cluster: pod.Labels[Label], Node: pod.Spec.NodeName, Ending: pod.DeletionTimestamp != nil}
 	for _, container := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
 		if container.Name == AgentContainer {
 			described.MemoryLimit = container.Resources.Limits.Memory().Value()

@@ -55,6 +55,7 @@ func TestWhatIsWrongIsSaidWithAWayOut(t *testing.T) {
 		{"a bad stage", nobody, []string{"stage", "demo", "5"}, 2, `"5" is no stage: 0 (polling, Bully) to 4 (SWIM, Raft) are allowed.`},
 		{"a bad format", nobody, []string{"status", "-o", "yaml"}, 2, "the only format is json"},
 		{"an unknown command", nobody, []string{"stauts"}, 2, `unknown command "stauts"`},
+		{"a cordon that is too long", nobody, []string{"cordon", "demo-0", "--for=1000h"}, 2, "allowed are 1s to 720h"},
 		{"no backup", nobody, []string{"restore", "demo"}, 2, `required flag(s) "file" not set`},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -91,7 +91,7 @@ Exit codes:
 	a.flags = kube.AddFlags(root.PersistentFlags())
 	root.AddCommand(
 		a.status(), a.why(), a.stage(),
-		a.pause(), a.resume(), a.promote(), a.abort(), a.transfer(),
+		a.pause(), a.resume(), a.promote(), a.abort(), a.transfer(), a.cordon(), a.uncordon(),
 		a.backup(), a.restore(), a.doctor(), a.report(), a.versionCommand(),
 	)
 	return root

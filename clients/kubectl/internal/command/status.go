@@ -16,8 +16,8 @@ import (
 func (a *app) status() *cobra.Command {
 	command := &cobra.Command{
 		Use:               "status [NAME]",
-		Short:             "Shows the stages, what goes on, who leads, and what wants attention",
-		Long:              "Shows the stages, what goes on, who leads, and what wants attention. Of several clusters without a NAME: one line each. Exit code 3 where something is wrong.",
+		Short:             "Shows the stages, what goes on, who leads, who holds work, and what wants attention",
+		Long:              "Shows the stages, what goes on, who leads, who holds work, and what wants attention. Of several clusters without a NAME: one line each. Exit code 3 where something is wrong.",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: a.completeClusters,
 	}
@@ -101,26 +101,43 @@ func (a *app) showStatus(seen show.Snapshot, format output) error {
 	return nil
 }
 
-// snapshot asks for the pods, and where a member is not alive one of the agents for its name.
+// agentTimeout bounds what status asks an agent: without a leader, a question about work would be held for long.
+const agentTimeout = 3 * time.Second
+
+// snapshot asks for the pods, and one of the agents for work and for the names of members that are not alive.
+// It does without the agent if that cannot be asked.
 func snapshot(ctx context.Context, server *kube.Server, r *cluster.Resource) (show.Snapshot, error) {
 	pods, err := server.Pods(ctx, r.Name)
 	if err != nil {
 		return show.Snapshot{}, err
 	}
 	seen := show.Snapshot{Resource: r, Pods: pods, Now: time.Now()}
-	if r.Status.Membership.Suspected+r.Status.Membership.Failed > 0 {
-		seen.States = states(ctx, server, r, seen.Pods)
+	troubled := r.Status.Membership.Suspected+r.Status.Membership.Failed > 0
+	if !troubled && !r.HasQueue() {
+		return seen, nil
+	}
+	agent, err := server.Any(ctx, r, pods)
+	if err == nil {
+		defer agent.Close()
+		ctx, cancel := context.WithTimeout(ctx, agentTimeout)
+		defer cancel()
+		if troubled {
+			seen.States = states(ctx, agent)
+		}
+		if r.HasQueue() {
+			var work struct{ Nodes []cluster.NodeWork }
+			err = agent.Read(ctx, "/members/work", &work)
+			seen.Work = work.Nodes
+		}
+	}
+	if err != nil && r.HasQueue() {
+		seen.WorkUnknown = explainCordon(err).Error()
 	}
 	return seen, nil
 }
 
-// states is what the leader's agent, or another, holds of the members; nil where none may be asked: the counts are in the resource.
-func states(ctx context.Context, server *kube.Server, r *cluster.Resource, pods []cluster.Pod) map[string]string {
-	agent, err := server.Any(ctx, r, pods)
-	if err != nil {
-		return nil
-	}
-	defer agent.Close()
+// states is what an agent holds of the members; nil if it does not answer: the counts are in the resource.
+func states(ctx context.Context, agent *kube.Agent) map[string]string {
 	var list cluster.MemberList
 	if agent.Read(ctx, "/members", &list) != nil {
 		return nil

@@ -33,7 +33,7 @@ func (a *app) why() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		member := strings.TrimPrefix(strings.TrimPrefix(words[0], "pods/"), "pod/")
+		member := memberName(words[0])
 		r, pods, err := clusterOf(ctx, server, member)
 		if err != nil {
 			return err
@@ -49,6 +49,11 @@ func (a *app) why() *cobra.Command {
 		return nil
 	}
 	return command
+}
+
+// memberName takes pod/demo-0 for demo-0, as kubectl prints it with -o name.
+func memberName(word string) string {
+	return strings.TrimPrefix(strings.TrimPrefix(word, "pods/"), "pod/")
 }
 
 // clusterOf finds the cluster that a member belongs to: pods have names of their own in a namespace.

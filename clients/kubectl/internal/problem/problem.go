@@ -23,7 +23,7 @@ var Codes = []struct {
 	{0, "it is so, or was done"},
 	{Failed, "it failed, for another reason than those below"},
 	{Usage, "the command is wrong, or more than one cluster could be meant"},
-	{Attention, "something is wrong, or in the way of the stage (status, doctor, stage --dry-run)"},
+	{Attention, "something is wrong, or in the way of the stage (status, doctor, stage --dry-run), or of cordon --if-idle or uncordon"},
 	{TimedOut, "the time that --timeout allows was over"},
 	{Forbidden, "a right is missing; the message says which, and the Role that gives it"},
 	{NotFound, "there is no such cluster or member, or no RingRift in this Kubernetes"},

@@ -115,6 +115,30 @@ big in namespace default: stage 4, Stable
 `)
 }
 
+func TestStatusShowsWorkAndCordons(t *testing.T) {
+	seen := Snapshot{Resource: resource(t, walking), Pods: pods("demo-0", "demo-1", "demo-2"), Now: now}
+	err := json.Unmarshal([]byte(`[
+	  {"node_id": "demo-0", "cordons": [{"owner": "kubectl/7", "reason": "bad GPU"}], "held": 0, "held_since": null},
+	  {"node_id": "demo-1", "held": 3, "held_since": "2026-01-02T11:55:00Z", "work": [{"work_id": "a"}, {"work_id": "b"}]},
+	  {"node_id": "laptop", "held": 1, "held_since": "2026-01-02T11:59:58Z", "work": [{"work_id": "c"}]}]`), &seen.Work)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, got, _ := strings.Cut(Status(seen, text.Screen{}), "demo-1, demo-2\n")
+	compare(t, got, `
+├─ members: 3 of 3 alive, 1 with work, 1 cordoned
+│  ├─ demo-0  ready  votes  node-0  cordoned by kubectl (bad GPU); holds no work
+│  ├─ demo-1  ready  votes  node-1  holds a, b and 1 more for 5 min
+│  └─ demo-2  ready  leads  node-2
+└─ workers that are no members: 1
+   └─ laptop  holds c for 2 s
+`)
+	seen.Work, seen.WorkUnknown = nil, "No agent is ready."
+	if got := Status(seen, text.Screen{}); !strings.HasSuffix(got, "work and cordons are not shown: No agent is ready.\n") {
+		t.Errorf("got\n%s", got)
+	}
+}
+
 func TestATerminalThatIsTooLowGetsTheTop(t *testing.T) {
 	seen := Snapshot{Resource: resource(t, resting), Now: now}
 	compare(t, Status(seen, text.Screen{Width: 80, Height: 5}), `

@@ -18,28 +18,35 @@ type Snapshot struct {
 	Pods     []cluster.Pod
 	// States of members as one of the agents sees them, where one was asked.
 	States map[string]string
-	Now    time.Time
+	// Work has the nodes that hold work or are cordoned; WorkUnknown says why not, if no agent told.
+	Work        []cluster.NodeWork
+	WorkUnknown string
+	Now         time.Time
 }
 
 // Summary is a cluster in brief; its JSON is what -o json prints.
 type Summary struct {
-	Name       string      `json:"name"`
-	Namespace  string      `json:"namespace"`
-	Stage      *int        `json:"stage"`
-	Wanted     int         `json:"wantedStage"`
-	Phase      string      `json:"phase"`
-	Message    string      `json:"message"`
-	Leader     string      `json:"leader"`
-	Epoch      int64       `json:"epoch"`
-	Voters     []string    `json:"voters"`
-	WaitingFor []string    `json:"waitingFor"`
-	Members    []Member    `json:"members"`
-	Attention  []Attention `json:"attention"`
+	Name         string        `json:"name"`
+	Namespace    string        `json:"namespace"`
+	Stage        *int          `json:"stage"`
+	Wanted       int           `json:"wantedStage"`
+	Phase        string        `json:"phase"`
+	Message      string        `json:"message"`
+	Leader       string        `json:"leader"`
+	Epoch        int64         `json:"epoch"`
+	Voters       []string      `json:"voters"`
+	WaitingFor   []string      `json:"waitingFor"`
+	Members      []Member      `json:"members"`
+	Attention    []Attention   `json:"attention"`
+	OtherWorkers []OtherWorker `json:"otherWorkers,omitempty"`
+	// WorkUnknown says why the members show no work and no cordons, although they may have some.
+	WorkUnknown string `json:"workUnknown,omitempty"`
 }
 
 // Member is a member and its pod. Without a pod it is only wanted.
 type Member struct {
 	cluster.Pod
+	Work
 	HasPod bool `json:"hasPod"`
 	// StandsBy is true of a pod that is unready on purpose.
 	StandsBy bool `json:"standsBy,omitempty"`
@@ -62,19 +69,21 @@ type Attention struct {
 func Summarize(seen Snapshot) Summary {
 	r := seen.Resource
 	summary := Summary{
-		Name:       r.Name,
-		Namespace:  r.Namespace,
-		Stage:      r.Status.Stage,
-		Wanted:     r.Spec.Stage,
-		Phase:      r.Status.Phase,
-		Message:    r.Status.Rollout.Message,
-		Leader:     r.Status.Consensus.Leader,
-		Epoch:      r.Status.Consensus.Epoch,
-		Voters:     append([]string{}, r.Voters()...),
-		WaitingFor: append([]string{}, r.Status.Rollout.WaitingFor...),
-		Members:    members(seen),
-		Attention:  attention(r, seen.Now),
+		Name:        r.Name,
+		Namespace:   r.Namespace,
+		Stage:       r.Status.Stage,
+		Wanted:      r.Spec.Stage,
+		Phase:       r.Status.Phase,
+		Message:     r.Status.Rollout.Message,
+		Leader:      r.Status.Consensus.Leader,
+		Epoch:       r.Status.Consensus.Epoch,
+		Voters:      append([]string{}, r.Voters()...),
+		WaitingFor:  append([]string{}, r.Status.Rollout.WaitingFor...),
+		Members:     members(seen),
+		Attention:   attention(r, seen.Now),
+		WorkUnknown: seen.WorkUnknown,
 	}
+	summary.OtherWorkers = otherWorkers(seen.Work, summary.Members)
 	return summary
 }
 
@@ -85,12 +94,17 @@ func members(seen Snapshot) []Member {
 		pods[pod.Name] = pod
 		names = append(names, pod.Name)
 	}
+	work := map[string]Work{}
+	for _, node := range seen.Work {
+		work[node.NodeID] = WorkOf(node)
+	}
 	members := []Member{}
 	for _, name := range seen.Resource.Members(names) {
 		pod, there := pods[name]
 		pod.Name = name
 		members = append(members, Member{
 			Pod:      pod,
+			Work:     work[name],
 			HasPod:   there,
 			StandsBy: seen.Resource.StandsBy(pod),
 			State:    seen.States[name],
@@ -203,7 +217,7 @@ func tree(seen Snapshot, summary Summary, most int) text.Node {
 		}
 		root = root.With(node)
 	}
-	return root.With(leadership(seen.Resource), memberList(seen.Resource, summary.Members, most))
+	return root.With(leadership(seen.Resource), memberList(seen, summary.Members, most)).With(workNotes(summary, most, seen.Now)...)
 }
 
 func headline(s Summary) string {
@@ -353,14 +367,25 @@ func leadership(r *cluster.Resource) text.Node {
 	return leader
 }
 
-func memberList(r *cluster.Resource, members []Member, most int) text.Node {
-	m := r.Status.Membership
+func memberList(seen Snapshot, members []Member, most int) text.Node {
+	m := seen.Resource.Status.Membership
 	counts := fmt.Sprintf("members: %d of %d alive", m.Alive, len(members))
 	if m.Suspected > 0 {
 		counts += fmt.Sprintf(", %d suspected", m.Suspected)
 	}
 	if m.Failed > 0 {
 		counts += fmt.Sprintf(", %d failed", m.Failed)
+	}
+	busy, cordoned := 0, 0
+	for _, member := range members {
+		busy += min(member.Held, 1)
+		cordoned += min(len(member.Cordons), 1)
+	}
+	if busy > 0 {
+		counts += fmt.Sprintf(", %d with work", busy)
+	}
+	if cordoned > 0 {
+		counts += fmt.Sprintf(", %d cordoned", cordoned)
 	}
 	shown := slices.Clone(members)
 	slices.SortStableFunc(shown, func(a, b Member) int { return cmp.Compare(interest(b), interest(a)) })
@@ -370,7 +395,7 @@ func memberList(r *cluster.Resource, members []Member, most int) text.Node {
 	asked := slices.ContainsFunc(members, func(m Member) bool { return m.State != "" })
 	var rows [][]text.Span
 	for _, member := range shown {
-		rows = append(rows, memberRow(member, asked))
+		rows = append(rows, memberRow(member, asked, seen.Now))
 	}
 	node := text.Say(counts).With(text.Columns(rows)...)
 	if len(hidden) > 0 {
@@ -389,17 +414,21 @@ func memberList(r *cluster.Resource, members []Member, most int) text.Node {
 func interest(m Member) int {
 	switch {
 	case (!m.Ready && !m.StandsBy) || m.Ending || (m.State != "" && m.State != "ALIVE"):
-		return 3
+		return 5
+	case m.Cordoned:
+		return 4
 	case m.Leads:
-		return 2
+		return 3
 	case m.Votes:
+		return 2
+	case m.Held > 0:
 		return 1
 	default:
 		return 0
 	}
 }
 
-func memberRow(m Member, asked bool) []text.Span {
+func memberRow(m Member, asked bool, now time.Time) []text.Span {
 	state := text.Span{Style: text.Warn, Text: "not ready"}
 	switch {
 	case !m.HasPod:
@@ -426,5 +455,10 @@ func memberRow(m Member, asked bool) []text.Span {
 	if asked {
 		row = append(row, held)
 	}
-	return append(row, text.Span{Text: role}, text.Span{Style: text.Dim, Text: m.Node}, text.Span{Text: m.Trouble})
+	notes := slices.DeleteFunc([]string{m.describe(now), m.Trouble}, func(note string) bool { return note == "" })
+	last := text.Span{Text: strings.Join(notes, "; ")}
+	if m.Cordoned {
+		last.Style = text.Warn
+	}
+	return append(row, text.Span{Text: role}, text.Span{Style: text.Dim, Text: m.Node}, last)
 }

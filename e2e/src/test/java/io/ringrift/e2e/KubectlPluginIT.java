@@ -143,6 +143,24 @@ class KubectlPluginIT {
 
     @Test
     @Order(7)
+    void cordonsAMemberAndShowsItsWork() {
+        try (var worker = ring.worker("ring-2")) {
+            var work = worker.client().work();
+            work.submit(
+                    List.of(NewWork.of("long").id("first"), NewWork.of("long").id("second")));
+            work.claim(List.of("long"), 1, Duration.ZERO);
+
+            assertThat(plugin("cordon", "ring-2", "--reason", "bad GPU").ok()).contains("is cordoned, and holds first");
+            assertThat(work.claim(List.of("long"), 1, Duration.ZERO)).isEmpty();
+            assertThat(plugin("status", "ring").out()).contains("cordoned by kubectl (bad GPU); holds first");
+
+            plugin("uncordon", "ring-2").ok();
+            assertThat(work.claim(List.of("long"), 1, Duration.ZERO)).hasSize(1);
+        }
+    }
+
+    @Test
+    @Order(8)
     void packsEverythingButSecrets(@TempDir Path directory) throws IOException {
         Path report = directory.resolve("report.tar.gz");
         plugin("report", "ring", "-f", report.toString()).ok();

@@ -1,0 +1,50 @@
+package cluster
+
+import (
+	"strings"
+	"time"
+)
+
+// NodeWork is an agent's /members/ID/cordon: the work that one node holds, and its cordons.
+type NodeWork struct {
+	NodeID  string   `json:"node_id"`
+	Cordons []Cordon `json:"cordons"`
+	// Held counts claimed and running work items; Work lists only the oldest of them.
+	Held      int       `json:"held"`
+	HeldSince time.Time `json:"held_since"`
+	Work      []struct {
+		ID string `json:"work_id"`
+	} `json:"work"`
+}
+
+// Cordon keeps new work away from a node. Cordons of different owners are independent.
+type Cordon struct {
+	Owner  string `json:"owner"`
+	Reason string `json:"reason,omitempty"`
+}
+
+// OperatorOwner is who cordons a pod before it is replaced.
+const OperatorOwner = "operator"
+
+// By is the owner without the pod's UID, which the operator and this plugin append.
+func (c Cordon) By() string {
+	by, _, _ := strings.Cut(c.Owner, "/")
+	return by
+}
+
+// WorkIDs are the ids of the oldest work items.
+func (n NodeWork) WorkIDs() []string {
+	var ids []string
+	for _, item := range n.Work {
+		ids = append(ids, item.ID)
+	}
+	return ids
+}
+
+// HasQueue says whether the cluster runs Raft, without which it has no work.
+func (r *Resource) HasQueue() bool {
+	if mode := r.Spec.Consensus.Mode; mode != "" {
+		return mode != "bully"
+	}
+	return r.Status.Stage != nil && NeedsRaft(*r.Status.Stage)
+}

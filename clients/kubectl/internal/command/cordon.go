@@ -1,0 +1,220 @@
+package command
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"ringrift.io/kubectl-ringrift/internal/cluster"
+	"ringrift.io/kubectl-ringrift/internal/kube"
+	"ringrift.io/kubectl-ringrift/internal/problem"
+	"ringrift.io/kubectl-ringrift/internal/show"
+)
+
+const (
+	longestCordon = 30 * 24 * time.Hour
+	// cordonTimeout is longer than an agent holds a request while it has no leader.
+	cordonTimeout = 20 * time.Second
+	idlePoll      = time.Second
+)
+
+// requester sends requests to one agent.
+type requester interface {
+	Do(ctx context.Context, method, path string, body io.Reader) (io.ReadCloser, error)
+}
+
+type cordonRequest struct {
+	Owner      string `json:"owner"`
+	Reason     string `json:"reason,omitempty"`
+	TTLSeconds int64  `json:"ttl_seconds,omitempty"`
+	IfIdle     bool   `json:"if_idle,omitempty"`
+}
+
+func (a *app) cordon() *cobra.Command {
+	command := &cobra.Command{
+		Use:   "cordon MEMBER",
+		Short: "Keeps new work away from a member",
+		Long:  "Keeps new work away from a member, until uncordon or the end of its pod. The work that it holds goes on.",
+		Example: `  kubectl ringrift cordon demo-3 --reason "bad GPU"
+  kubectl ringrift cordon demo-3 --wait --timeout=2h && kubectl delete pod demo-3`,
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: a.completeMembers,
+	}
+	var request cordonRequest
+	command.Flags().StringVar(&request.Reason, "reason", "", "Why, for status to show")
+	command.Flags().BoolVar(&request.IfIdle, "if-idle", false, "Change nothing if the member holds work (exit code 3)")
+	lasts := command.Flags().Duration("for", 0, "End the cordon after this time, such as 2h")
+	wait := command.Flags().Bool("wait", false, "Wait until the member holds no work")
+	timeout := command.Flags().Duration("timeout", 0, "How long --wait waits, such as 30m; 0 for as long as it takes")
+	command.RunE = func(command *cobra.Command, words []string) error {
+		if command.Flags().Changed("for") && (*lasts < time.Second || *lasts > longestCordon) {
+			return problem.New(problem.Usage, "--for is %s: allowed are 1s to 720h. Without it the cordon does not expire.", *lasts)
+		}
+		request.TTLSeconds = int64(*lasts / time.Second)
+		ctx := command.Context()
+		return a.withPod(ctx, words[0], func(server *kube.Server, r *cluster.Resource, pod cluster.Pod, agent requester) error {
+			// By the UID the operator knows the cordon of a former pod that had the same name.
+			request.Owner = "kubectl/" + pod.UID
+			work, err := a.setCordon(ctx, agent, pod.Name, request)
+			if err != nil || !*wait {
+				return err
+			}
+			return a.awaitIdle(ctx, pod.Name, work, *timeout, func(ctx context.Context) (show.Work, error) {
+				// Any agent will do, because the first one's pod may be replaced during a long wait.
+				agent, err := anyAgent(ctx, server, r)
+				if err != nil {
+					return show.Work{}, err
+				}
+				defer agent.Close()
+				return callCordon(ctx, agent, http.MethodGet, cordonPath(pod.Name), nil)
+			})
+		})
+	}
+	return command
+}
+
+func (a *app) uncordon() *cobra.Command {
+	return &cobra.Command{
+		Use:               "uncordon MEMBER",
+		Short:             "Lets a member get work again",
+		Long:              "Lets a member get work again. The operator's own cordon of a pod that is about to be replaced stays (exit code 3).",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: a.completeMembers,
+		RunE: func(command *cobra.Command, words []string) error {
+			ctx := command.Context()
+			return a.withPod(ctx, words[0], func(_ *kube.Server, _ *cluster.Resource, pod cluster.Pod, agent requester) error {
+				return a.removeCordons(ctx, agent, pod.Name)
+			})
+		},
+	}
+}
+
+// withPod finds a member's pod, and an agent of its cluster that takes changes.
+func (a *app) withPod(ctx context.Context, word string, run func(*kube.Server, *cluster.Resource, cluster.Pod, requester) error) error {
+	server, err := a.flags.Connect()
+	if err != nil {
+		return err
+	}
+	member := memberName(word)
+	r, pods, err := clusterOf(ctx, server, member)
+	if err != nil {
+		return err
+	}
+	at := slices.IndexFunc(pods, func(pod cluster.Pod) bool { return pod.Name == member })
+	if at < 0 {
+		return problem.New(problem.NotFound, "%s has no pod now, and a cordon belongs to a pod. Try again once it has one.", member)
+	}
+	agent, err := authorized(ctx, server, r)
+	if err != nil {
+		return failed(err)
+	}
+	defer agent.Close()
+	return failed(run(server, r, pods[at], agent))
+}
+
+func (a *app) setCordon(ctx context.Context, agent requester, member string, request cordonRequest) (show.Work, error) {
+	body, err := json.Marshal(request)
+	if err != nil {
+		return show.Work{}, err
+	}
+	work, err := callCordon(ctx, agent, http.MethodPost, cordonPath(member), bytes.NewReader(body))
+	if err == nil {
+		a.say("%s is cordoned, and %s.", member, work.Holding(time.Now()))
+	}
+	return work, err
+}
+
+func (a *app) removeCordons(ctx context.Context, agent requester, member string) error {
+	work, err := callCordon(ctx, agent, http.MethodGet, cordonPath(member), nil)
+	for _, cordon := range work.Cordons {
+		if err == nil && cordon.By() != cluster.OperatorOwner {
+			work, err = callCordon(ctx, agent, http.MethodDelete, cordonPath(member)+"?owner="+url.QueryEscape(cordon.Owner), nil)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if work.Cordoned {
+		return problem.New(problem.Attention, "%s is still %s. The operator's cordon ends when the pod has been replaced, or no longer needs to be.",
+			member, work.CordonedBy())
+	}
+	a.say("%s is not cordoned.", member)
+	return nil
+}
+
+// awaitIdle goes on through failed reads, because a wait of hours outlasts elections and restarts.
+func (a *app) awaitIdle(ctx context.Context, member string, work show.Work, timeout time.Duration, read func(context.Context) (show.Work, error)) error {
+	if timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, timeout)
+		defer cancel()
+	}
+	failing := false
+	for work.Held > 0 {
+		select {
+		case <-ctx.Done():
+			code := problem.Failed
+			if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+				code = problem.TimedOut
+			}
+			return problem.New(code, "The wait is over, and %s still %s. It stays cordoned.", member, work.Holding(time.Now()))
+		case <-time.After(idlePoll):
+		}
+		next, err := read(ctx)
+		if err != nil && !failing && ctx.Err() == nil {
+			a.note("%v Trying again.", err)
+		}
+		if failing = err != nil; failing {
+			continue
+		}
+		if work = next; !work.Cordoned {
+			return problem.New(problem.Failed, "The cordon of %s has ended, so it can get work again. It %s.", member, work.Holding(time.Now()))
+		}
+		if work.Held == 0 {
+			a.say("%s holds no work.", member)
+		}
+	}
+	return nil
+}
+
+func cordonPath(member string) string { return "/members/" + url.PathEscape(member) + "/cordon" }
+
+func callCordon(ctx context.Context, agent requester, method, path string, body io.Reader) (show.Work, error) {
+	ctx, cancel := context.WithTimeout(ctx, cordonTimeout)
+	defer cancel()
+	answer, err := agent.Do(ctx, method, path, body)
+	if err != nil {
+		return show.Work{}, explainCordon(err)
+	}
+	defer answer.Close()
+	var node cluster.NodeWork
+	if err := json.NewDecoder(answer).Decode(&node); err != nil {
+		return show.Work{}, problem.New(problem.Failed, "The agent's answer to %s cannot be read: %v", path, err)
+	}
+	return show.WorkOf(node), nil
+}
+
+// explainCordon adds a way out to an agent's refusal.
+func explainCordon(err error) error {
+	var refused *cluster.AgentError
+	switch {
+	case !errors.As(err, &refused):
+		return err
+	case refused.Status == http.StatusNotFound || refused.Code == "UPGRADE_PENDING":
+		return problem.New(problem.Failed, "Cordons need agents of version 0.2 or later, and every voter running one. Upgrade them (spec.agent.image).")
+	case refused.Code == "RAFT_DISABLED":
+		return problem.New(problem.Failed, "Work and cordons need stage 3 or 4: kubectl ringrift stage 3")
+	case refused.Code == "WRONG_STATE":
+		return problem.New(problem.Attention, "%s Nothing was changed.", refused.Words)
+	default:
+		return problem.New(problem.Failed, "The agent refuses it (%s): %s", refused.Code, refused.Words)
+	}
+}
