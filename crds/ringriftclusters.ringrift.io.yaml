@@ -102,7 +102,7 @@ spec:
                     type: "string"
                   resources:
                     description: "CPU and memory of the agent's container. Default:\
-                      \ requests of 100m and 96Mi, and a limit of 256Mi. The memory\
+                      \ requests of 100m and 144Mi, and a limit of 256Mi. The memory\
                       \ limit sets the size limit of the replicated state."
                     properties:
                       claims:

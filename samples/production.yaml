@@ -11,7 +11,7 @@ spec:
     resources:
       requests:
         cpu: 100m
-        memory: 128Mi
+        memory: 144Mi
       # Memory is bounded, CPU is not: an agent that is throttled accuses others falsely.
       limits:
         memory: 256Mi

@@ -25,7 +25,7 @@ public record AgentSpec(
         String image,
 
         @JsonPropertyDescription(
-                "CPU and memory of the agent's container. Default: requests of 100m and 96Mi, and a limit of"
+                "CPU and memory of the agent's container. Default: requests of 100m and 144Mi, and a limit of"
                         + " 256Mi. The memory limit sets the size limit of the replicated state.")
         ResourceRequirements resources,
 

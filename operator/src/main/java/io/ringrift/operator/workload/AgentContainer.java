@@ -106,7 +106,7 @@ public final class AgentContainer {
         }
         if (model.spec().security().tls()) {
             environment.add(value("RINGRIFT_TLS_DIR", AgentVolumes.TLS_PATH));
-            // An older image lacks this cache, and names its own in a flag that wins over this variable.
+            // Only some images of version 0.1 have this cache. Others name their own in a flag that wins.
             environment.add(value("JDK_JAVA_OPTIONS", "-XX:AOTCache=/opt/ringrift/agent-tls.aot -Xms6m"));
         }
         // The only variable that wins over the flags of the image.
@@ -163,9 +163,20 @@ public final class AgentContainer {
         if (wanted != null) {
             return ServerDefaults.in(wanted);
         }
+        // Images of version 0.1 need less, and a larger request might keep a replaced pod from fitting its node or
+        // quota.
+        ResourceRequirements former = defaults("96Mi");
+        boolean keepsFormer = model.existing()
+                .flatMap(ClusterModel::agentIn)
+                .filter(agent -> model.agentImage().equals(agent.getImage()) && former.equals(agent.getResources()))
+                .isPresent();
+        return keepsFormer ? former : defaults("144Mi");
+    }
+
+    private static ResourceRequirements defaults(String memoryRequest) {
         return new ResourceRequirementsBuilder()
                 .addToRequests("cpu", new Quantity("100m"))
-                .addToRequests("memory", new Quantity("96Mi"))
+                .addToRequests("memory", new Quantity(memoryRequest))
                 .addToLimits("memory", new Quantity("256Mi"))
                 .build();
     }

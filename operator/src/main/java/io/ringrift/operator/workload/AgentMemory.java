@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 
 /** What of an agent's memory is Java's heap, from which the limit of the replicated state follows: docs/use/state.md has the table. */
 public final class AgentMemory {
-    /** An agent takes 60 at rest. In MiB, as all here. */
+    /** In MiB, as all here. What an agent has resident beyond this is mapped files, which the kernel can drop. */
     public static final long LEAST = 64;
 
     /** With less the kernel ends a voter, however small the state is. */
@@ -59,8 +59,8 @@ public final class AgentMemory {
         if (heap <= USUAL / 2) {
             return Optional.of("-Xmx" + heap + "m");
         }
-        // In the image's young generation a request's half megabyte does not fit, and what was only read would fill the
-        // heap.
+        // In the young generation of version 0.1's image, a request's half megabyte does not fit, and what was only
+        // read would fill the heap.
         String flags = heap < LARGE
                 ? "-Xmx%dm -Xms16m -Xmn8m"
                 : "-Xmx%dm -XX:MaxNewSize=%dm -XX:-UseSerialGC -XX:+UseG1GC -XX:MaxGCPauseMillis=25";
