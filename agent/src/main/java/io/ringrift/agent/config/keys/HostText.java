@@ -28,8 +28,7 @@ final class HostText {
                 throw new InvalidValue("has something other than :port after ]");
             }
             String host = ipv6(text.substring(1, end));
-            return new HostPort(
-                    host, rest.isEmpty() ? OptionalInt.empty() : OptionalInt.of(Values.port(rest.substring(1))));
+            return new HostPort(host, rest.isEmpty() ? OptionalInt.empty() : port(rest.substring(1)));
         }
         int colon = text.indexOf(':');
         if (colon != text.lastIndexOf(':')) {
@@ -37,7 +36,15 @@ final class HostText {
         }
         return colon < 0
                 ? new HostPort(name(text), OptionalInt.empty())
-                : new HostPort(name(text.substring(0, colon)), OptionalInt.of(Values.port(text.substring(colon + 1))));
+                : new HostPort(name(text.substring(0, colon)), port(text.substring(colon + 1)));
+    }
+
+    private static OptionalInt port(String text) throws InvalidValue {
+        try {
+            return OptionalInt.of(Values.port(text));
+        } catch (InvalidValue _) {
+            throw new InvalidValue("has a port that is not a whole number from 1 to 65535");
+        }
     }
 
     /** A host name, an IPv4 address, or an IPv6 address with or without brackets; no port. */

@@ -45,10 +45,13 @@ class BadConfigurationTest {
                         "RINGRIFT_CONFIG_GENERATION=9999999999999999999: is out of range"),
                 bad("RINGRIFT_PEERS=a=", "RINGRIFT_PEERS=a=: entry \"a=\" names no host; allowed: a comma list"),
                 bad("RINGRIFT_PEERS==host", "RINGRIFT_PEERS==host: entry \"=host\" is not a DNS label"),
-                bad("RINGRIFT_PEERS=a=host:0", "RINGRIFT_PEERS=a=host:0: entry \"a=host:0\" is out of range"),
+                bad("RINGRIFT_PEERS=a=host:0", "RINGRIFT_PEERS=a=host:0: entry \"a=host:0\" has a port that is not"),
+                bad(
+                        "RINGRIFT_PEERS=a=host:70000",
+                        "RINGRIFT_PEERS=a=host:70000: entry \"a=host:70000\" has a port that is not a whole number from 1 to 65535"),
                 bad(
                         "RINGRIFT_PEERS=a=host:port",
-                        "RINGRIFT_PEERS=a=host:port: entry \"a=host:port\" is not a whole number"),
+                        "RINGRIFT_PEERS=a=host:port: entry \"a=host:port\" has a port that is not a whole number"),
                 bad(
                         "RINGRIFT_PEERS=a=fd00::1",
                         "RINGRIFT_PEERS=a=fd00::1: entry \"a=fd00::1\" has several colons; an IPv6 address stands in brackets"),
