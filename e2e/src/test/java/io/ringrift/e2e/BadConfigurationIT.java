@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A change of the mounted configuration that makes no sense, made by hand while no operator is there to undo it. */
+@Tag("long")
 @OnKubernetes
 @Order(5)
 class BadConfigurationIT {
@@ -33,7 +34,6 @@ class BadConfigurationIT {
     }
 
     /** Everybody's first half hour: the resource says what the kubelet says, and one correction reaches all pods. */
-    @Tag("long")
     @Test
     void aFirstManifestWithATypingErrorIsMendedByItsCorrection() {
         RingRift first = cluster.beside("first", "{stage: 0, agent: {image: none.invalid/none:1}}");
@@ -48,7 +48,6 @@ class BadConfigurationIT {
     }
 
     /** The workload is ready for a moment with each start, and a pod on other ports finds nobody until the others follow. */
-    @Tag("long")
     @Test
     void aPortThatTheWorkloadNeedsIsGivenUp() {
         String spec = "{stage: 0, template: {spec: {containers: [{name: w, image: '" + Release.image("helper")
@@ -74,7 +73,6 @@ class BadConfigurationIT {
     }
 
     /** As on a cloud whose driver for volumes is not installed: the scheduler waits for the volume, and says nothing. */
-    @Tag("long")
     @Test
     void aProvisionerThatIsNotInstalledIsNamed(@TempDir Path directory) throws IOException {
         String file = Files.writeString(directory.resolve("class.yaml"), """

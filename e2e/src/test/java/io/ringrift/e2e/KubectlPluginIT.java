@@ -20,10 +20,12 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code kubectl ringrift} says of a cluster, and does to it. */
+@Tag("long")
 @OnKubernetes
 @Order(4)
 class KubectlPluginIT {

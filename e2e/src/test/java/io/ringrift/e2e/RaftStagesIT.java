@@ -93,10 +93,10 @@ class RaftStagesIT {
         }
     }
 
-    @Tag("long")
     @Test
     @Order(3)
     void keepsWhatWasAcknowledgedOnTheWayDownAndUp() {
+        ring.walkTo(4);
         var lives = ring.lives();
         try (var asked = ring.worker(ASKED)) {
             var work = asked.client().work();
@@ -119,6 +119,7 @@ class RaftStagesIT {
     }
 
     /** What `kubectl drain` does for one node after the other, as fast as the budget allows. */
+    @Tag("long")
     @Test
     @Order(4)
     void whoWorksSeesNoErrorWhileEachVoterIsEvictedInTurn() {

@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A workload and its agent in one pod. */
@@ -107,6 +108,7 @@ class SidecarIT {
     }
 
     /** The agent is told to end when the workload has: a leader that waited for that would lead from a pod that is in no Service. */
+    @Tag("long")
     @Test
     @Order(3)
     void leadershipLeavesAPodThatIsDeletedBeforeItsWorkloadHasEnded() {

@@ -131,6 +131,12 @@ class StageZeroIT {
         assertThat(demo.kubectl("get", "events").ok()).contains("LeaderElected");
     }
 
+    @Test
+    @Order(6)
+    void passesTheChartsOwnTest(Release release) {
+        assertThat(release.test()).contains("Phase:").contains("Succeeded");
+    }
+
     private static void awaitLeaderServiceBehind(String pod) {
         await().atMost(FAILOVER)
                 .untilAsserted(() -> assertThat(demo.behind("demo-leader")).containsExactly(pod));

@@ -44,6 +44,7 @@ class SwimStagesIT {
         ring.close();
     }
 
+    @Tag("long")
     @Test
     @Order(1)
     void walksUpAndDownWithoutRestartingAnything() {
@@ -69,6 +70,7 @@ class SwimStagesIT {
     @Order(2)
     void fallsBackToPollingWhileUdpIsBlockedAndSaysWhy() {
         var faults = faults();
+        ring.walkTo(1);
         Pod blocked = ring.pod("ring-3");
         var lives = ring.lives();
 
@@ -103,11 +105,11 @@ class SwimStagesIT {
         assertThat(ring.lives()).isEqualTo(lives);
     }
 
-    @Tag("long")
     @Test
     @Order(3)
     void goesBackByItselfWhenACanaryFailsAndDoesNotTryAgainButAlerts(Release release) {
         var faults = faults();
+        ring.walkTo(1);
         ring.awaitReadyWith(PODS);
         Pod canary = ring.pod("ring-4");
 
@@ -153,6 +155,7 @@ class SwimStagesIT {
     @Order(4)
     void noticesAKilledPodWithinSeconds() {
         var faults = faults();
+        ring.walkTo(2);
         Pod victim = ring.pod(ring.leader().equals("ring-1") ? "ring-2" : "ring-1");
 
         faults.kill(victim);
@@ -168,10 +171,12 @@ class SwimStagesIT {
         ring.awaitReadyWith(PODS);
     }
 
+    @Tag("long")
     @Test
     @Order(5)
     void noticesANodeWithoutPowerWithinSeconds(Release release) {
         var faults = faults();
+        ring.walkTo(2);
         // The API server is on the first node, and who says what was noticed is on the operator's.
         String operators = release.node();
         Pod victim = ring.pods().stream()

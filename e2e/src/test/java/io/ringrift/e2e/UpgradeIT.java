@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Another operator, the same clusters. */
+@Tag("long")
 @OnKubernetes
 @Order(6)
 class UpgradeIT {
@@ -27,12 +28,6 @@ class UpgradeIT {
     static void remove(Release release) {
         release.upgrade("replicas=1", "logging.level=INFO", "agent.image.tag=");
         cluster.close();
-    }
-
-    @Test
-    @Order(1)
-    void passesTheChartsOwnTest(Release release) {
-        assertThat(release.test()).contains("Phase:").contains("Succeeded");
     }
 
     @Test
@@ -58,7 +53,6 @@ class UpgradeIT {
         assertThat(cluster.statefulSet().getMetadata().getGeneration()).isEqualTo(generation);
     }
 
-    @Tag("long")
     @Test
     @Order(3)
     void oneOfTwoOperatorsWorksAndTheOtherTakesOver(Kubernetes kubernetes) {

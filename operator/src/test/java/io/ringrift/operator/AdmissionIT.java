@@ -16,10 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Webhooks that hang and policies that refuse: the resource names them, and the leader is followed meanwhile. */
+@Tag("long")
 @ExtendWith(SharedKubeApi.class)
 class AdmissionIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -48,6 +48,7 @@ class PackagedOperatorIT {
         api.close();
     }
 
+    @Tag("long")
     @Test
     void oneOfTwoWorksAndTheOtherTakesOver() throws InterruptedException {
         String home = api.newNamespace();
@@ -98,6 +99,7 @@ class PackagedOperatorIT {
     }
 
     /** In a browser, by page/test/operator.js. */
+    @Tag("long")
     @Test
     void aRollOutWithAFaultCanBeFollowedOnThePage() throws Exception {
         String home = api.newNamespace();
@@ -123,6 +125,7 @@ class PackagedOperatorIT {
         }
     }
 
+    @Tag("long")
     @Test
     void anApiServerThatWasAwayLongerThanTheLeaseFindsTheSameProcess() {
         String home = api.newNamespace();

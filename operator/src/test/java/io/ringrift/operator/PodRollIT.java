@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -96,6 +97,7 @@ class PodRollIT {
     }
 
     /** Dry runs show what a drain would be granted, which asks for all pods of a node before the operator has seen one go. */
+    @Tag("long")
     @Test
     void ofANodeWithAWorkloadThatIsNotReadyOneElectorMayGoAndARollGetsThrough() {
         try (var cluster = new TestCluster(client, namespace, "crowded")
@@ -116,6 +118,7 @@ class PodRollIT {
         }
     }
 
+    @Tag("long")
     @Test
     void aRollThatWaitsForStandbysSaysWhatToSetAndThenGetsThrough() {
         try (var cluster = new TestCluster(client, namespace, "standby").create("{stage: 0, replicas: 3}")) {
@@ -163,6 +166,7 @@ class PodRollIT {
     }
 
     /** A dead node causes no event that would make the operator look. */
+    @Tag("long")
     @Test
     void aPodThatDoesNotEndIsToldOfWithAWayOut() {
         try (var cluster = new TestCluster(client, namespace, "hanging")
@@ -232,6 +236,7 @@ class PodRollIT {
         }
     }
 
+    @Tag("long")
     @Test
     void aBrokenTemplateTakesOnePodAndANewerEditIsFollowed() {
         try (var cluster = new TestCluster(client, namespace, "broken")

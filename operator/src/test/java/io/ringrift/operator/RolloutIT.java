@@ -23,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,6 +125,7 @@ class RolloutIT {
         }
     }
 
+    @Tag("long")
     @Test
     void walksAllStagesUpAndDownAndSwitchesConsensusInTwoPhases() {
         String namespace = api.newNamespace();
@@ -198,6 +200,7 @@ class RolloutIT {
         }
     }
 
+    @Tag("long")
     @Test
     void stateThatWentWithAllDisksIsSaidBeforeTheAgentsGoOn() {
         String namespace = api.newNamespace();
@@ -325,6 +328,7 @@ class RolloutIT {
         }
     }
 
+    @Tag("long")
     @Test
     void aVotersPodStaysUntilTheGroupHasLetItGo() {
         String namespace = api.newNamespace();
@@ -348,6 +352,7 @@ class RolloutIT {
         }
     }
 
+    @Tag("long")
     @Test
     void anotherOperatorGoesOnWhereTheFirstWasKilled() {
         String namespace = api.newNamespace();

@@ -7,9 +7,11 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.ringrift.operator.testing.KubeApi;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With the real controller of StatefulSets and no kubelet: no pod becomes ready, so the controller replaces none by itself. */
+@Tag("long")
 class StuckPodsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 

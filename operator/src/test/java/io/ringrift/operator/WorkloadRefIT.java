@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -109,6 +110,7 @@ class WorkloadRefIT {
     }
 
     /** The API server refuses to take out a volume that another container mounts. */
+    @Tag("long")
     @Test
     void saysWhyTheAgentCannotBeTakenOutAndIsGoneOnceItCan() {
         try (var cluster =
@@ -157,6 +159,7 @@ class WorkloadRefIT {
         }
     }
 
+    @Tag("long")
     @Test
     void putsBackWhatSomebodyHasReplacedWholly() {
         try (var cluster =

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A voter of three, as a process, whose snapshots are all damaged while it is down. */
+@Tag("long")
 class DamagedDiskIT {
     private static final String HALF_A_MEGABYTE = "{\"value\": \"" + "x".repeat(500_000) + "\"}";
 

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class DiskIT {
         }
     }
 
+    @Tag("long")
     @Test
     void oneKeyIsWrittenAgainAndAgain() {
         for (int i = 0; i < 300; i++) {
@@ -86,6 +88,7 @@ class DiskIT {
     }
 
     /** Faster than anybody looks: the log itself finds the disk full. */
+    @Tag("long")
     @Test
     void aDiskThatIsFullFromOneMomentToTheNextIsUsedAgainToo() throws Exception {
         client.put("/kv/one", HALF_A_MEGABYTE).expect(200);

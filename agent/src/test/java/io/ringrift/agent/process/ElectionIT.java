@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ class ElectionIT {
         cluster.close();
     }
 
+    @Tag("long")
     @Test
     void aKilledLeaderIsReplacedUnderAHigherEpochAndAMinorityHasNone() {
         JsonObject first = cluster.awaitLeader();
@@ -91,6 +93,7 @@ class ElectionIT {
         assertThat(leader.stop()).isIn(0, 143);
     }
 
+    @Tag("long")
     @Test
     void aFrozenLeaderIsReplacedAndDoesNotActWhenItWakes() {
         JsonObject first = cluster.awaitLeader();
@@ -107,6 +110,7 @@ class ElectionIT {
         assertThat(settled.getLong("epoch")).isEqualTo(second.getLong("epoch"));
     }
 
+    @Tag("long")
     @Test
     void epochsRiseOverARestartOfEveryAgent() {
         JsonObject first = cluster.awaitLeader();

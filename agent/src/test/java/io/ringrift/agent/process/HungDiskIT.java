@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Agents as processes, with disks that neither write nor fail. */
+@Tag("long")
 class HungDiskIT {
     private static final String VALUE = "{\"value\": 1}";
     private static final String STALLED = "has not finished a write for 5 s";
@@ -90,7 +91,6 @@ class HungDiskIT {
     }
 
     @Test
-    @Tag("long")
     void aFollowerThatCannotStoreANewTermSaysSo() throws Exception {
         AgentProcess leader = leaderOfThreeVoters();
         List<AgentProcess> followers = others(leader);
@@ -107,7 +107,6 @@ class HungDiskIT {
     }
 
     @Test
-    @Tag("long")
     void bullyElectsAnotherThanTheBestIfThatCannotStoreItsPromise() throws Exception {
         cluster = new AgentCluster(root, 5, Map.of());
         disks.put("n-3", SmallDisk.mountDevice(root.resolve("n-3/data"), 64));

@@ -63,6 +63,7 @@ class LargeBackupIT {
         assertThat(cluster.agents()).allMatch(AgentProcess::alive);
     }
 
+    @Tag("long")
     @Test
     void whoeverReadsItSlowlyHoldsUpNobodyAndWhatIsCutIsNoBackup() throws Exception {
         AgentProcess leader = leader();

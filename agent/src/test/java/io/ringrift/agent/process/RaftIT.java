@@ -117,6 +117,7 @@ class RaftIT {
         assertThat(third.getLong("epoch")).isGreaterThan(second.getLong("epoch"));
     }
 
+    @Tag("long")
     @Test
     void aLostDiskIsANewVoterAndALostMajorityIsSaidAndTheRestGoesOn() {
         start("raft", true);

@@ -53,6 +53,7 @@ class StateIT {
                 .until(() -> follower.get("/kv/k/n-3?consistency=stale").status() == 200);
     }
 
+    @Tag("long")
     @Test
     void whoWaitsGetsWhatComesAndWhatTheDeadHeldComesBack() throws Exception {
         start();

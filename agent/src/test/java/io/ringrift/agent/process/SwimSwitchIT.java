@@ -16,10 +16,12 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stages 0, 1 and 2 side by side and one after the other, by {@code PUT /config} to agents that go on running. */
+@Tag("long")
 class SwimSwitchIT {
     @TempDir
     private static Path root;

@@ -16,10 +16,12 @@ import java.net.URL;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A real API server behind a load balancer that forgets its connections, and tells neither side. */
+@Tag("long")
 @ExtendWith(SharedKubeApi.class)
 class ApiConnectionsIT {
     private final Vertx vertx = Vertx.vertx();
