@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("simulation")
 class ClusterSimulationTest {
+    private static final long FIRST_SEED = Long.getLong("ringrift.seed", 0) + 1;
     private static final int SEEDS = Integer.getInteger("ringrift.sim.seeds", 500);
     private static final Duration CHAOS = Duration.ofSeconds(90);
     private static final Duration RECOVERY = Duration.ofSeconds(40);
@@ -27,7 +28,7 @@ class ClusterSimulationTest {
             run(only);
             return;
         }
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             run(seed);
         }
     }

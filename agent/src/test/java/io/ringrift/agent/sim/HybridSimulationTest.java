@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("simulation")
 class HybridSimulationTest {
+    private static final long FIRST_SEED = Long.getLong("ringrift.seed", 0) + 1;
     private static final int SEEDS = Integer.getInteger("ringrift.sim.hybrid.seeds", 10_000);
     private static final Duration SHORT = Duration.ofSeconds(10);
     /** Long enough for fallbacks to begin and to end meanwhile; one in so many. */
@@ -33,7 +34,7 @@ class HybridSimulationTest {
             run(only);
             return;
         }
-        LongStream.rangeClosed(1, SEEDS).parallel().forEach(HybridSimulationTest::run);
+        LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS).parallel().forEach(HybridSimulationTest::run);
     }
 
     @Test

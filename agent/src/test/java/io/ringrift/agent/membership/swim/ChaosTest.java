@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 class ChaosTest {
     @Test
     void whateverHappensTheRulesHoldAndTheViewsBecomeEqual() {
-        String[] range = System.getProperty("ringrift.swim.seeds", "0-200").split("-");
+        long first = Long.getLong("ringrift.seed", 0);
+        String[] range = System.getProperty("ringrift.swim.seeds", first + "-" + (first + 200))
+                .split("-");
         Map<Chaos.Sometimes, Integer> seen = new EnumMap<>(Chaos.Sometimes.class);
 
         for (long seed = Long.parseLong(range[0]); seed < Long.parseLong(range[1]); seed++) {
