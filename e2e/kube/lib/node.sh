@@ -157,28 +157,28 @@ node_kill() {                                                   # node_kill N: t
 
 # ---------------------------------------------------------------- what runs on it
 
+# Format 2 is the newest that containerd 1 reads. containerd 2 converts it.
 containerd_up() {
   local i=$1 dir=$DIR/$1
   cat >"$dir/containerd.toml" <<TEXT
-version = 3
+version = 2
 root = "$dir/containerd"
 state = "/run/containerd"
 [grpc]
   address = "/run/containerd/containerd.sock"
-[plugins."io.containerd.cri.v1.images"]
-  snapshotter = "overlayfs"
-  [plugins."io.containerd.cri.v1.images".pinned_images]
-    sandbox = "localhost/pause:1"
-[plugins."io.containerd.cri.v1.runtime"]
+[plugins."io.containerd.grpc.v1.cri"]
+  sandbox_image = "localhost/pause:1"
   disable_apparmor = true
   restrict_oom_score_adj = true                # without CAP_SYS_RESOURCE it cannot be lowered, and every sandbox would die
   tolerate_missing_hugetlb_controller = true
-  [plugins."io.containerd.cri.v1.runtime".cni]
-    bin_dirs = ["/usr/lib/cni"]
+  [plugins."io.containerd.grpc.v1.cri".cni]
+    bin_dir = "/usr/lib/cni"
     conf_dir = "$dir/net.d"
-  [plugins."io.containerd.cri.v1.runtime".containerd.runtimes.runc]
+  [plugins."io.containerd.grpc.v1.cri".containerd]
+    snapshotter = "overlayfs"
+  [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
     runtime_type = "io.containerd.runc.v2"
-    [plugins."io.containerd.cri.v1.runtime".containerd.runtimes.runc.options]
+    [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc.options]
       BinaryName = "$(command -v runc)"
       SystemdCgroup = false
 TEXT
@@ -197,12 +197,13 @@ import() { (inside "$1" "$BIN/ctr" -n k8s.io images import "$2") 2> >(grep -v DE
 containerd_answers() { (inside "$1" "$BIN/ctr" version); }
 
 node_join() {                                                   # kubelet and kube-proxy
-  local i=$1 dir=$DIR/$1
+  local i=$1 dir=$DIR/$1 cgroup_v1='failCgroupV1: false' proxy_mode=nftables
+  [ "$MINOR" -ge 31 ] || cgroup_v1='' proxy_mode=iptables       # The setting and the mode came with 1.31.
   printf 'nameserver 127.0.0.1\n' >"$dir/resolv.conf"
   cat >"$dir/kubelet.yaml" <<TEXT
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
-failCgroupV1: false
+$cgroup_v1
 cgroupDriver: cgroupfs
 oomScoreAdj: 0
 failSwapOn: false
@@ -219,7 +220,7 @@ TEXT
   cat >"$dir/proxy.yaml" <<TEXT
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
-mode: nftables
+mode: $proxy_mode
 clientConnection: {kubeconfig: $DIR/proxy.conf}
 clusterCIDR: "$(each %s all_pods)"
 hostnameOverride: $NAME-$i

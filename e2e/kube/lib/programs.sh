@@ -9,7 +9,11 @@ install() {
   [ "$(id -u)" = 0 ] || die "install needs root: sudo $0 install"
   command -v apt-get >/dev/null || die "install knows Debian's apt only; install by your own means: $PACKAGES"
   local missing=() p
-  for p in $PACKAGES; do [ "$(dpkg-query -W -f '${db:Status-Status}' "$p" 2>/dev/null)" = installed ] || missing+=("$p"); done
+  for p in $PACKAGES; do
+    # Docker's packages bring their own runc, and apt would remove them to install Debian's.
+    [ "$p" != runc ] || ! command -v runc >/dev/null || continue
+    [ "$(dpkg-query -W -f '${db:Status-Status}' "$p" 2>/dev/null)" = installed ] || missing+=("$p")
+  done
   [ ${#missing[@]} -gt 0 ] || return 0
   say "installing Debian packages: ${missing[*]}"
   apt-get update -qq || say "the package lists could not be refreshed; trying with those that are there"
@@ -44,38 +48,32 @@ build_flags() {                                                 # one a line
 }
 
 go_build() {                                                    # go_build PACKAGE...: into $BIN
-  local flags; mapfile -t flags < <(build_flags)
+  local flag flags=()
+  while IFS= read -r flag; do flags+=("$flag"); done < <(build_flags)
   (cd "$HERE" && CGO_ENABLED=0 go build "${flags[@]}" -o "$BIN/" "$@") ||
     die "go build failed (its words are above); what was built is kept, so the next try goes on from there"
+  [ ! -f "$BIN/server" ] || mv "$BIN/server" "$BIN/etcd"
 }
 
 stamp() { { cat "$HERE"/go.mod "$HERE"/go.sum "$HERE"/*/main.go; build_flags; } | sha256sum | cut -d' ' -f1; }   # all that decides what is built
 
-build() {
-  local wanted; wanted=$(stamp)
-  [ "$(cat "$BIN/.stamp" 2>/dev/null)" != "$wanted" ] || return 0
+is_current() { [ "$(cat "$BIN/.stamp" 2>/dev/null)" = "$(stamp)" ]; }
+
+compile_pinned() {
+  ! is_current || return 0
   find_go
   mkdir -p "$BIN"
   exec 9>"$HOME_DIR/build.lock"; flock 9                        # two at once would take twice as long, both
-  if [ "$(cat "$BIN/.stamp" 2>/dev/null)" != "$wanted" ]; then
+  if ! is_current; then
     say "building Kubernetes $VERSION and what it runs on, from Go modules: about 12 minutes on two cores, once"
     rm -f "$BIN/.stamp"
     go_build tool ./coredns ./pause ./storage
-    mv "$BIN/server" "$BIN/etcd"
     local layout=$HOME_DIR/k8s/${VERSION#v}-linux-$(go env GOARCH)     # what Fabric8's kube-api-test looks for
     mkdir -p "$layout"
     ln -sf "$BIN"/{etcd,kube-apiserver,kubectl} "$layout/"
-    echo "$wanted" >"$BIN/.stamp"
+    stamp >"$BIN/.stamp"
   fi
   exec 9>&-
-}
-
-clients() {
-  [ "$(cat "$BIN/.stamp" 2>/dev/null)" != "$(stamp)" ] || return 0
-  find_go
-  mkdir -p "$BIN"
-  say "building kubectl and helm from Go modules: two or three minutes, once"
-  go_build k8s.io/kubernetes/cmd/kubectl helm.sh/helm/v4/cmd/helm
 }
 
 pause_image() {                                                 # what every pod's sandbox runs
