@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # What the scripts beside this file share. Sourced; every function says on stderr what it does, stdout is for results.
+# What `make demo` runs on kind must work with bash 3.2 and the BSD tools of macOS: see DemoScriptsTest.
 set -euo pipefail
 
 ROOT=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
@@ -12,7 +13,8 @@ export RINGRIFT_KUBE_HOME=$KUBE_HOME
 say() { printf '%s\n' "$*" >&2; }
 step() { printf '\n==> %s  (%d s since the start)\n' "$*" "$SECONDS" >&2; }
 die() { printf '%s: %s\n' "$(basename "$0")" "$*" >&2; exit 1; }
-have() { command -v "$1" >/dev/null 2>&1; }
+have() { type -P "$1" >/dev/null; }                             # A function of that name does not count.
+sha256() { if have sha256sum; then sha256sum; else shasum -a 256; fi; }
 is_root() { [ "$(id -u)" = 0 ]; }
 
 # ---------------------------------------------------------------- what has to be on the machine
@@ -40,7 +42,8 @@ is_jdk25() {                                                    # a JDK (not a J
 find_jdk() {                                                    # exports JAVA_HOME
   local d javac
   javac=$(readlink -f "$(command -v javac || true)") || true
-  for d in "${JAVA_HOME:-}" "${javac%/bin/javac}" /usr/lib/jvm/*25* /usr/lib/jvm/* /opt/*jdk* "$HOME"/.sdkman/candidates/java/* "$HOME"/.jdks/*; do
+  for d in "${JAVA_HOME:-}" "${javac%/bin/javac}" /usr/lib/jvm/*25* /usr/lib/jvm/* /opt/*jdk* "$HOME"/.sdkman/candidates/java/* "$HOME"/.jdks/* \
+    {"$HOME",}/Library/Java/JavaVirtualMachines/*/Contents/Home /opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home; do
     if [ -n "$d" ] && is_jdk25 "$d"; then export JAVA_HOME=$d PATH=$d/bin:$PATH; return 0; fi
   done
   if apt_offers openjdk-25-jdk-headless && apt_install openjdk-25-jdk-headless; then find_jdk; return; fi
@@ -92,11 +95,12 @@ unpack_operator() {
 # ---------------------------------------------------------------- kubectl and helm
 
 find_clients() {                                                # puts a kubectl and a helm on the PATH that fit the cluster
-  if [ ! -x "$KUBE_HOME/bin/kubectl" ] || [ ! -x "$KUBE_HOME/bin/helm" ]; then
+  local directory=$KUBE_HOME/bin
+  if [ ! -x "$directory/kubectl" ] || [ ! -x "$directory/helm" ]; then
     ! clients_are_current || return 0
-    "$KUBE" clients
+    directory=$("$KUBE" clients) || return
   fi
-  export PATH=$KUBE_HOME/bin:$PATH
+  export PATH=$directory:$PATH
 }
 
 clients_are_current() {

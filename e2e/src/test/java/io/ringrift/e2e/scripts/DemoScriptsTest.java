@@ -1,0 +1,178 @@
+package io.ringrift.e2e.scripts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringrift.e2e.Command;
+import io.ringrift.e2e.Tools;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the scripts of {@code make demo} on an imitation of a Mac: no root, no GNU-only programs, and stand-ins for
+ * Docker, kind and the other tools. {@code -Dringrift.bash=PATH} runs them with another bash, such as 3.2.
+ */
+class DemoScriptsTest {
+    private static final List<String> ON_EVERY_MACHINE = List.of(
+            "awk",
+            "basename",
+            "cat",
+            "cksum",
+            "cut",
+            "dirname",
+            "find",
+            "grep",
+            "head",
+            "ln",
+            "mkdir",
+            "mv",
+            "readlink",
+            "rm",
+            "sed",
+            "seq",
+            "sort",
+            "touch",
+            "wc");
+
+    @TempDir
+    private Path home;
+
+    private Path bin;
+    private Path clone;
+
+    @BeforeEach
+    void prepareMachine() throws IOException {
+        bin = Files.createDirectory(home.resolve("bin"));
+        clone = Files.createDirectory(home.resolve("clone"));
+        for (String program : ON_EVERY_MACHINE) {
+            forward(program, Tools.onPath(program).orElseThrow().toString());
+        }
+        String bash = System.getProperty(
+                "ringrift.bash", Tools.onPath("bash").orElseThrow().toString());
+        forward("bash", bash);
+        Files.writeString(home.resolve("old-bash"), "enable -n mapfile readarray 2>/dev/null || true\n");
+        install("id", "uname", "shasum");
+
+        Files.createDirectories(clone.resolve("clients/kubectl"));
+        Files.createDirectories(clone.resolve("e2e"));
+        for (String path :
+                List.of("hack", "e2e/kube", "images", "pom.xml", "Dockerfile.agent", "Dockerfile.operator")) {
+            Command.run(
+                            "cp",
+                            "-R",
+                            Tools.project(path).toString(),
+                            clone.resolve(path).toString())
+                    .ok();
+        }
+    }
+
+    @Test
+    void buildsKindAndNothingOfKubernetes() throws IOException {
+        install("docker", "mvn", "go", "kubectl", "helm");
+
+        Command.Result demo = run("hack/demo", "up");
+
+        assertThat(demo.ok()).contains("export KUBECONFIG=" + clone.toRealPath() + "/target/cluster/demo.kubeconfig");
+        assertThat(demo.err()).doesNotContain("not found", "unbound");
+        assertThat(calls("go install")).singleElement().asString().contains("sigs.k8s.io/kind@");
+        assertThat(calls("go build")).singleElement().asString().contains("kubectl-ringrift");
+        assertThat(calls("kind load")).hasSize(2);
+        assertThat(calls("helm upgrade --install")).hasSize(1);
+        assertThat(calls("kubectl apply")).singleElement().asString().endsWith("samples/demo.yaml");
+        assertThat(Files.readAllLines(home.resolve("nodes")))
+                .as("three voters need three nodes that take pods")
+                .filteredOn("- role: worker"::equals)
+                .hasSize(3);
+    }
+
+    @Test
+    void takesKubectlAndHelmFromConda() throws IOException {
+        install("docker", "mvn", "go", "kind", "micromamba");
+
+        run("hack/demo", "up").ok();
+
+        assertThat(calls("micromamba create")).singleElement().asString().endsWith("kubernetes-client kubernetes-helm");
+        assertThat(calls("go build")).noneMatch(call -> call.contains("k8s.io"));
+        assertThat(calls("helm upgrade --install")).hasSize(1);
+    }
+
+    @Test
+    void aSecondRunKeepsTheClusterAndDownEndsIt() throws IOException {
+        install("docker", "mvn", "go", "kind", "kubectl", "helm");
+
+        run("hack/demo", "up").ok();
+        run("hack/demo", "up").ok();
+        run("hack/demo", "down").ok();
+
+        assertThat(calls("docker build")).hasSize(2);
+        assertThat(calls("kind create")).hasSize(1);
+        assertThat(calls("kind delete")).hasSize(1);
+    }
+
+    @Test
+    void namesWhatIsMissingBeforeItBuildsAnything() throws IOException {
+        assertThat(failure("hack/demo", "up")).contains("needs Maven");
+        install("mvn");
+        assertThat(failure("hack/demo", "up")).contains("start Docker");
+        install("docker");
+        assertThat(failure("hack/demo", "up")).contains("Install kind");
+        assertThat(calls("mvn")).isEmpty();
+    }
+
+    @Test
+    void refusesAKubernetesThatIsNotSupported() {
+        var result = Command.run(
+                "env",
+                "RINGRIFT_KUBE_VERSION=1.28",
+                Tools.project("e2e/kube/kube").toString(),
+                "server");
+
+        assertThat(result.exit()).isOne();
+        assertThat(result.err()).contains("RINGRIFT_KUBE_VERSION is '1.28'", "from 1.29 on");
+    }
+
+    private void install(String... programs) throws IOException {
+        for (String program : programs) {
+            writeProgram(program, Files.readString(Path.of("src/test/resources/scripts/stand-in.sh")));
+        }
+    }
+
+    private void forward(String program, String real) throws IOException {
+        writeProgram(program, "#!/bin/sh\nexec " + real + " \"$@\"\n");
+    }
+
+    private void writeProgram(String name, String script) throws IOException {
+        Files.setPosixFilePermissions(
+                Files.writeString(bin.resolve(name), script), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    private Command.Result run(String script, String argument) {
+        return Command.run(
+                "env",
+                "-i",
+                "HOME=" + home,
+                "PATH=" + bin,
+                "BASH_ENV=" + home.resolve("old-bash"),
+                "JAVA_HOME=" + System.getProperty("java.home"),
+                clone.resolve(script).toString(),
+                argument);
+    }
+
+    private String failure(String script, String argument) {
+        Command.Result result = run(script, argument);
+        assertThat(result.exit()).as(result.err()).isNotZero();
+        return result.err();
+    }
+
+    private List<String> calls(String beginning) throws IOException {
+        try (Stream<String> calls = Files.lines(home.resolve("calls"))) {
+            return calls.filter(call -> call.startsWith(beginning)).toList();
+        }
+    }
+}

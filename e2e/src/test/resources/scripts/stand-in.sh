@@ -1,0 +1,44 @@
+#!/bin/sh
+# Stands in for the program that it is named after, on the machine of DemoScriptsTest. It records every call.
+set -eu
+name=${0##*/}
+echo "$name $*" >>"$HOME/calls"
+
+value_of() {                                                    # value_of OPTION ARGUMENT...
+  option=$1
+  while shift && [ $# -gt 1 ]; do [ "$1" != "$option" ] || { echo "$2"; return; }; done
+  return 1
+}
+
+case "$name ${1:-}" in
+  'id -u') echo 501 ;;
+  'uname -s') echo Darwin ;;
+  'shasum -a') cksum ;;
+  'mvn -B')
+    for module in agent operator; do
+      mkdir -p "$module/target"
+      echo jar >"$module/target/ringrift-$module.jar"
+    done ;;
+  'docker info') ;;
+  'docker build')
+    ! grep -E -e '--(chmod|mount|link)' "$(value_of -f "$@")" >&2 || { echo 'that option requires BuildKit' >&2; exit 1; } ;;
+  'docker save') echo image >"$(value_of -o "$@")" ;;
+  'docker ps') cat "$HOME/containers" 2>/dev/null || true ;;
+  'kind create')
+    cat "$(value_of --config "$@")" >"$HOME/nodes"
+    echo "$(value_of --name "$@")-control-plane" >"$HOME/containers" ;;
+  'kind export') touch "$(value_of --kubeconfig "$@")" ;;
+  'kind load') [ -f "$3" ] ;;
+  'kind delete') rm "$HOME/containers" ;;
+  'go env') echo go1.26.8 ;;
+  'go install') mkdir -p "$GOBIN"; ln -s "$0" "$GOBIN/kind" ;;
+  'go build') touch "$(value_of -o "$@")" ;;
+  'micromamba create')
+    bin=$(value_of --prefix "$@")/bin
+    mkdir -p "$bin"
+    ln -s "$0" "$bin/kubectl"
+    ln -s "$0" "$bin/helm" ;;
+  'kubectl version') echo '"minor": "35",' ;;
+  'kubectl '* | 'helm '*) [ -f "$KUBECONFIG" ] ;;
+  *) echo "no stand-in for: $name $*" >&2; exit 1 ;;
+esac
