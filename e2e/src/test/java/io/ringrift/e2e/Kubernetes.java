@@ -47,11 +47,16 @@ final class Kubernetes implements AutoCloseable {
         }
         var kubernetes =
                 new Kubernetes(Path.of(Command.run(HACK, "up", OWN, "3").ok().strip()), true);
+        // The release's own archives, so that every test runs the images that users download.
+        String archives = Command.run(Tools.project("hack/release").toString(), "archives")
+                .ok();
         var load = Stream.concat(
-                Stream.of(HACK, "load", OWN),
-                Stream.of("agent", "operator", "helper")
-                        .map(image ->
-                                Tools.project("target/images/" + image + ".tar").toString()));
+                Stream.of(
+                        HACK,
+                        "load",
+                        OWN,
+                        Tools.project("target/images/helper.tar").toString()),
+                archives.lines());
         Command.run(load.toArray(String[]::new)).ok();
         return kubernetes;
     }
