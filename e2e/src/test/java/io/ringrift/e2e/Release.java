@@ -2,6 +2,7 @@ package io.ringrift.e2e;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -43,12 +44,30 @@ final class Release implements AutoCloseable {
 
     /** Installs the operator and waits until it is ready; each setting as for {@code --set}. */
     void install(String... settings) {
-        helm("install", "--create-namespace", settings);
+        helm("install", chart, "--create-namespace", settings);
     }
 
     /** Upgrades the operator with what it was installed with and these settings, and waits until the new one is ready. */
     void upgrade(String... settings) {
-        helm("upgrade", "--reuse-values", settings);
+        helm("upgrade", chart, "--reuse-values", settings);
+    }
+
+    /** Removes this version, with every cluster, and installs the operator and chart of a released one. */
+    void replaceWith(Released released) {
+        Path images = released.make("images");
+        String hack = Tools.project("hack/cluster").toString();
+        Command.run(hack, "load", "e2e", images + "/agent.tar", images + "/operator.tar")
+                .ok();
+        close();
+        String tag = "released-" + released.name();
+        String releasedChart = released.make("sources") + "/helm/ringrift";
+        String settings = "image.tag=" + tag + ",agent.image.tag=" + tag + ",logging.level=DEBUG";
+        helm("install", releasedChart, "--create-namespace", settings);
+    }
+
+    /** Upgrades a released operator to this version, with the values that its chart was given. */
+    void upgradeFromReleased() {
+        helm("upgrade", chart, "--reset-then-reuse-values", "image.tag=", "agent.image.tag=");
     }
 
     /** Runs the chart's own test. */
@@ -147,7 +166,7 @@ final class Release implements AutoCloseable {
         }
     }
 
-    private void helm(String verb, String option, String... settings) {
+    private void helm(String verb, String chart, String option, String... settings) {
         var arguments = new ArrayList<>(List.of(
                 verb,
                 NAME,

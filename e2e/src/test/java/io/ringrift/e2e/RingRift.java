@@ -116,6 +116,29 @@ final class RingRift implements AutoCloseable {
         });
     }
 
+    /** Waits until an operator has looked after the cluster: it restores a Service that this deletes. */
+    void awaitReconciliation() {
+        kubectl("delete", "service", name).ok();
+        await().atMost(PATIENCE).until(() -> objects().contains("service/" + name));
+    }
+
+    /** Asks for this version's agent, and waits until every pod has been replaced by one that has it. */
+    void replaceAgents() {
+        String image = Release.image("agent");
+        int replicas = pods().size();
+        kubectl("patch", "rrc", name, "--type=merge", "-p", "{\"spec\":{\"agent\":{\"image\":\"" + image + "\"}}}")
+                .ok();
+        await("every pod has " + image)
+                .atMost(Duration.ofMinutes(4))
+                .pollInterval(Duration.ofMillis(500))
+                .until(
+                        this::pods,
+                        pods -> pods.size() == replicas
+                                && pods.stream()
+                                        .allMatch(
+                                                pod -> pod.getSpec().toString().contains(image)));
+    }
+
     private void edit(int stage) {
         kubectl("patch", "rrc", name, "--type=merge", "-p", "{\"spec\":{\"stage\":" + stage + "}}")
                 .ok();

@@ -62,10 +62,7 @@ class UninstallIT {
                 .kubectl(
                         "rollout", "status", "-n", Release.NAMESPACE, "deployment/" + Release.OPERATOR, "--timeout=60s")
                 .ok();
-        // It looks after the cluster: what was taken away comes back.
-        cluster.kubectl("delete", "service", "mine").ok();
-        await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(cluster.objects()).contains("service/mine"));
+        cluster.awaitReconciliation();
         assertThat(cluster.lives()).isEqualTo(lives);
 
         // As docs/internals/releases.md says.

@@ -45,9 +45,7 @@ class UpgradeIT {
         assertThat(deployment.withName(Release.OPERATOR).get().getMetadata().getGeneration())
                 .isGreaterThan(operators);
         cluster.kubectl("annotate", "rrc", "steady", "example.com/look=again").ok();
-        cluster.kubectl("delete", "service", "steady").ok();
-        await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(cluster.objects()).contains("service/steady"));
+        cluster.awaitReconciliation();
         cluster.awaitReadyWith(2);
         assertThat(cluster.lives()).isEqualTo(lives);
         assertThat(cluster.statefulSet().getMetadata().getGeneration()).isEqualTo(generation);
