@@ -1,6 +1,6 @@
 # Thin on purpose: what a target does stands in hack/, and each script can be run by itself.
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down test build images release e2e audit bench crd format lint setup clean
+.PHONY: help demo demo-down check test test-all build images release e2e audit bench crd format lint setup clean
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -11,7 +11,13 @@ demo: ## a Kubernetes with the operator and the five-pod samples/demo.yaml on it
 demo-down: ## ends what `make demo` started
 	@hack/demo down
 
-test: ## everything: format, unit, integration, API-server, chart and end-to-end tests
+check: ## format, lint and unit tests; needs neither root nor Kubernetes
+	@hack/test check
+
+test: ## what CI runs: also integration and end-to-end tests, with fixed seeds
+	@hack/test ci
+
+test-all: ## every test, also those tagged long, with random seeds
 	@hack/test all
 
 e2e: ## the end-to-end tests alone
@@ -41,7 +47,7 @@ audit: ## libraries with newer versions or known faults
 lint: ## Error Prone on the Java files that came after the released version
 	@hack/lint
 
-setup: ## what build, tests and demo need on this machine, installed or built where missing
+setup: ## installs or builds what the tests need on this machine
 	@hack/setup
 
 clean: ## removes what was built here; caches under ~/.cache stay

@@ -8,6 +8,9 @@ env:
   RINGRIFT_REGISTRY: ghcr.io/${{ github.repository_owner }}
   RINGRIFT_REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
 jobs:
+  test-all:
+    uses: ./.github/workflows/test.yml
+    with: {target: test-all}
   # An image is trained on the kind of machine that it runs on: each on its own.
   images:
     strategy:
@@ -24,7 +27,7 @@ jobs:
       - uses: actions/upload-artifact@v7
         with: {name: 'images-${{ matrix.arch }}', path: dist/}
   publish:
-    needs: images
+    needs: [test-all, images]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
@@ -43,6 +46,8 @@ jobs:
         env:
           REGISTRY_USER: ${{ github.actor }}
           REGISTRY_PASSWORD: ${{ secrets.GITHUB_TOKEN }}
+      # A new package on ghcr.io can be private. Make it public in its settings, and run this job again.
+      - run: hack/release public
       - run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes dist/*
         env:
           GH_TOKEN: ${{ github.token }}

@@ -3,15 +3,19 @@ on:
   push:
     branches: [main]
   pull_request:
+  # test-all.yml and release.yml run the same job with another target.
+  workflow_call:
+    inputs:
+      target: {type: string, required: true}
 permissions:
   contents: read
 concurrency:
-  group: test-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ inputs.target }}-${{ github.ref }}
   cancel-in-progress: true
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: ${{ inputs.target && 300 || 90 }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -31,9 +35,12 @@ jobs:
             ~/.cache/ringrift
             ~/.cache/ringrift-kube/bin
             ~/.cache/ringrift-kube/k8s
+            ~/.cache/ringrift-kube/versions
           key: tools-${{ runner.arch }}-${{ hashFiles('e2e/kube/**', 'hack/**') }}
           restore-keys: tools-${{ runner.arch }}-
       # Root for namespaces and mounts, with this user's tools and caches. Maven asks the system for root's home, not HOME.
-      - run: sudo env "HOME=$HOME" "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Duser.home=$HOME" .ci/run
+      - run: sudo env "HOME=$HOME" "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Duser.home=$HOME" .ci/run "$TARGET"
+        env:
+          TARGET: ${{ inputs.target || 'test' }}
       # This user saves the caches, and may not read all that root has written.
       - run: sudo chown -R "$(id -u)" ~/.cache ~/.m2
