@@ -3,7 +3,7 @@
 # On any other, push it to a registry that its nodes pull from, and write that name below: docker build -t REGISTRY/worker:0.2.0 clients/python
 # After `kubectl wait --for=condition=Ready rrc/worker --timeout=2m`, add work and watch it. Delete the pod that runs it: another one
 # continues from the last checkpoint.
-#   kubectl exec worker-0 -c worker -- ringrift work add count '{"to": 300}' --max-attempts 100
+#   kubectl exec worker-0 -c worker -- ringrift work add count '{"to": 300}'
 #   kubectl exec worker-0 -c worker -- ringrift work list
 apiVersion: ringrift.io/v1alpha1
 kind: RingRiftCluster
@@ -32,18 +32,17 @@ spec:
 
               @client.worker("count")
               def count(work):
-                  key = "checkpoints/" + work.id
-                  number = client.kv.get(key, 0)
+                  number = work.last_progress or 0
                   while number < work.config["to"]:
                       time.sleep(1)
                       number += 1
                       work.progress(number)
-                      client.kv.put(key, number)
                       if work.stopping:
-                          raise ringrift.Retry("its pod is being replaced", after=0)
+                          raise ringrift.Retry("its pod is being replaced")
                   return {"counted": number, "attempt": work.attempt}
 
-              client.run()
+              if __name__ == "__main__":
+                  client.run()
           resources:
             requests:
               cpu: 10m

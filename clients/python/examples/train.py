@@ -1,7 +1,7 @@
 """Fits a line to points, step by step, as a long training would: whoever takes over goes on from the last checkpoint.
 
 CHECKPOINTS=/data python train.py
-ringrift work add train '{"epochs": 1000}' --max-attempts 100
+ringrift work add train '{"epochs": 1000}'
 """
 
 import json
@@ -29,7 +29,7 @@ def train(work: ringrift.Work) -> dict[str, Any]:
             work.progress({"epoch": state["epoch"], "loss": state["loss"]})
             save(file, work.attempt, state)
         if work.stopping:
-            raise ringrift.Retry("its pod is being replaced", after=0)
+            raise ringrift.Retry("its pod is being replaced")
     return {**state, "attempt": work.attempt}
 
 

@@ -20,6 +20,7 @@ T = TypeVar("T")
 ROOT = Path(__file__).resolve().parents[3]
 JAR = Path(os.environ.get("RINGRIFT_AGENT_JAR", ROOT / "agent/target/ringrift-agent.jar"))
 RELEASED_JAR = os.environ.get("RINGRIFT_RELEASED_AGENT_JAR")
+LAST_RELEASED_JAR = os.environ.get("RINGRIFT_LAST_RELEASED_AGENT_JAR")
 TOKEN = "a-credential-for-tests"
 
 # Below those that Linux gives to outgoing connections, so that an agent that is started again finds its ports free.

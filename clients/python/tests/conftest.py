@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 import os
+import uuid
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -9,6 +10,7 @@ import pytest
 import ringrift
 
 from .agents import JAR, TOKEN, Cluster
+from .programs import Programs
 
 # Nothing that this machine is used for may be found by a client under test, and none may find an agent by chance.
 for name in [name for name in os.environ if name.startswith("RINGRIFT_") and not name.endswith("_JAR")]:
@@ -16,7 +18,14 @@ for name in [name for name in os.environ if name.startswith("RINGRIFT_") and not
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--long", action="store_true", help="kills for minutes: 1,000 pieces of work and 20 workers")
+    parser.addoption("--long", action="store_true", help="also minutes of kills, and PyTorch")
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
+    for item in items:
+        if "cluster" in item.fixturenames:
+            item.add_marker("agents")
 
 
 @pytest.fixture(scope="session")
@@ -41,6 +50,26 @@ def environment(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> dict[str, 
 def client(environment: dict[str, str]) -> Iterator[ringrift.Client]:
     with ringrift.Client() as made:
         yield made
+
+
+@pytest.fixture
+def current_agent(cluster: Cluster) -> None:
+    """Skips a test of newer features if RINGRIFT_AGENT_JAR names an agent without them."""
+    if not any(path.startswith("/work-types/") for path in cluster.agents[0].get("/openapi.json")["paths"]):
+        pytest.skip("this agent knows no interruptions, cordons and types")
+
+
+@pytest.fixture
+def work_type(request: pytest.FixtureRequest) -> str:
+    """A type of the test's own, so that no test does the work that another has left."""
+    return f"{request.node.originalname[5:40]}-{uuid.uuid4().hex[:6]}"
+
+
+@pytest.fixture
+def programs(tmp_path: Path, work_type: str) -> Iterator[Programs]:
+    started = Programs(tmp_path, work_type)
+    yield started
+    started.kill_all()
 
 
 @pytest.fixture

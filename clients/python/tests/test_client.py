@@ -2,21 +2,22 @@ from __future__ import annotations
 
 import asyncio
 import itertools
-import json
 import os
-import signal
-import subprocess
-import sys
+import pickle
 import threading
 import time
 from collections.abc import Callable
-from pathlib import Path
+from contextlib import closing
+from typing import Any
+from unittest import mock
 
 import pytest
 
 import ringrift
 from ringrift.changes import Event, EventReader
 from ringrift.errors import ApiError
+from ringrift.locks import AsyncLock
+from ringrift.transport import Transport
 
 from .agents import TOKEN, Cluster, free_ports, until
 
@@ -132,12 +133,40 @@ def test_keys_that_change_are_told(client: ringrift.Client) -> None:
     assert seen == [("watched/a", 1), ("watched/a", 2), ("watched/a", None), ("watched/b", 3)]
 
 
-def test_a_lock_is_renewed_as_long_as_it_is_held(client: ringrift.Client) -> None:
-    with client.lock("renewed", ttl=3) as lock:
-        time.sleep(3.5)
-        with pytest.raises(ringrift.Locked), client.lock("renewed", wait=0):
-            pass
-        first = lock.token
+class SkippingLoop(asyncio.SelectorEventLoop):
+    """An event loop whose clock can be put forward."""
+
+    skipped = 0.0
+
+    def time(self) -> float:
+        return super().time() + self.skipped
+
+
+def test_a_lock_is_renewed_as_long_as_it_is_held(client: ringrift.Client, monkeypatch: pytest.MonkeyPatch) -> None:
+    ttl = 3000
+    loop = SkippingLoop()
+    renewals: asyncio.Queue[Any] = asyncio.Queue()
+    request = Transport.request
+
+    async def noting(self: Transport, method: str, path: str, **how: Any) -> Any:
+        answer = await request(self, method, path, **how)
+        if path.endswith("/renew"):
+            renewals.put_nowait(answer)
+        return answer
+
+    async def hold() -> int:
+        async with ringrift.AsyncClient() as holder, holder.lock("renewed", ttl=ttl) as lock:
+            for _ in range(7):
+                loop.skipped += ttl / 3
+                renewed = await asyncio.wait_for(renewals.get(), 60)
+                assert (renewed["token"], renewed["expires_in_seconds"]) == (lock.token, ttl)
+            with pytest.raises(ringrift.Locked), client.lock("renewed", wait=0):
+                pass
+            return lock.token
+
+    monkeypatch.setattr(Transport, "request", noting)
+    with closing(loop):
+        first = loop.run_until_complete(hold())
     with client.lock("renewed", wait=0) as lock:
         assert lock.token > first
 
@@ -163,40 +192,30 @@ def take_away(client: ringrift.Client, name: str) -> None:
     client.request("POST", f"/locks/{name}/release", body={"owner": held["owner"], "token": held["token"]})
 
 
-def test_the_command_answers_scripts(environment: dict[str, str]) -> None:
-    def ringrift_(*arguments: str, status: int = 0) -> str:
-        command = [sys.executable, "-m", "ringrift", *arguments]
-        ended = subprocess.run(command, capture_output=True, text=True, check=False, timeout=30)
-        assert ended.returncode == status, ended
-        return ended.stdout
+def test_a_client_can_be_sent_to_another_process(client: ringrift.Client) -> None:
+    client.worker("not-picklable")(lambda work: None)
+    client.kv.put("pickled", 1)
 
-    assert "leader      n-0" in ringrift_("status")
-    assert ringrift_("leader") == "n-0\n"
-    assert json.loads(ringrift_("members", "--json"))["members"][0]["node_id"] == "n-0"
-    ringrift_("kv", "put", "cli", '{"a": 1}')
-    assert ringrift_("kv", "get", "cli") == '{"a": 1}\n'
-    ringrift_("kv", "get", "nothing", status=1)
-    ringrift_("kv", "get", status=2)
-    work = ringrift_("work", "add", "by-hand", "{}", "--heartbeat-seconds", "5").strip()
-    assert work in ringrift_("work", "list", "--status", "pending")
-    assert int(ringrift_("lock", "cli", "--", "sh", "-c", "echo $RINGRIFT_LOCK_TOKEN; exit 3", status=3)) > 0
+    with pickle.loads(pickle.dumps(client)) as copy:
+        assert copy.kv.get("pickled") == 1
 
 
-def test_a_locks_command_ends_when_its_guard_does(environment: dict[str, str], tmp_path: Path) -> None:
-    guarded = tmp_path / "pid"
-    script = f"echo $$ > {guarded}.new; mv {guarded}.new {guarded}; exec sleep 60"
-    guard = subprocess.Popen([sys.executable, "-m", "ringrift", "lock", "killed", "--", "sh", "-c", script])
-    until("the command", guarded.exists)
-    command = int(guarded.read_text())
-    assert alive(command)
+@pytest.mark.usefixtures("current_agent")
+def test_a_lock_goes_to_its_waiter_and_not_back_to_its_holder(client: ringrift.Client) -> None:
+    """The waiter's request is renewed every second here, and must keep its place each time."""
+    order: list[str] = []
 
-    guard.send_signal(signal.SIGKILL)
-    guard.wait()
-    until("the end of the command", lambda: not alive(command), 5)
+    def wait() -> None:
+        with client.lock("in-order"):
+            order.append("waiter")
 
-
-def alive(process: int) -> bool:
-    try:
-        return Path(f"/proc/{process}/stat").read_text().rpartition(")")[2].split()[0] != "Z"
-    except FileNotFoundError:
-        return False
+    waiter = threading.Thread(target=wait)
+    counting = mock.patch.object(AsyncLock, "_try", autospec=True, side_effect=AsyncLock._try)
+    with mock.patch("ringrift.locks._LONGEST_WAIT", 1), counting as asked:
+        with client.lock("in-order"):
+            waiter.start()
+            until("the waiter's second request", lambda: asked.call_count >= 3)
+        with client.lock("in-order"):
+            order.append("holder")
+        waiter.join(60)
+    assert order == ["waiter", "holder"]

@@ -105,6 +105,7 @@ class Crew:
         return subprocess.Popen(self._command, env={**os.environ, **told})
 
 
+@pytest.mark.agents
 def test_each_piece_is_completed_once_whoever_dies(tmp_path: Path, request: pytest.FixtureRequest) -> None:
     long = request.config.getoption("--long")
     pieces, workers, kill_every = (1000, 20, 3.0) if long else (150, 4, 2.0)
@@ -146,6 +147,7 @@ def test_each_piece_is_completed_once_whoever_dies(tmp_path: Path, request: pyte
                     max_attempts=100,
                     timeout_seconds=20,
                     heartbeat_seconds=3,
+                    retry_seconds=0,
                 )
                 for _ in range(pieces)
             ]

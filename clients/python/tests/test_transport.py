@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import json
+import ssl
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
+import aiohttp
 import pytest
 
 import ringrift
+from ringrift.transport import _unreachable
 
 
 @contextmanager
@@ -24,6 +27,8 @@ def answering(*answers: tuple[int, dict[str, Any]]) -> Iterator[tuple[str, list[
             self.rfile.read(int(self.headers["Content-Length"]))
             keys.append(self.headers["Idempotency-Key"])
             status, document = left.pop(0)
+            if not status:
+                return
             body = json.dumps(document).encode()
             self.send_response(status)
             self.send_header("Content-Length", str(len(body)))
@@ -47,6 +52,7 @@ def refusal(status: int, code: str) -> tuple[int, dict[str, Any]]:
 
 
 FULL = refusal(507, "LIMIT_EXCEEDED")
+HANGS_UP: tuple[int, dict[str, Any]] = (0, {})
 WRITTEN = (200, {"key": "a", "version": 3})
 
 
@@ -60,3 +66,33 @@ def test_what_goes_without_a_key_is_not_repeated_where_it_may_have_taken_effect(
             with pytest.raises(ringrift.OutcomeUnknown):
                 client.kv.put("a", 1)
         assert len(keys) == 5
+
+
+def test_the_http_library_does_not_repeat_it_either() -> None:
+    with answering(FULL, HANGS_UP, WRITTEN) as (url, keys), ringrift.Client(url, token="t") as client:
+        with pytest.raises(ringrift.AgentUnreachable):
+            client.kv.put("a", 1)
+        assert len(keys) == 2
+
+
+def test_a_call_without_a_timeout_outlasts_the_errors_of_a_proxy() -> None:
+    with answering((502, {}), WRITTEN) as (url, _), ringrift.Client(url, token="t") as client:
+        assert client.request("PUT", "/kv/a", body={"value": 1}, timeout=None)["version"] == 3
+
+
+def test_a_failed_tls_handshake_is_named_as_such() -> None:
+    with (
+        answering() as (url, _),
+        ringrift.Client(url.replace("http:", "https:")) as client,
+        pytest.raises(ringrift.AgentUnreachable, match=r"TLS with https://.* failed"),
+    ):
+        client.request("GET", "/status", timeout=1)
+
+
+def test_an_untrusted_certificate_is_named_as_such() -> None:
+    cause = ssl.SSLCertVerificationError(1, "certificate verify failed")
+    cause.verify_message = "self-signed certificate"
+    error = aiohttp.ClientOSError(1, "")
+    error.__cause__ = cause
+
+    assert "is not trusted (self-signed certificate)" in str(_unreachable("https://agent", error))

@@ -10,8 +10,6 @@ import sys
 import textwrap
 import threading
 import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -19,30 +17,8 @@ import pytest
 
 import ringrift
 
-from .agents import RELEASED_JAR, ROOT, TOKEN, Cluster, until
-
-Submit = Callable[..., ringrift.WorkItem]
-
-
-@contextmanager
-def working(client: ringrift.Client, **options: Any) -> Iterator[None]:
-    """A worker beside the test. Signals are for the main thread alone, so it is stopped through its loop."""
-    loop = client._portal
-    make = options.pop("made", None) or (lambda it: _made(client, it, options))
-    worker = loop.call(make)
-    thread = threading.Thread(target=lambda: loop.call(lambda _: worker.run()))
-    thread.start()
-    try:
-        yield
-    finally:
-        loop.soon(worker.stop)
-        thread.join(60)
-        assert not thread.is_alive()
-
-
-async def _made(client: ringrift.Client, inside: ringrift.AsyncClient, options: Any) -> Any:
-    inside._functions.update(client._functions)
-    return await inside.make_worker(options.get("at_once", 1), options.get("grace", 5.0))
+from .agents import ROOT, until
+from .programs import Programs, make_worker, working
 
 
 def test_a_result_is_completed_and_an_exception_fails_with_its_text(client: ringrift.Client) -> None:
@@ -58,16 +34,17 @@ def test_a_result_is_completed_and_an_exception_fails_with_its_text(client: ring
         failed = client.work.wait(bad.work_id, 60)
     assert failed.status == "failed"
     assert failed.error.startswith("ZeroDivisionError: division by zero\n")
-    assert "in divide" in failed.error and "running.py" not in failed.error
+    assert "in divide" in failed.error and "inline.py" not in failed.error
 
 
 @pytest.mark.parametrize(
     ("result", "error"),
     [
-        (float("nan"), "is not JSON.*nan"),
-        ({1, 2}, "a set cannot be written as JSON.*{1, 2}"),
+        ({"loss": 0.25, "model": object()}, r"object cannot be written as JSON \(at \['model'\]\).*0.25"),
+        ({"k" * 2000: 1}, "The result was not taken"),
         ("x" * 1_100_000, "store it"),
     ],
+    ids=["no-json", "refused", "large"],
 )
 def test_a_result_that_cannot_be_stored_is_said_to_be_so(client: ringrift.Client, result: object, error: str) -> None:
     calls = []
@@ -78,7 +55,7 @@ def test_a_result_that_cannot_be_stored_is_said_to_be_so(client: ringrift.Client
         return result
 
     with working(client):
-        ended = client.work.wait(client.work.submit("unfit", max_attempts=1).work_id, 60)
+        ended = client.work.wait(client.work.submit("unfit").work_id, 60)
 
     assert ended.status == "failed"
     assert re.search(error, ended.error)
@@ -97,7 +74,7 @@ def test_coroutines_work_too(client: ringrift.Client) -> None:
 
 @pytest.mark.parametrize("earlier", [False, True], ids=["this-version", "an-earlier-one"])
 def test_the_next_work_comes_with_the_last_result_where_agents_know_that(
-    client: ringrift.Client, leases: None, earlier: bool
+    client: ringrift.Client, earlier: bool
 ) -> None:
     asked: list[str] = []
 
@@ -106,7 +83,7 @@ def test_the_next_work_comes_with_the_last_result_where_agents_know_that(
         return work.id
 
     async def made(inside: ringrift.AsyncClient) -> Any:
-        worker = await _made(client, inside, {})
+        worker = await make_worker(client, inside)
         request = worker._request
 
         async def noted(method: str, path: str, *, body: Any = None, **options: Any) -> Any:
@@ -125,7 +102,7 @@ def test_the_next_work_comes_with_the_last_result_where_agents_know_that(
     assert asked.count("complete") == (11 if earlier else 10)
 
 
-def test_what_was_claimed_ahead_is_free_again_where_work_takes_longer(client: ringrift.Client, leases: None) -> None:
+def test_what_was_claimed_ahead_is_free_again_where_work_takes_longer(client: ringrift.Client) -> None:
     slow = threading.Event()
 
     @client.worker("uneven")
@@ -173,19 +150,13 @@ def test_an_attempt_that_is_over_is_interrupted(client: ringrift.Client) -> None
         return work.attempt
 
     with working(client, at_once=2):
-        item = client.work.submit("stolen", heartbeat_seconds=2)
+        item = client.work.submit("stolen", heartbeat_seconds=4, retry_seconds=0)
         assert client.work.wait(item.work_id, 60).result == 2
         until("the interruption", lambda: why, 20)
     assert why[0]
 
 
-@pytest.fixture
-def leases(cluster: Cluster) -> None:
-    if "/work/{id}/heartbeat" not in cluster.agents[0].get("/openapi.json")["paths"]:
-        pytest.skip("these agents take no heartbeats of work")
-
-
-def test_work_that_is_cancelled_ends_and_stays_so(client: ringrift.Client, leases: None) -> None:
+def test_work_that_is_cancelled_ends_and_stays_so(client: ringrift.Client) -> None:
     @client.worker("endless")
     def endless(work: ringrift.Work) -> None:
         work.progress({"epoch": 7})
@@ -193,14 +164,14 @@ def test_work_that_is_cancelled_ends_and_stays_so(client: ringrift.Client, lease
             time.sleep(0.01)
 
     with working(client):
-        item = client.work.submit("endless", heartbeat_seconds=2)
+        item = client.work.submit("endless")
         until("its progress", lambda: client.work.get(item.work_id).progress == {"epoch": 7})
         client.work.cancel(item.work_id)
         assert client.work.wait(item.work_id, 60).status == "cancelled"
 
 
-def test_work_of_a_worker_that_died_goes_to_another_soon(client: ringrift.Client, leases: None) -> None:
-    item = client.work.submit("orphan", heartbeat_seconds=1)
+def test_work_of_a_worker_that_died_goes_to_another_soon(client: ringrift.Client) -> None:
+    item = client.work.submit("orphan", heartbeat_seconds=1, retry_seconds=0)
     client.request("POST", "/work/claim", body={"node_id": client.node_id(), "work_types": ["orphan"]})
 
     @client.worker("orphan")
@@ -212,28 +183,31 @@ def test_work_of_a_worker_that_died_goes_to_another_soon(client: ringrift.Client
 
 
 def test_a_frozen_worker_of_the_same_node_completes_nothing_when_it_wakes(
-    client: ringrift.Client, leases: None, tmp_path: Path
+    client: ringrift.Client, programs: Programs, work_type: str
 ) -> None:
-    process = subprocess.Popen([sys.executable, "-c", WORKER, "20"], stderr=subprocess.PIPE)
-    item = client.work.submit("slow", {"began": str(tmp_path / "began"), "saves": True}, heartbeat_seconds=2)
-    until("the first attempt", (tmp_path / "began").exists)
-    process.send_signal(signal.SIGSTOP)
-
-    @client.worker("slow")
-    def slow(work: ringrift.Work) -> int:
-        return work.attempt
+    frozen = programs.worker("""
+        def job(work):
+            mark("began")
+            while not work.stopping:
+                time.sleep(0.01)
+            return "stale"
+    """)
+    item = client.work.submit(work_type, heartbeat_seconds=4, retry_seconds=0)
+    programs.marked("began")
+    frozen.send_signal(signal.SIGSTOP)
+    client.worker(work_type)(lambda work: "fresh")
 
     with working(client):
-        assert client.work.wait(item.work_id, 60).result == 2
+        assert client.work.wait(item.work_id, 60).result == "fresh"
 
-    process.send_signal(signal.SIGTERM)  # Lets it return its own result as soon as it wakes.
-    process.send_signal(signal.SIGCONT)
-    _, said = process.communicate(timeout=60)
-    assert b"is over" in said
-    assert client.work.get(item.work_id).result == 2
+    frozen.terminate()  # This lets it return its own result as soon as it wakes.
+    frozen.send_signal(signal.SIGCONT)
+    assert frozen.wait(60) == 0
+    assert "is over" in frozen.output()
+    assert client.work.get(item.work_id).result == "fresh"
 
 
-def test_work_waits_for_what_it_depends_on(client: ringrift.Client, leases: None) -> None:
+def test_work_waits_for_what_it_depends_on(client: ringrift.Client) -> None:
     done = []
 
     @client.worker("step")
@@ -251,52 +225,6 @@ def test_work_waits_for_what_it_depends_on(client: ringrift.Client, leases: None
     assert done == ["first", "second"]
     for name in done:
         client.work.delete(name)
-
-
-WORKER = """
-import logging, pathlib, sys, time, ringrift
-logging.basicConfig(level=logging.INFO)
-client = ringrift.Client()
-
-@client.worker("slow")
-def slow(work):
-    pathlib.Path(work.config["began"]).write_text(str(work.attempt))
-    while not work.stopping:
-        time.sleep(0.01)
-    if work.config["saves"]:
-        return "saved"
-    time.sleep(60)
-
-client.run(grace=float(sys.argv[1]))
-"""
-
-
-@pytest.mark.parametrize("saves", [True, False])
-def test_sigterm_lets_work_end_and_gives_the_rest_back(client: ringrift.Client, tmp_path: Path, saves: bool) -> None:
-    began = tmp_path / "began"
-    process = subprocess.Popen([sys.executable, "-c", WORKER, "20" if saves else "0.5"])
-    item = client.work.submit("slow", {"began": str(began), "saves": saves}, retry_seconds=3600)
-    until("the work's beginning", began.exists)
-
-    process.send_signal(signal.SIGTERM)
-
-    assert process.wait(60) == 0
-    after = client.work.get(item.work_id)
-    assert (after.status, after.result) == (("completed", "saved") if saves else ("pending", None))
-    if not saves:
-        assert after.error == "its worker was ended"
-        client.request("POST", "/work/claim", body={"node_id": "n-0", "work_types": ["slow"]})
-
-
-def test_a_worker_that_waits_ends_at_once(client: ringrift.Client) -> None:
-    process = subprocess.Popen([sys.executable, "-c", WORKER, "20"], stderr=subprocess.PIPE)
-    assert process.stderr is not None
-    assert any(b"Waits for work" in line for line in process.stderr)
-    began = time.monotonic()
-    process.send_signal(signal.SIGTERM)
-
-    assert process.wait(60) == 0
-    assert time.monotonic() - began < 3
 
 
 def test_work_may_keep_the_interpreter_for_itself(client: ringrift.Client) -> None:
@@ -346,7 +274,7 @@ def test_an_example_goes_on_where_a_killed_worker_was(
     monkeypatch.setenv("CHECKPOINTS", str(tmp_path))
     example = [sys.executable, str(here.parent / "examples/train.py")]
     first = subprocess.Popen(example)
-    item = client.work.submit("train", {"epochs": 60}, timeout_seconds=5, heartbeat_seconds=3)
+    item = client.work.submit("train", {"epochs": 60}, heartbeat_seconds=4, retry_seconds=0)
     checkpoint = tmp_path / f"{item.work_id}.json"
     until("a checkpoint", checkpoint.exists)
     first.kill()
@@ -389,29 +317,3 @@ def test_what_people_copy_works(
     finally:
         process.terminate()
         assert process.wait(60) == 0
-
-
-@pytest.mark.skipif(RELEASED_JAR is None, reason="RINGRIFT_RELEASED_AGENT_JAR names none: hack/released agent")
-@pytest.mark.parametrize("size", [1, 2], ids=["alone", "beside-one-of-this"])
-def test_agents_of_the_first_version_do_what_they_can(
-    tmp_path: Path, caplog: pytest.LogCaptureFixture, size: int
-) -> None:
-    assert RELEASED_JAR is not None
-    with (
-        Cluster(tmp_path, size, [Path(RELEASED_JAR)]).running() as old,
-        ringrift.Client(old.agents[0].url, token=TOKEN) as client,
-    ):
-
-        @client.worker("old")
-        def again(work: ringrift.Work) -> int:
-            if work.attempt == 1:
-                raise ringrift.Retry(after=1)
-            return work.attempt
-
-        with working(client), client.lock("old", ttl=20):
-            items = [client.work.submit("old", heartbeat_seconds=1, retry_seconds=1) for _ in range(2)]
-            assert [client.work.wait(item.work_id, 60).result for item in items] == [2, 2]
-
-        with pytest.raises((ringrift.InvalidRequest, ringrift.UpgradePending)):
-            client.work.submit("old", depends_on=[items[0].work_id])
-    assert len([record for record in caplog.records if "takes no heartbeats" in record.message]) <= 1

@@ -38,9 +38,10 @@ from .errors import (
     UpgradePending,
     UriTooLong,
     VersionConflict,
+    WorkerStuck,
     WrongState,
 )
-from .model import KeyValue, Leader, Member, WorkItem
+from .model import KeyValue, Leader, Member, WorkItem, WorkType
 from .work import new_work
 from .worker import Work
 
@@ -84,6 +85,8 @@ __all__ = [
     "VersionConflict",
     "Work",
     "WorkItem",
+    "WorkType",
+    "WorkerStuck",
     "WrongState",
     "new_work",
 ]

@@ -2,13 +2,8 @@
 
 from __future__ import annotations
 
-import asyncio
-import os
-import signal
 import ssl
-import threading
-from collections.abc import AsyncIterator, Callable, Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import AsyncIterator, Callable, Mapping
 from typing import Any, TypeVar
 
 from . import changes
@@ -17,9 +12,14 @@ from .leadership import Lead
 from .locks import AsyncLock
 from .model import KeyValue, Leader, Member, read
 from .settings import Settings, host_name
-from .transport import Transport, path_of_key
-from .work import AsyncWork
+from .signals import on_signals
+from .transport import Transport, path_of_key, segment
+from .work import AsyncWork, newer_route
 from .worker import Work, Worker
+from .worker.execution import Handler
+from .worker.inline import InlineHandler
+from .worker.isolated import IsolatedHandler
+from .worker.startup import log_by_default, refuse_in_child
 
 F = TypeVar("F", bound=Callable[[Work], Any])
 
@@ -103,12 +103,16 @@ class AsyncClient:
         """
         self.transport = Transport(Settings.of(url, token, node_id), tls)
         self.epoch = self.transport.settings.epoch
-        self._functions: dict[str, Callable[[Work], Any]] = {}
+        self._functions: dict[str, Handler] = {}
         self._bind()
 
     def _bind(self) -> None:
         self.kv = AsyncKeys(self.request)
         self.work = AsyncWork(self.request)
+
+    def __getstate__(self) -> dict[str, Any]:
+        """A copy for another process does not take the workers' functions along."""
+        return {**vars(self), "_functions": {}}
 
     async def __aenter__(self) -> AsyncClient:
         return self
@@ -196,53 +200,71 @@ class AsyncClient:
         """
         await Lead(self.transport, self.with_epoch, on_start, on_stop, grace).run()
 
-    def worker(self, work_type: str) -> Callable[[F], F]:
-        """Makes a function the one that does work of this type, once `run` is called. Functions that are no coroutines run in threads."""
+    async def cordon(
+        self, node_id: str, *, reason: str | None = None, ttl: int | None = None, if_idle: bool = False
+    ) -> dict[str, Any]:
+        """Gives a node no more work, and returns what it still holds.
 
-        def register(function: F) -> F:
-            self._functions[work_type] = function
-            return function
+        :param ttl: seconds after which the cordon ends by itself; None: when the node leaves, or with `uncordon`
+        :param if_idle: raise `WrongState` and change nothing if the node holds work
+        """
+        body = {"reason": reason, "ttl_seconds": ttl, "if_idle": if_idle}
+        return await self._change_cordon("POST", node_id, body={k: v for k, v in body.items() if v is not None})
 
-        return register
+    async def uncordon(self, node_id: str) -> dict[str, Any]:
+        """Ends all cordons of a node."""
+        return await self._change_cordon("DELETE", node_id)
 
-    async def run(self, *, at_once: int = 1, grace: float = GRACE_SECONDS) -> None:
+    async def _change_cordon(self, method: str, node_id: str, body: Any = None) -> dict[str, Any]:
+        change = self.request(method, f"/members/{segment(node_id)}/cordon", body=body)
+        node: dict[str, Any] = await newer_route(change, "cordon a node")
+        return node
+
+    def worker(self, work_type: str, *, isolate: bool = False) -> Callable[[F], F]:
+        """Makes a function do the work of this type, once `run` is called. A plain function runs in a thread.
+
+        :param isolate: run each item in the main thread of a new process, which is killed when it has to stop
+        """
+        return registering(self._functions, work_type, isolate)
+
+    async def run(
+        self,
+        *,
+        at_once: int = 1,
+        grace: float = GRACE_SECONDS,
+        max_items: int | None = None,
+        max_idle: float | None = None,
+    ) -> None:
         """Does work until SIGTERM or SIGINT comes, or this is cancelled.
 
-        :param at_once: how many pieces at a time
-        :param grace: seconds that work under way may take to end then; what is left is given back
+        :param at_once: how many items at a time
+        :param grace: seconds that running work has to end then, and also after a cancellation or a timeout
+        :param max_items: return after so many attempts
+        :param max_idle: return after so many seconds without work
+        :raises WorkerStuck: a function hangs, and only the end of this process frees what it holds
         """
-        worker = await self.make_worker(at_once, grace)
-        loop = asyncio.get_running_loop()
-        with on_signals(lambda: loop.call_soon_threadsafe(worker.stop)):
+        log_by_default()
+        worker = await self.make_worker(at_once, grace, max_items, max_idle)
+        with on_signals(worker.handle_signal):
             await worker.run()
 
-    async def make_worker(self, at_once: int, grace: float) -> Worker:
-        """Without signals, for whoever has a life cycle of his own: `run()` it, and `stop()` it."""
+    async def make_worker(
+        self, at_once: int, grace: float, max_items: int | None = None, max_idle: float | None = None
+    ) -> Worker:
+        """A worker without signal handlers, for programs with their own life cycle: `run()` it, and `stop()` it."""
+        refuse_in_child()
         if not self._functions:
             raise ValueError('no function does any work yet; make one with @client.worker("TYPE")')
-        # Attempts are fenced by their numbers, not by an epoch.
-        return Worker(self.transport.request, await self.node_id(), self._functions, at_once, grace)
+        return Worker(self.transport, await self.node_id(), dict(self._functions), at_once, grace, max_items, max_idle)
 
 
-@contextmanager
-def on_signals(end: Callable[[], object]) -> Iterator[None]:
-    """SIGTERM and SIGINT call `end` as long as this lasts; only the main thread can see to that, elsewhere nothing changes."""
-    if threading.current_thread() is not threading.main_thread():
-        yield
-        return
-    here = os.getpid()
+def registering(handlers: dict[str, Handler], work_type: str, isolate: bool) -> Callable[[F], F]:
+    """The decorator that adds a function to `handlers`."""
+    if not isinstance(work_type, str):
+        raise TypeError(f'work_type={work_type!r}: allowed is a text, as in @client.worker("train")')
 
-    def handle(number: int, frame: object) -> None:
-        if os.getpid() == here:
-            end()
-        else:
-            # A process that user code has forked inherits this, and is to end as any other does.
-            signal.signal(number, signal.SIG_DFL)
-            signal.raise_signal(number)
+    def register(function: F) -> F:
+        handlers[work_type] = IsolatedHandler(function) if isolate else InlineHandler(function)
+        return function
 
-    before = {number: signal.signal(number, handle) for number in (signal.SIGTERM, signal.SIGINT)}
-    try:
-        yield
-    finally:
-        for number, handler in before.items():
-            signal.signal(number, handler)
+    return register

@@ -5,17 +5,21 @@ from __future__ import annotations
 import asyncio
 import ssl
 from collections.abc import AsyncIterator, Callable, Iterator, Mapping, Sequence
+from functools import partial
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from .aio import GRACE_SECONDS, AsyncClient, on_signals
+from .aio import GRACE_SECONDS, AsyncClient, registering
 from .errors import Interrupted
-from .model import KeyValue, Leader, Member, WorkItem
+from .model import KeyValue, Leader, Member, WorkItem, WorkType
 from .portal import Portal
 from .running import Interruptible
 from .settings import Settings
+from .signals import on_signals
 from .work import WorkOptions
 from .worker import Work, Worker
+from .worker.execution import Handler
+from .worker.startup import log_by_default
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -27,8 +31,12 @@ _Portal = Portal[AsyncClient]
 _Choose = Callable[[AsyncClient], AsyncClient]
 
 
+def _itself(client: AsyncClient) -> AsyncClient:
+    return client
+
+
 class Client:
-    """A cluster, by way of its agents. Any thread may use it, and a process that is forked."""
+    """A cluster, by way of its agents. Any thread may use it, and so may a forked or spawned process."""
 
     def __init__(
         self,
@@ -43,14 +51,18 @@ class Client:
         :raises ConfigurationError: an argument or a variable cannot be used
         """
         Settings.of(url, token, node_id)
-        self._functions: dict[str, Callable[[Work], Any]] = {}
-        self._reach(Portal(lambda: AsyncClient(url, token=token, node_id=node_id, tls=tls), AsyncClient.close))
+        self._functions: dict[str, Handler] = {}
+        self._reach(Portal(partial(AsyncClient, url, token=token, node_id=node_id, tls=tls), AsyncClient.close))
 
-    def _reach(self, portal: _Portal, choose: _Choose = lambda client: client) -> None:
+    def _reach(self, portal: _Portal, choose: _Choose = _itself) -> None:
         self._portal = portal
         self._choose = choose
         self.kv = Keys(portal, choose)
         self.work = WorkQueue(portal, choose)
+
+    def __getstate__(self) -> dict[str, Any]:
+        """A copy for another process does not take the workers' functions along."""
+        return {**vars(self), "_functions": {}}
 
     def __enter__(self) -> Client:
         return self
@@ -80,7 +92,7 @@ class Client:
         """The same client for whoever acts for the cluster: its requests are refused (`StaleEpoch`) once another leads."""
         fenced = Client.__new__(Client)
         fenced._functions = {}
-        fenced._reach(self._portal, lambda client: client.with_epoch(epoch))
+        fenced._reach(self._portal, partial(AsyncClient.with_epoch, epoch=epoch))
         return fenced
 
     def node_id(self) -> str:
@@ -130,31 +142,43 @@ class Client:
                 leading.result()
 
         leading = self._portal.call(begin)
-        with on_signals(lambda: self._portal.soon(leading.cancel)):
+        with on_signals(lambda _: self._portal.soon(leading.cancel)):
             self._portal.call(ended)
 
-    def worker(self, work_type: str) -> Callable[[F], F]:
-        """Makes a function the one that does work of this type, in a thread, once `run` is called."""
+    def cordon(
+        self, node_id: str, *, reason: str | None = None, ttl: int | None = None, if_idle: bool = False
+    ) -> dict[str, Any]:
+        """Gives a node no more work; see `AsyncClient.cordon`."""
+        return self._portal.call(lambda it: self._choose(it).cordon(node_id, reason=reason, ttl=ttl, if_idle=if_idle))
 
-        def register(function: F) -> F:
-            self._functions[work_type] = function
-            return function
+    def uncordon(self, node_id: str) -> dict[str, Any]:
+        """Ends all cordons of a node."""
+        return self._portal.call(lambda it: self._choose(it).uncordon(node_id))
 
-        return register
+    def worker(self, work_type: str, *, isolate: bool = False) -> Callable[[F], F]:
+        """Makes a function do the work of this type, in a thread, once `run` is called.
 
-    def run(self, *, at_once: int = 1, grace: float = GRACE_SECONDS) -> None:
-        """Does work until SIGTERM or SIGINT comes.
-
-        :param at_once: how many pieces at a time
-        :param grace: seconds that work under way may take to end then; what is left is given back
+        :param isolate: run each item in the main thread of a new process, which is killed when it has to stop
         """
+        return registering(self._functions, work_type, isolate)
+
+    def run(
+        self,
+        *,
+        at_once: int = 1,
+        grace: float = GRACE_SECONDS,
+        max_items: int | None = None,
+        max_idle: float | None = None,
+    ) -> None:
+        """Does work until SIGTERM or SIGINT comes; see `AsyncClient.run`."""
 
         async def make(client: AsyncClient) -> Worker:
             client._functions.update(self._functions)
-            return await client.make_worker(at_once, grace)
+            return await client.make_worker(at_once, grace, max_items, max_idle)
 
+        log_by_default()
         worker = self._portal.call(make)
-        with on_signals(lambda: self._portal.soon(worker.stop)):
+        with on_signals(worker.handle_signal):
             self._portal.call(lambda it: worker.run())
 
 
@@ -216,6 +240,21 @@ class WorkQueue:
 
     def delete(self, work_id: str) -> None:
         self._portal.call(lambda it: self._choose(it).work.delete(work_id))
+
+    def retry(self, work_id: str) -> Sequence[str]:
+        return self._portal.call(lambda it: self._choose(it).work.retry(work_id))
+
+    def types(self) -> Sequence[WorkType]:
+        return self._portal.call(lambda it: it.work.types())
+
+    def limit(self, work_type: str, limit: int | None) -> WorkType:
+        return self._portal.call(lambda it: self._choose(it).work.limit(work_type, limit))
+
+    def pause(self, work_type: str) -> WorkType:
+        return self._portal.call(lambda it: self._choose(it).work.pause(work_type))
+
+    def resume(self, work_type: str) -> WorkType:
+        return self._portal.call(lambda it: self._choose(it).work.resume(work_type))
 
 
 class Lock:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from datetime import timedelta
 from typing import Any, ClassVar
 
 
@@ -22,13 +23,17 @@ class LockLost(RingRiftError):
     """A lock ran out or went to somebody else while it guarded something."""
 
 
-class Retry(RingRiftError):
-    """Raised by a worker's function: give the work back, to be tried again.
+class WorkerStuck(RingRiftError):
+    """Raised by `run` if a function does not end after it was interrupted. Let the process exit, so that it restarts."""
 
-    :param after: seconds until it may be claimed again; None: as the piece of work says itself.
+
+class Retry(RingRiftError):
+    """Raised by a worker's function: give the work back, to be tried again. While `work.stopping`, that costs no attempt.
+
+    :param after: seconds until it may be claimed again; None: as the work item's `retry_seconds` say
     """
 
-    def __init__(self, message: str = "given back by its worker", after: float | None = None) -> None:
+    def __init__(self, message: str = "given back by its worker", after: float | timedelta | None = None) -> None:
         super().__init__(message)
         self.after = after
 

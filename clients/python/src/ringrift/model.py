@@ -69,6 +69,10 @@ class WorkItem:
     :ivar claimed_by: the node that holds it, or held it last
     :ivar result: of what is completed
     :ivar error: the last one, of everything else
+    :ivar interruptions: how often it was given back because its worker shut down; these are no attempts
+    :ivar pending_reason: why it is pending: dependencies, retry_pause, not_before, paused, limit, busy or no_worker
+    :ivar pending_message: the same for people
+    :ivar inputs: the ids that it was submitted to depend on
     """
 
     work_id: str
@@ -88,6 +92,10 @@ class WorkItem:
     times_out_at: str | None = None
     result: Any = None
     error: Any = None
+    interruptions: int = 0
+    pending_reason: str | None = None
+    pending_message: str | None = None
+    inputs: list[str] | None = None
 
     @property
     def last_attempt(self) -> int:
@@ -97,3 +105,25 @@ class WorkItem:
     @property
     def is_over(self) -> bool:
         return self.status in ("completed", "failed", "cancelled")
+
+
+@dataclass(frozen=True)
+class WorkType:
+    """The work items of one type, counted.
+
+    :ivar claimable: pending items that wait for no time and no other work
+    :ivar oldest_seconds: the longest that one of these has been pending
+    :ivar limit: how many items may be held at once in the cluster; None: any number
+    """
+
+    work_type: str
+    pending: int = 0
+    claimable: int = 0
+    claimed: int = 0
+    running: int = 0
+    completed: int = 0
+    failed: int = 0
+    cancelled: int = 0
+    oldest_seconds: float = 0
+    limit: int | None = None
+    paused: bool = False

@@ -47,6 +47,9 @@ class Portal(Generic[C]):
         self._inside: C | None = None
         _portals.add(self)
 
+    def __reduce__(self) -> tuple[Any, ...]:
+        return Portal, (self._make, self._close)
+
     def call(self, work: Callable[[C], Coroutine[Any, Any, T]]) -> T:
         """Runs it on the loop, and waits for what comes of it. An exception here, such as KeyboardInterrupt, cancels it."""
         loop, inside = self._started()

@@ -6,10 +6,12 @@ import asyncio
 import contextvars
 import ctypes
 import inspect
+import sys
 import threading
-from collections.abc import Callable, Coroutine
+import time
+from collections.abc import Callable
 from contextlib import suppress
-from types import TracebackType
+from types import FrameType, TracebackType
 from typing import Any
 
 from .errors import Interrupted
@@ -34,9 +36,9 @@ class Interruptible:
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
         with self._mutex:
-            if self._thread is not None and self.interrupted:
-                _raise_in(self._thread, None)  # It may have come too late to be raised inside.
-            self._thread = None
+            thread, self._thread = self._thread, None
+        if thread is not None and self.interrupted:
+            _discard_pending_exception()  # It may have come too late to be raised inside.
 
     def interrupt(self) -> None:
         with self._mutex:
@@ -45,18 +47,30 @@ class Interruptible:
                 _raise_in(self._thread, Interrupted)
 
 
-async def _contained(work: Coroutine[Any, Any, Any]) -> Any:
+async def _contained(function: Callable[..., Any], arguments: tuple[Any, ...]) -> Any:
     """An exit that is raised in a task would end the event loop."""
     try:
-        return await work
+        return await function(*arguments)
     except (SystemExit, KeyboardInterrupt) as leaving:
         raise RuntimeError(f"the function raised {leaving!r}") from leaving
 
 
-def _raise_in(thread: int, kind: type[BaseException] | None) -> None:
-    ctypes.pythonapi.PyThreadState_SetAsyncExc(
-        ctypes.c_ulong(thread), ctypes.py_object(kind) if kind is not None else None
-    )
+def _raise_in(thread: int, kind: type[BaseException]) -> None:
+    ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread), ctypes.py_object(kind))
+
+
+class _Discarded(BaseException):
+    """Takes the place of a pending exception."""
+
+
+def _discard_pending_exception() -> None:
+    """Replaces it and catches the replacement. Clearing it with NULL makes Python 3.11 hang under a profiler."""
+    try:
+        _raise_in(threading.get_ident(), _Discarded)
+        while True:
+            time.sleep(0)
+    except _Discarded:
+        pass
 
 
 class Running:
@@ -69,27 +83,41 @@ class Running:
         self._loop = asyncio.get_running_loop()
         self._inside = Interruptible()
         self._task: asyncio.Task[Any] | None = None
+        self._thread: threading.Thread | None = None
+        self._interrupted = False
         self.result: asyncio.Future[Any]
         if inspect.iscoroutinefunction(function):
-            self._task = self._loop.create_task(_contained(function(*arguments)))
+            self._task = self._loop.create_task(_contained(function, arguments))
             self.result = self._task
         else:
             self.result = self._loop.create_future()
             context = contextvars.copy_context()
-            threading.Thread(target=context.run, args=(self._run, function, arguments), name=name, daemon=True).start()
+            self._thread = threading.Thread(
+                target=context.run, args=(self._run, function, arguments), name=name, daemon=True
+            )
+            self._thread.start()
 
     def interrupt(self) -> None:
         """Ends it as soon as its Python code runs."""
         if self._task is not None:
             self._task.cancel()
         else:
+            self._interrupted = True
             self._inside.interrupt()
+
+    def frame(self) -> FrameType | None:
+        """Where its thread is at the moment. None for a coroutine, and after its end."""
+        if self._thread is None or self._thread.ident is None or self.result.done():
+            return None
+        return sys._current_frames().get(self._thread.ident)
 
     def _run(self, function: Callable[..., Any], arguments: tuple[Any, ...]) -> None:
         value: Any = None
         error: BaseException | None = None
         try:
             with self._inside:
+                if self._interrupted:
+                    raise Interrupted
                 value = function(*arguments)
         except BaseException as raised:  # noqa: BLE001 (the loop is told of everything)
             error = raised

@@ -9,9 +9,10 @@ import logging
 import math
 import os
 import random
+import socket
 import ssl
 import uuid
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any
 from urllib.parse import quote, urlencode
 
@@ -31,6 +32,7 @@ from .errors import (
     Unauthorized,
 )
 from .settings import Settings
+from .values import encode
 
 log = logging.getLogger("ringrift")
 
@@ -50,23 +52,6 @@ def warn_once(message: str) -> None:
     log.warning(message)
 
 
-def encode(value: Any) -> bytes:
-    """Any value as JSON. Arrays and numbers of NumPy, PyTorch and their like are written as plain ones.
-
-    :raises ValueError: it cannot be written as JSON, and why
-    """
-    try:
-        return json.dumps(value, allow_nan=False, separators=(",", ":"), default=_plain).encode()
-    except (TypeError, ValueError, RecursionError) as error:
-        raise ValueError(str(error)) from None
-
-
-def _plain(value: Any) -> Any:
-    if callable(getattr(value, "tolist", None)):
-        return value.tolist()
-    raise TypeError(f"a {type(value).__name__} cannot be written as JSON")
-
-
 def segment(text: str) -> str:
     """A name as part of a path."""
     return quote(text, safe="")
@@ -84,6 +69,10 @@ class Transport:
         self.tls = tls
         self._session: aiohttp.ClientSession | None = None
         self._preferred = 0
+        self.parse_float: Callable[[str], float] = float
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return Transport, (self.settings, self.tls)
 
     async def close(self) -> None:
         if self._session is not None:
@@ -182,6 +171,8 @@ class Transport:
             self._session = aiohttp.ClientSession(
                 connector=connector, cookie_jar=aiohttp.DummyCookieJar(), headers={"Content-Type": "application/json"}
             )
+            # aiohttp would repeat PUT and DELETE by itself, even those that have no Idempotency-Key.
+            self._session._retry_connection = False
         return self._session
 
     async def _attempt(
@@ -199,7 +190,7 @@ class Transport:
         except (aiohttp.ClientError, asyncio.TimeoutError, OSError) as error:
             raise _unreachable(url, error) from error
         try:
-            document = json.loads(content)
+            document = json.loads(content, parse_float=self.parse_float)
         except ValueError:
             document = None
         if response.status >= 400 or document is None:
@@ -210,7 +201,8 @@ class Transport:
         """Whether somebody may do something about it while this process runs."""
         if isinstance(error, Unauthorized):
             return self.settings.credential.file is not None
-        return isinstance(error, RaftDisabled)
+        # A proxy or a port-forward answers with these statuses, and no code, while the agent restarts.
+        return isinstance(error, RaftDisabled) or (type(error) is ApiError and error.status in (502, 503, 504))
 
     def _explained(self, error: ApiError, url: str) -> ApiError:
         """The same error, which also says what to do about it here."""
@@ -235,8 +227,21 @@ class Transport:
 
 
 def _unreachable(url: str, error: BaseException) -> AgentUnreachable:
-    number = error.errno if isinstance(error, OSError) else None
-    reason = os.strerror(number) if number else str(error) or "no answer in time"
+    cause = error.__cause__ if isinstance(error, aiohttp.ClientError) and error.__cause__ is not None else error
+    if isinstance(cause, ssl.SSLCertVerificationError):
+        return AgentUnreachable(
+            f"The certificate of {url} is not trusted ({cause.verify_message}): "
+            "set SSL_CERT_FILE to a file with its CA, or pass Client(tls=...)."
+        )
+    if isinstance(cause, ssl.SSLError):
+        return AgentUnreachable(f"TLS with {url} failed ({cause.reason or cause}): check the scheme of RINGRIFT_URL.")
+    # The resolver's error numbers are not the system's.
+    if isinstance(cause, socket.gaierror):
+        reason = cause.strerror
+    elif isinstance(error, OSError) and error.errno:
+        reason = os.strerror(error.errno)
+    else:
+        reason = str(error) or "no answer in time"
     return AgentUnreachable(
         f"No agent answers at {url} ({reason}): start one there, or set RINGRIFT_URL to where one is."
     )

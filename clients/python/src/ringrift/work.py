@@ -3,21 +3,26 @@
 from __future__ import annotations
 
 import asyncio
+import math
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
-from datetime import datetime
+from datetime import datetime, timedelta, timezone
 from typing import TYPE_CHECKING, Any, TypedDict
 
-from .errors import InvalidRequest, UpgradePending
-from .model import WorkItem, read
+from .errors import InvalidRequest, NotFound, UpgradePending
+from .model import WorkItem, WorkType, read
 from .transport import segment, warn_once
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
 
 Request = Callable[..., Awaitable[Any]]
+Seconds = float | timedelta
+Dependencies = str | WorkItem | Sequence[str | WorkItem]
 
+RETRY_SECONDS = 5
 _POLL_EVERY = 1.0
 _LONGEST_WAIT = 20
+_NO_SUCH_ROUTE = "There is nothing at this path"
 # Without these an agent of an earlier version does the same work, only later where a worker has died.
 _OPTIONAL = ("heartbeat_seconds", "retry_seconds")
 
@@ -29,16 +34,16 @@ WITHOUT_HEARTBEATS = (
 
 
 class WorkOptions(TypedDict, total=False):
-    """What `new_work` takes beside type and config; it says what each means."""
+    """The options of `new_work`, which explains them."""
 
     work_id: str | None
     priority: int | None
     max_attempts: int | None
-    timeout_seconds: int | None
-    heartbeat_seconds: int | None
-    not_before: datetime | None
-    retry_seconds: int | None
-    depends_on: Sequence[str] | None
+    timeout_seconds: Seconds | None
+    heartbeat_seconds: Seconds | None
+    not_before: datetime | timedelta | None
+    retry_seconds: Seconds | None
+    depends_on: Dependencies | None
 
 
 def new_work(
@@ -48,39 +53,60 @@ def new_work(
     work_id: str | None = None,
     priority: int | None = None,
     max_attempts: int | None = None,
-    timeout_seconds: int | None = None,
-    heartbeat_seconds: int | None = 60,
-    not_before: datetime | None = None,
-    retry_seconds: int | None = None,
-    depends_on: Sequence[str] | None = None,
+    timeout_seconds: Seconds | None = None,
+    heartbeat_seconds: Seconds | None = 60,
+    not_before: datetime | timedelta | None = None,
+    retry_seconds: Seconds | None = RETRY_SECONDS,
+    depends_on: Dependencies | None = None,
 ) -> dict[str, Any]:
-    """A piece of work as `submit_many` takes it.
+    """A work item as `submit_many` takes it. Durations are seconds or a `timedelta`, and are rounded up to seconds.
 
-    :param config: a JSON object for whoever does it
-    :param work_id: its name; with one of your own, handing it in twice is refused and not done twice
+    :param config: a JSON object for the worker
+    :param work_id: its name; submitting the same one again raises `AlreadyExists`
     :param priority: 0 to 1000, the highest first; 50 by default
-    :param max_attempts: how often it may be claimed, 1 to 100; 3 by default
+    :param max_attempts: how often it may fail, 1 to 100; 3 by default
     :param timeout_seconds: how long an attempt may take, up to 30 days, which is the default; an hour without heartbeats
-    :param heartbeat_seconds: silence after which its worker counts as dead and another may have it; None: `timeout_seconds` alone
-    :param not_before: when it may be claimed at the earliest, with a time zone
-    :param retry_seconds: how long it rests after its first failed attempt, up to an hour; twice as long after each further one
-    :param depends_on: up to 100 work ids that have to be completed first; this fails where one of them does
+    :param heartbeat_seconds: how long its worker may be silent before it counts as dead; None: `timeout_seconds` alone
+    :param not_before: when it may be claimed at the earliest: a time with a time zone, or a delay from now
+    :param retry_seconds: the pause after its first failed attempt; it doubles with each further one, up to an hour
+    :param depends_on: up to 100 work items, or their ids, that have to be completed first; it fails if one of them does
     """
-    if not_before is not None and not_before.tzinfo is None:
-        raise ValueError(f"not_before={not_before}: needs a time zone, such as datetime.now(timezone.utc)")
+    if isinstance(depends_on, (str, WorkItem)):
+        depends_on = [depends_on]
     wanted = {
         "work_type": work_type,
         "config": config,
         "work_id": work_id,
         "priority": priority,
         "max_attempts": max_attempts,
-        "timeout_seconds": timeout_seconds,
-        "heartbeat_seconds": heartbeat_seconds,
-        "not_before": not_before.isoformat() if not_before else None,
-        "retry_seconds": retry_seconds,
-        "depends_on": list(depends_on) if depends_on else None,
+        "timeout_seconds": _whole_seconds("timeout_seconds", timeout_seconds),
+        "heartbeat_seconds": _whole_seconds("heartbeat_seconds", heartbeat_seconds),
+        "not_before": _moment(not_before),
+        "retry_seconds": _whole_seconds("retry_seconds", retry_seconds),
+        "depends_on": [one.work_id if isinstance(one, WorkItem) else one for one in depends_on or ()] or None,
     }
     return {name: value for name, value in wanted.items() if value is not None}
+
+
+def _whole_seconds(name: str, duration: Seconds | None) -> int | None:
+    if duration is None:
+        return None
+    try:
+        return math.ceil(duration.total_seconds() if isinstance(duration, timedelta) else duration)
+    except (TypeError, ValueError, OverflowError):
+        raise ValueError(f"{name}={duration!r}: allowed is a number of seconds, or a timedelta") from None
+
+
+def _moment(not_before: datetime | timedelta | None) -> str | None:
+    if not_before is None:
+        return None
+    if isinstance(not_before, timedelta):
+        return (datetime.now(timezone.utc) + not_before).isoformat()
+    if getattr(not_before, "tzinfo", None) is None:
+        raise ValueError(
+            f"not_before={not_before}: needs a time zone, such as datetime.now(timezone.utc), or to be a timedelta"
+        )
+    return not_before.isoformat()
 
 
 class AsyncWork:
@@ -156,6 +182,49 @@ class AsyncWork:
 
     async def delete(self, work_id: str) -> None:
         await self._request("DELETE", f"/work/{segment(work_id)}")
+
+    async def retry(self, work_id: str) -> Sequence[str]:
+        """Runs failed or cancelled work again, with fresh attempts, and also the work that failed because of it.
+
+        :return: the ids that are pending again, at most 1,000
+        :raises WrongState: it has not failed, or work that it depends on has to be retried first
+        """
+        answer = await newer_route(self._request("POST", f"/work/{segment(work_id)}/retry"), "run work again")
+        return tuple(answer["retried"])
+
+    async def types(self) -> Sequence[WorkType]:
+        """The counts of each type, with its limit and whether it is paused."""
+        answer = await newer_route(self._request("GET", "/work/stats", query={"by": "type"}), "count work by type")
+        return tuple(read(WorkType, document) for _, document in sorted(answer["types"].items()))
+
+    async def limit(self, work_type: str, limit: int | None) -> WorkType:
+        """Sets how many items of a type may run at once in the whole cluster. None removes the limit."""
+        if limit is None:
+            return await self._change_type("DELETE", work_type, "limit")
+        return await self._change_type("PUT", work_type, "limit", {"limit": limit})
+
+    async def pause(self, work_type: str) -> WorkType:
+        """Lets no item of a type be claimed until `resume`. Running items go on."""
+        return await self._change_type("POST", work_type, "pause")
+
+    async def resume(self, work_type: str) -> WorkType:
+        return await self._change_type("DELETE", work_type, "pause")
+
+    async def _change_type(self, method: str, work_type: str, what: str, body: Any = None) -> WorkType:
+        change = self._request(method, f"/work-types/{segment(work_type)}/{what}", body=body)
+        return read(WorkType, await newer_route(change, f"{what} a type"))
+
+
+async def newer_route(request: Awaitable[Any], purpose: str) -> Any:
+    """Awaits a request that older agents do not know, and says so if that is why it is refused."""
+    try:
+        return await request
+    except (NotFound, InvalidRequest) as refused:
+        if not (is_unknown(refused) if isinstance(refused, InvalidRequest) else _NO_SUCH_ROUTE in str(refused)):
+            raise
+        raise UpgradePending(
+            f"This agent is too old to {purpose}: upgrade the cluster's agents.", status=refused.status
+        ) from refused
 
 
 def is_unknown(refused: InvalidRequest | UpgradePending) -> bool:

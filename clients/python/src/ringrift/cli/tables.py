@@ -2,15 +2,45 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
+import uuid
 from collections.abc import Mapping, Sequence
 from typing import Any
 
 _WIDEST = 60
 
 
+class ExactNumber(float):
+    """A number that remembers how it was written, so that a stored 1.10 is not shown as 1.1."""
+
+    def __init__(self, text: str) -> None:
+        self.text = text
+
+
 def shown(value: Any) -> str:
-    return value if isinstance(value, str) else json.dumps(value, ensure_ascii=False)
+    return value if isinstance(value, str) else as_json(value)
+
+
+def as_json(value: Any, indent: int | None = None) -> str:
+    """Writes JSON in which each `ExactNumber` has the digits that it was read with."""
+    # The json module cannot write a number's own text, so a marked string stands in for it.
+    mark = uuid.uuid4().hex
+
+    def marked(part: Any) -> Any:
+        if isinstance(part, ExactNumber):
+            return mark + part.text
+        if isinstance(part, (list, tuple)):
+            return [marked(entry) for entry in part]
+        if isinstance(part, dict):
+            return {name: marked(entry) for name, entry in part.items()}
+        return marked(vars(part)) if dataclasses.is_dataclass(part) else part
+
+    text = json.dumps(marked(value), indent=indent, ensure_ascii=False)
+    if mark not in text:
+        return text
+    first, *rest = text.split(f'"{mark}')
+    return first + "".join(piece.replace('"', "", 1) for piece in rest)
 
 
 def table(rows: Sequence[Mapping[str, Any]], columns: Sequence[str]) -> str:

@@ -1,0 +1,115 @@
+"""The command `ringrift`. It parses the command line, runs a subcommand, and turns errors into exit statuses."""
+
+from __future__ import annotations
+
+import argparse
+import asyncio
+import io
+import logging
+import signal
+import sys
+from collections.abc import Sequence
+
+from ..aio import AsyncClient
+from ..errors import (
+    AgentUnreachable,
+    ApiError,
+    ConfigurationError,
+    Locked,
+    LockLost,
+    NoQuorum,
+    NotReady,
+    OutcomeUnknown,
+    Overloaded,
+    RaftDisabled,
+    RingRiftError,
+    Unauthorized,
+    UpgradePending,
+)
+from ..signals import die_of
+from . import cluster, jobs, keys, queue
+from .commands import FORBIDDEN, NOT_NOW, REFUSED, UNAVAILABLE, USAGE, Arguments, Run, common_options
+from .guard import EndedByCtrlC
+from .tables import ExactNumber
+
+STATUSES = f"""exit status:
+  0   done
+  {REFUSED}   refused: there is no such thing, another version, nobody leads
+  {USAGE}   wrong usage or configuration
+  {UNAVAILABLE}  no agent, no quorum, or no replicated state at this stage
+  {NOT_NOW}  the lock is held by somebody else, or was lost
+  {FORBIDDEN}  the credential is missing or wrong
+lock and lead end with the status of their command.
+
+environment: RINGRIFT_URL, RINGRIFT_CLUSTER_AUTH_TOKEN or RINGRIFT_CLUSTER_AUTH_TOKEN_FILE, RINGRIFT_NODE_ID"""
+
+
+def main(arguments: Sequence[str] | None = None) -> None:
+    """The console script. It ends the process with the command's status."""
+    parsed = _parse(arguments)
+    if isinstance(sys.stdout, io.TextIOWrapper):
+        sys.stdout.reconfigure(errors="backslashreplace")  # Stored text may hold what the terminal's encoding lacks.
+    logging.basicConfig(format="ringrift: %(message)s", level=logging.INFO if parsed.verbose else logging.WARNING)
+    try:
+        sys.exit(asyncio.run(_run(parsed)))
+    except EndedByCtrlC:
+        die_of(signal.SIGINT)
+        sys.exit(130)  # The first process of a container does not die of its own signal.
+    except KeyboardInterrupt:
+        sys.exit(130)
+    except BrokenPipeError:
+        sys.stderr.close()
+        sys.exit(0)
+
+
+async def _run(parsed: Arguments) -> int:
+    try:
+        async with AsyncClient(parsed.url) as client:
+            client.transport.parse_float = ExactNumber
+            run: Run = parsed.run
+            return await run(client, parsed)
+    except (ConfigurationError, ValueError) as error:
+        return _say(error, USAGE)
+    except (Locked, LockLost) as error:
+        return _say(error, NOT_NOW)
+    except Unauthorized as error:
+        return _say(error, FORBIDDEN)
+    except (AgentUnreachable, NoQuorum, NotReady, OutcomeUnknown, Overloaded, RaftDisabled, UpgradePending) as error:
+        return _say(error, UNAVAILABLE)
+    except RingRiftError as error:
+        return _say(error, REFUSED)
+
+
+def _say(error: Exception, status: int) -> int:
+    code = f"{error.code}: " if isinstance(error, ApiError) else ""
+    print(f"ringrift: {code}{error}", file=sys.stderr)
+    return status
+
+
+def _parse(arguments: Sequence[str] | None) -> Arguments:
+    return _parser().parse_args(arguments, Arguments(json=False, url=None, timeout=10.0, verbose=False))
+
+
+def _parser() -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(
+        prog="ringrift",
+        description="Shows a RingRift cluster, and uses it.",
+        epilog=STATUSES,
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+        parents=[common_options()],
+    )
+    parser.add_argument("--version", action=_Version, nargs=0, help="print the version and exit")
+    commands = parser.add_subparsers(metavar="COMMAND", required=True)
+    for group in (cluster, keys, queue, jobs):
+        group.add_to(commands)
+    return parser
+
+
+class _Version(argparse.Action):
+    """Looks the version up only if it is asked for, because that is slow."""
+
+    def __call__(self, parser: argparse.ArgumentParser, *arguments: object, **options: object) -> None:
+        from importlib.metadata import version
+
+        print(f"ringrift {version('ringrift')}")
+        parser.exit()

@@ -1,0 +1,72 @@
+"""The commands about the cluster and its members."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..aio import AsyncClient
+from ..transport import segment
+from .commands import REFUSED, Arguments, add_command, asks, print_answer, shows
+from .tables import duration, fields, table
+
+
+def add_to(commands: Any) -> None:
+    status = asks("GET", lambda _: "/status", _status)
+    members = asks("GET", lambda _: "/members", _members)
+    why = asks("GET", lambda it: f"/members/{segment(it.node)}/why", _why)
+    cordoning = shows(
+        lambda client, it: client.cordon(it.node, reason=it.reason, ttl=it.ttl, if_idle=it.if_idle), _node
+    )
+    uncordon = shows(lambda client, it: client.uncordon(it.node), _node)
+    add_command(commands, "status", "the agent, who leads, and how the cluster agrees", status)
+    add_command(commands, "members", "who belongs to the cluster, and who is alive", members)
+    add_command(commands, "leader", "who leads; status 1 if nobody does", _leader)
+    add_command(commands, "why", "what led to a member's state", why).add_argument("node")
+    cordon = add_command(commands, "cordon", "gives a node no more work", cordoning)
+    cordon.add_argument("node")
+    cordon.add_argument("--reason")
+    cordon.add_argument("--ttl", type=int, help="seconds after which the cordon ends by itself")
+    cordon.add_argument("--if-idle", action="store_true", help="status 1, and no cordon, if it holds work")
+    add_command(commands, "uncordon", "lets a node get work again", uncordon).add_argument("node")
+
+
+async def _leader(client: AsyncClient, parsed: Arguments) -> int:
+    answer = await client.request("GET", "/leader", timeout=parsed.timeout)
+    print_answer(answer, parsed, lambda it: it["leader"] or it.get("message", "Nobody leads."))
+    return 0 if answer["leader"] else REFUSED
+
+
+def _node(node: dict[str, Any]) -> str:
+    held = ", ".join(item["work_id"] for item in node["work"]) or "no work"
+    return f"{node['node_id']} is {'cordoned' if node['cordoned'] else 'not cordoned'}, and holds {held}"
+
+
+def _status(status: dict[str, Any]) -> str:
+    modes = status["swim_raft"]
+    raft = modes["raft"]
+    alive = 1 + sum(peer["state"] == "ALIVE" for peer in status["peers"])
+    return fields(
+        {
+            "node": status["node_id"],
+            "cluster": status["cluster"],
+            "version": status["version"],
+            "up": duration(status["uptime_seconds"]),
+            "leader": f"{status['leader']['id']} (epoch {status['leader']['epoch']})"
+            if status["leader"]["id"]
+            else "nobody",
+            "alive": f"{alive} of {1 + len(status['peers'])}",
+            "membership": modes["membership_mode"],
+            "consensus": modes["consensus_mode"],
+            "raft": f"{raft.get('role')}, voters {', '.join(raft.get('voters', []))}" if raft["available"] else "off",
+            "fallback": ", ".join(name for name, of in status["fallback"].items() if of["active"]) or "none",
+        }
+    )
+
+
+def _members(answer: dict[str, Any]) -> str:
+    return table(answer["members"], ["node_id", "state", "address", "source", "since"])
+
+
+def _why(answer: dict[str, Any]) -> str:
+    steps = table(answer["steps"], ["at", "step", "by", "took_seconds", "detail"])
+    return steps or str(answer.get("message", "There is nothing to tell."))

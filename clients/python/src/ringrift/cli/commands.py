@@ -1,0 +1,59 @@
+"""What the subcommands share: their options, and how they print an answer."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Awaitable, Callable
+from typing import Any
+
+from ..aio import AsyncClient
+from .tables import as_json
+
+REFUSED, USAGE, UNAVAILABLE, NOT_NOW, FORBIDDEN = 1, 2, 69, 75, 77
+
+Arguments = argparse.Namespace
+Show = Callable[[Any], str]
+Run = Callable[[AsyncClient, Arguments], Awaitable[int]]
+
+
+def common_options() -> argparse.ArgumentParser:
+    """These may stand before or after a subcommand. They have no defaults, which would override an earlier value."""
+    common = argparse.ArgumentParser(add_help=False, argument_default=argparse.SUPPRESS)
+    common.add_argument("--json", action="store_true", help="print the answer as JSON")
+    common.add_argument("--url", help="of the agent, or of several with commas between them")
+    common.add_argument("--timeout", type=float, metavar="SECONDS", help="how long to go on trying (10)")
+    common.add_argument("-v", "--verbose", action="store_true", help="log more")
+    return common
+
+
+def add_command(commands: Any, name: str, description: str, run: Run) -> argparse.ArgumentParser:
+    parser: argparse.ArgumentParser = commands.add_parser(
+        name, help=description, description=description, parents=[common_options()]
+    )
+    parser.set_defaults(run=run)
+    return parser
+
+
+def asks(method: str, path: Callable[[Arguments], str], show: Show, **how: Callable[[Arguments], Any]) -> Run:
+    """A command that is one request, whose answer is shown."""
+
+    def ask(client: AsyncClient, parsed: Arguments) -> Awaitable[Any]:
+        more = {name: value(parsed) for name, value in how.items()}
+        return client.request(method, path(parsed), timeout=parsed.timeout, **more)
+
+    return shows(ask, show)
+
+
+def shows(call: Callable[[AsyncClient, Arguments], Awaitable[Any]], show: Show) -> Run:
+    """A command that is one call, whose result is shown."""
+
+    async def run(client: AsyncClient, parsed: Arguments) -> int:
+        print_answer(await call(client, parsed), parsed, show)
+        return 0
+
+    return run
+
+
+def print_answer(answer: Any, parsed: Arguments, show: Show) -> None:
+    if text := as_json(answer, indent=2) if parsed.json else show(answer):
+        print(text)

@@ -1,0 +1,82 @@
+"""Reads documents from an argument, from `@FILE`, or from standard input (`-`)."""
+
+from __future__ import annotations
+
+import json
+import re
+import sys
+from pathlib import Path
+from typing import Any
+
+from ..values import describe
+
+_MAX_BYTES = 64 * 1024 * 1024
+_BLANKS = re.compile(r"[\s\ufeff]*")
+
+
+def source_of(argument: str) -> str:
+    """How a message refers to an argument."""
+    if argument == "-":
+        return "standard input"
+    return argument[1:] if argument.startswith("@") else "the argument"
+
+
+def read_text(argument: str) -> str:
+    """The text that an argument stands for, without a byte-order mark."""
+    if argument != "-" and not argument.startswith("@"):
+        return argument.removeprefix("\ufeff")
+    source = source_of(argument)
+    try:
+        with sys.stdin.buffer if argument == "-" else Path(source).expanduser().open("rb") as stream:
+            content = stream.read(_MAX_BYTES + 1)
+        if len(content) > _MAX_BYTES:
+            raise ValueError(f"{source} has more than {_MAX_BYTES // 2**20} MiB: split it")
+        return content.decode(json.detect_encoding(content))
+    except OSError as error:
+        raise ValueError(
+            f"{source} cannot be read: {error.strerror}. A text that begins with @ needs JSON's quotes: '\"{argument}\"'"
+        ) from None
+    except UnicodeDecodeError as error:
+        raise ValueError(f"{source} is not UTF-8 or UTF-16 text: {error.reason} at byte {error.start}") from None
+
+
+def read_configs(argument: str) -> list[dict[str, Any]]:
+    """The configs in one JSON object, in a list of objects, or in JSON Lines."""
+    text, source = read_text(argument), source_of(argument)
+    allowed = """allowed is a JSON object such as '{"epochs": 3}', a list of them, or one on each line"""
+    decoder = json.JSONDecoder()
+    configs: list[dict[str, Any]] = []
+    end = 0
+    while (start := _skip_blanks(text, end)) < len(text):
+        try:
+            document, end = decoder.raw_decode(text, start)
+        except (json.JSONDecodeError, RecursionError) as error:
+            problem = f"{error} in {describe(text[start:].splitlines()[0], 60)}"
+            raise ValueError(f"the config in {source} is not JSON ({problem}); {allowed}") from None
+        for config in document if isinstance(document, list) else [document]:
+            if not isinstance(config, dict):
+                line = text.count("\n", 0, start) + 1
+                raise ValueError(f"the config in line {line} of {source} is {describe(config, 60)}; {allowed}")
+            configs.append(config)
+    if not configs:
+        raise ValueError(f"the config in {source} is empty; {allowed}. Leave it out for work without a config")
+    return configs
+
+
+def read_value(argument: str) -> str:
+    """A key's value as JSON text. JSON stays as it was written, so that 1.10 does not become 1.1."""
+    text = read_text(argument)
+    try:
+        json.loads(text, parse_constant=_refuse)
+    except (ValueError, RecursionError):
+        return json.dumps(text)
+    return text
+
+
+def _skip_blanks(text: str, position: int) -> int:
+    blanks = _BLANKS.match(text, position)
+    return blanks.end() if blanks else position
+
+
+def _refuse(constant: str) -> None:
+    raise ValueError(f"{constant} is not JSON")

@@ -1,0 +1,65 @@
+"""The commands that run another program: `run`, `lock` and `lead`."""
+
+from __future__ import annotations
+
+import logging
+import shutil
+import sys
+from typing import Any
+
+from ..aio import GRACE_SECONDS, AsyncClient
+from ..worker.command import CommandHandler
+from .commands import Arguments, add_command
+from .guard import as_leader, under_lock
+
+_NOT_FOUND = 127
+
+_RUN_HELP = """The command gets RINGRIFT_WORK_ID, RINGRIFT_WORK_TYPE, RINGRIFT_WORK_ATTEMPT, and the config as JSON in
+RINGRIFT_WORK_CONFIG and in the file RINGRIFT_WORK_CONFIG_FILE. It may write to RINGRIFT_WORK_PROGRESS_FILE and
+RINGRIFT_WORK_RESULT_FILE. Status 0 completes the item, and any other fails the attempt. After the worker's SIGTERM
+the item is given back, unless the command exits with 0 and has written a result."""
+
+
+def add_to(commands: Any) -> None:
+    run = add_command(commands, "run", "a worker that runs a command for each work item", _work)
+    run.epilog = _RUN_HELP
+    run.add_argument("type")
+    run.add_argument("--at-once", type=int, default=1, metavar="N", help="how many items at a time (1)")
+    run.add_argument("--max-items", type=int, metavar="N", help="exit after so many attempts")
+    run.add_argument("--max-idle", type=float, metavar="SECONDS", help="exit after so long without work")
+    run.add_argument(
+        "--give-up-on",
+        type=int,
+        action="append",
+        default=[],
+        metavar="STATUS",
+        help="an exit status after which the item is not tried again; may be repeated",
+    )
+    lock = add_command(commands, "lock", "runs a command while it holds a lock", _lock)
+    lock.add_argument("name")
+    lock.add_argument("--ttl", type=int, default=30, help="seconds for which the lock outlives this process (30)")
+    lock.add_argument("--wait", type=float, help="seconds to wait for the lock; by default without limit")
+    lead = add_command(commands, "lead", "runs a command on the leader alone, again and again as it moves", _lead)
+    for parser, grace in ((run, GRACE_SECONDS), (lock, 5.0), (lead, 5.0)):
+        parser.add_argument(
+            "--grace", type=float, default=grace, help="seconds from SIGTERM to SIGKILL if it has to stop (%(default)g)"
+        )
+        parser.add_argument("command", nargs="+", metavar="-- COMMAND")
+
+
+async def _work(client: AsyncClient, parsed: Arguments) -> int:
+    if shutil.which(parsed.command[0]) is None:  # Otherwise a typo would use up the attempts of every item.
+        print(f"ringrift: {parsed.command[0]}: there is no such executable file", file=sys.stderr)
+        return _NOT_FOUND
+    logging.getLogger("ringrift").setLevel(logging.INFO)
+    client._functions[parsed.type] = CommandHandler(parsed.command, parsed.give_up_on)
+    await client.run(at_once=parsed.at_once, grace=parsed.grace, max_items=parsed.max_items, max_idle=parsed.max_idle)
+    return 0
+
+
+async def _lock(client: AsyncClient, parsed: Arguments) -> int:
+    return await under_lock(client, parsed.name, parsed.command, ttl=parsed.ttl, wait=parsed.wait, grace=parsed.grace)
+
+
+async def _lead(client: AsyncClient, parsed: Arguments) -> int:
+    return await as_leader(client, parsed.command, grace=parsed.grace)

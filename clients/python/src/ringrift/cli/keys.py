@@ -1,0 +1,52 @@
+"""`ringrift kv`."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..aio import AsyncClient
+from ..transport import path_of_key
+from .commands import Arguments, add_command, asks, shows
+from .inputs import read_value
+from .tables import shown, table
+
+
+def add_to(commands: Any) -> None:
+    listing = shows(_list, lambda it: table(it["items"], ["key", "version", "value"]))
+    kv = add_command(commands, "kv", "keys and their values", listing)
+    kv.set_defaults(prefix=None)
+    actions = kv.add_subparsers(metavar="ACTION")
+    add_command(actions, "list", "all keys, in their order", listing).add_argument("prefix", nargs="?")
+    add_command(actions, "get", "a value", asks("GET", _path, lambda it: shown(it["value"]))).add_argument("key")
+    put = add_command(
+        actions, "put", "writes a value", asks("PUT", _path, lambda it: f"version {it['version']}", body=_body)
+    )
+    put.add_argument("key")
+    put.add_argument("value", help="JSON, or else text; - reads standard input, and @FILE a file")
+    deleting = asks("DELETE", _path, lambda _: "", query=lambda it: {"if_version": it.if_version})
+    delete = add_command(actions, "delete", "deletes a key", deleting)
+    delete.add_argument("key")
+    for action in (put, delete):
+        action.add_argument(
+            "--if-version", type=int, help="only if the key has this version; for put, 0 means: only if there is none"
+        )
+
+
+def _path(parsed: Arguments) -> str:
+    return path_of_key(parsed.key)
+
+
+def _body(parsed: Arguments) -> bytes:
+    condition = "" if parsed.if_version is None else f', "if_version": {parsed.if_version}'
+    return f'{{"value": {read_value(parsed.value)}{condition}}}'.encode(errors="backslashreplace")
+
+
+async def _list(client: AsyncClient, parsed: Arguments) -> dict[str, Any]:
+    items: list[Any] = []
+    query = {"prefix": parsed.prefix, "limit": 1000}
+    while True:
+        page = await client.request("GET", "/kv", query=query, timeout=parsed.timeout)
+        items += page["items"]
+        if page["next"] is None:
+            return {**page, "items": items}
+        query["after"] = page["next"]

@@ -1,0 +1,38 @@
+"""SIGTERM and SIGINT, for code that has to stop in good order."""
+
+from __future__ import annotations
+
+import os
+import signal
+import threading
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+
+
+@contextmanager
+def on_signals(handler: Callable[[int], object]) -> Iterator[None]:
+    """Calls `handler` with the signal's number inside this block. Outside the main thread it does nothing."""
+    if threading.current_thread() is not threading.main_thread():
+        yield
+        return
+    here = os.getpid()
+
+    def handle(number: int, frame: object) -> None:
+        if os.getpid() == here:
+            handler(number)
+        else:
+            # A process that user code has forked inherits this handler, and must end as any other does.
+            die_of(number)
+
+    before = {number: signal.signal(number, handle) for number in (signal.SIGTERM, signal.SIGINT)}
+    try:
+        yield
+    finally:
+        for number, former in before.items():
+            signal.signal(number, former)
+
+
+def die_of(number: int) -> None:
+    """Ends this process by a signal's default action."""
+    signal.signal(number, signal.SIG_DFL)
+    signal.raise_signal(number)

@@ -1,0 +1,195 @@
+"""Turns users' values into JSON: results, configs, keys and progress."""
+
+from __future__ import annotations
+
+import argparse
+import base64
+import dataclasses
+import datetime
+import decimal
+import enum
+import json
+import math
+import numbers
+import os
+import reprlib
+import types
+import uuid
+from collections import deque
+from collections.abc import Iterable, Mapping, Sequence, Set, ValuesView
+from contextlib import suppress
+from typing import Any
+
+MAX_PROGRESS_BYTES = 4_000
+# Agents refuse numbers of more than 64 characters, and documents that are nested more than 32 deep.
+_MAX_INTEGER = 10**63
+_MAX_DEPTH = 32
+_MAX_PROGRESS_DEPTH = 16
+_SHORT_TEXT = 200
+
+
+def encode(value: Any) -> bytes:
+    """Writes a value as JSON, after converting what JSON lacks as `plain` does.
+
+    :raises ValueError: the value cannot be converted; the message says which part
+    """
+    try:
+        return _dumps(value)
+    except (TypeError, ValueError, RecursionError):
+        return _dumps(plain(value))
+
+
+def plain(value: Any) -> Any:
+    """Copies a value into JSON's own types.
+
+    NaN, infinities, paths, times, UUIDs and decimals become text, and bytes become Base64, as in the Java client.
+    Durations become seconds. Dataclasses become objects. Sets, arrays and tensors become lists.
+
+    :raises ValueError: a part has no such form; the message says which
+    """
+    return _Converter(lenient=False).convert(value, ())
+
+
+def as_progress(value: Any) -> Any:
+    """Like `plain`, but never fails: what has no JSON form or is too large is replaced by a short description."""
+    converted = _Converter(lenient=True).convert(value, ())
+    if len(_dumps(converted)) <= MAX_PROGRESS_BYTES:
+        return converted
+    if not isinstance(converted, dict):
+        return describe(converted)
+    # The smallest entries go first, so that a long history does not push out the epoch and the loss.
+    kept: dict[str, Any] = {}
+    free = MAX_PROGRESS_BYTES
+    for name, entry in sorted(converted.items(), key=lambda pair: len(_dumps(pair))):
+        for candidate in (entry, describe(entry)):
+            if (size := len(_dumps({name: candidate}))) <= free:
+                kept[name] = candidate
+                free -= size
+                break
+    return {name: kept[name] for name in converted if name in kept}
+
+
+def describe(value: Any, limit: int = _SHORT_TEXT) -> str:
+    """A short `repr` that does not fail."""
+    shortener = reprlib.Repr()
+    shortener.maxstring = shortener.maxother = limit
+    shortener.maxlevel = 3
+    shortener.maxdict = 20
+    try:
+        return cut(shortener.repr(value), limit)
+    except Exception:  # noqa: BLE001 (a user's object may raise anything)
+        return f"<{type(value).__name__}>"
+
+
+def cut(text: str, limit: int) -> str:
+    """Shortens a text to `limit` characters. Its beginning and its end stay."""
+    if len(text) <= limit:
+        return text
+    gap = " [...] "
+    half = (limit - len(gap)) // 2
+    return text[:half] + gap + text[-half:]
+
+
+def _dumps(value: Any) -> bytes:
+    return json.dumps(value, allow_nan=False, separators=(",", ":")).encode()
+
+
+class _Converter:
+    """One conversion. A lenient one describes what it cannot convert, and limits its effort to what progress holds."""
+
+    def __init__(self, lenient: bool) -> None:
+        self._lenient = lenient
+        self._max_depth = _MAX_PROGRESS_DEPTH if lenient else _MAX_DEPTH
+        self._max_length = MAX_PROGRESS_BYTES // 2 if lenient else math.inf
+        self._values_left = 10 * MAX_PROGRESS_BYTES if lenient else math.inf
+
+    def convert(self, value: Any, path: tuple[str | int, ...]) -> Any:
+        try:
+            return self._convert(value, path)
+        except Exception as error:
+            if self._lenient:
+                self._values_left -= _SHORT_TEXT  # A description costs about as much as so many values.
+                return describe(value) if self._values_left >= 0 else "..."
+            if isinstance(error, _Unfit):
+                raise
+            raise _Unfit(f"a {type(value).__name__} cannot be written as JSON: {describe(error)}", path) from None
+
+    def _convert(self, value: Any, path: tuple[str | int, ...]) -> Any:
+        self._values_left -= 1
+        if value is None or isinstance(value, bool):
+            return value
+        if isinstance(value, str):
+            return str.__str__(value)
+        if isinstance(value, int):
+            return int(value) if abs(value) < _MAX_INTEGER else str(value)
+        if isinstance(value, float):
+            return float(value) if math.isfinite(value) else json.dumps(value)
+        if len(path) >= self._max_depth or self._values_left < 0:
+            raise _Unfit(f"it contains itself, or is nested more than {self._max_depth} deep", path[:3])
+        if _length(value) > self._max_length:
+            raise _Unfit("it is too long", path)
+        if isinstance(value, Mapping):
+            return self._object(value, path)
+        if isinstance(value, (list, tuple)):
+            return [self.convert(entry, (*path, index)) for index, entry in enumerate(value)]
+        return self._convert(_simpler(value, path), path)
+
+    def _object(self, value: Mapping[Any, Any], path: tuple[str | int, ...]) -> dict[str, Any]:
+        converted: dict[str, Any] = {}
+        for key, entry in value.items():
+            name = self.convert(key, path)
+            name = name if isinstance(name, str) else _dumps(name).decode()
+            if self._lenient:
+                name = cut(name, _SHORT_TEXT)
+            elif name in converted:
+                raise _Unfit(f"two keys are both written as {name!r}", path)
+            converted[name] = self.convert(entry, (*path, name))
+        return converted
+
+
+class _Unfit(ValueError):
+    def __init__(self, problem: str, path: Iterable[str | int]) -> None:
+        place = "".join(f"[{step!r}]" for step in path)
+        super().__init__(f"{problem} (at {place})" if place else problem)
+
+
+def _length(value: Any) -> int:
+    """Counts the elements without copying them, which could take a tensor of gigabytes off its GPU."""
+    if isinstance(shape := getattr(value, "shape", None), tuple):
+        return int(math.prod(shape))
+    return len(value) if isinstance(value, (Sequence, Mapping, Set)) else 1
+
+
+def _simpler(value: Any, path: tuple[str | int, ...]) -> Any:
+    """One step towards JSON's own types."""
+    if isinstance(value, enum.Enum):
+        return value.value
+    if isinstance(value, (datetime.date, datetime.time)):
+        return value.isoformat()
+    if isinstance(value, datetime.timedelta):
+        return value.total_seconds()
+    if isinstance(value, os.PathLike):
+        return os.fsdecode(value)
+    if isinstance(value, (uuid.UUID, decimal.Decimal, complex)):
+        return str(value)
+    if isinstance(value, (bytes, bytearray)):
+        return base64.b64encode(value).decode()
+    if dataclasses.is_dataclass(value) and not isinstance(value, type):
+        return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+    if isinstance(value, (argparse.Namespace, types.SimpleNamespace)):
+        return vars(value)
+    if isinstance(value, Set):
+        with suppress(TypeError):
+            return sorted(value)
+    if isinstance(value, (Set, Sequence, deque, ValuesView)):
+        return list(value)
+    kind = getattr(getattr(value, "dtype", None), "kind", None)
+    if kind in ("M", "m"):  # NumPy's `tolist` would turn these times into bare nanoseconds.
+        return value.astype(str).tolist()
+    if isinstance(value, numbers.Real):
+        return int(value) if isinstance(value, numbers.Integral) else float(value)
+    # These are the methods of NumPy and PyTorch, of Pydantic, and of pandas and Transformers.
+    for method in ("tolist", "model_dump", "to_dict"):
+        if callable(getattr(type(value), method, None)):
+            return getattr(value, method)()
+    raise _Unfit(f"a {type(value).__name__} cannot be written as JSON", path)

@@ -1,0 +1,241 @@
+"""One work item from its claim to its report."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import math
+import time
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from typing import Any
+
+from ..errors import ApiError, InvalidRequest, RingRiftError
+from .claim import CANCELLED, OVER, Claim
+from .execution import Execution, Handler
+from .handle import Work
+from .outcome import INTERRUPTED, Outcome
+
+log = logging.getLogger("ringrift")
+
+# Work that ends sooner is started by the request that completes it.
+_START_AFTER_SECONDS = 0.05
+_SLOW_TO_END_SECONDS = 2.0
+# This is the time for processes to disappear after SIGKILL.
+KILL_SECONDS = 1.0
+WORKER_ENDED = "its worker was ended"
+
+
+class Attempt:
+    """It belongs to the worker's event loop, except where a method says otherwise.
+
+    :ivar revoked: the item was taken back before it could be started, as happens if this node counts as dead
+    :ivar stuck: its code has not ended although it was interrupted and killed
+    :ivar outcome: how it ended, if that says something about the health of this worker
+    :ivar must_end_by: when its code must have ended, by `time.monotonic`
+    :ivar sent_progress: the last progress that the agent has got
+    """
+
+    def __init__(
+        self, claim: Claim, handler: Handler, grace: float, stopping: Callable[[], bool], on_stuck: Callable[[], None]
+    ) -> None:
+        self.claim = claim
+        self.item = claim.item
+        self.handler = handler
+        self.work = Work(self.item, self.item.last_attempt, stopping)
+        self.claimed_at = time.monotonic()
+        self.revoked = False
+        self.stuck = False
+        self.outcome: Outcome | None = None
+        self.must_end_by = math.inf
+        self.sent_progress: Any = None
+        self._grace = grace
+        self._on_stuck = on_stuck
+        self._loop = asyncio.get_running_loop()
+        self._execution: Execution | None = None
+        self._running: asyncio.Task[Outcome] | None = None
+        self._started: asyncio.Task[None] | None = None
+        self._timers: list[asyncio.TimerHandle] = []
+        self._interrupted = False
+        self._ended = False
+
+    async def do(self, ended: Callable[[], None], next_types: Callable[[], Sequence[str]]) -> Mapping[str, Any] | None:
+        """Runs the item and reports it, however long that takes.
+
+        :param ended: is called when the code has ended, before the report
+        :param next_types: says what to claim together with the result
+        :return: the item that was claimed in this way
+        """
+        item = self.item
+        log.info(
+            "Work %s (%s) starts: attempt %d of %d.", item.work_id, item.work_type, item.attempts, item.max_attempts
+        )
+        began = time.monotonic()
+        self._later(_START_AFTER_SECONDS if next_types() else 0, self._begin)
+        try:
+            outcome = await self._run()
+        finally:
+            self._ended = True
+            self.stuck = False
+            for timer in self._timers:
+                timer.cancel()
+            ended()
+        took = time.monotonic() - began
+        if self._started is not None:
+            await self._started
+        if self.work.over is not None:
+            await self._acknowledge_loss(took)
+            return None
+        if outcome.kind != "completed" or took > _START_AFTER_SECONDS:
+            await self._flush_progress()
+        if outcome.kind == "completed":
+            return await self._complete(outcome, next_types(), took)
+        if self.work.stopping and outcome.kind != "fatal":
+            await self._give_back(outcome)
+        else:
+            await self._fail(outcome, took)
+        return None
+
+    def announce_shutdown(self) -> None:
+        if self._execution is not None:
+            self._execution.announce_shutdown()
+
+    def end(self, kill_after: float) -> None:
+        """Interrupts the code, and kills it if it has not ended after so many seconds."""
+        if self._ended:
+            return
+        self.must_end_by = min(self.must_end_by, time.monotonic() + kill_after)
+        self._later(kill_after, self._kill)
+        if not self._interrupted:
+            self._interrupted = True
+            self._later(_SLOW_TO_END_SECONDS, self._warn_of_delay)
+            if self._execution is not None:
+                self._execution.interrupt()
+
+    def abandon(self) -> bool:
+        """Stops waiting for the code, so that the item can be given back. Returns whether it was still running."""
+        return self._running is not None and self._running.cancel()
+
+    def lose(self, why: str) -> None:
+        """Ends the attempt because it no longer counts. Any thread may call this."""
+        if self.work.over is None and not self._ended:
+            self.work._over = why
+            self.must_end_by = min(self.must_end_by, time.monotonic() + self._grace)
+            self._loop.call_soon_threadsafe(self._end_lost)
+
+    def _end_lost(self) -> None:
+        if not self._ended:
+            log.warning("Work %s is over (%s): stopping %s.", self.item.work_id, self.work.over, self.handler.name)
+            self.end(self._grace)
+
+    async def _run(self) -> Outcome:
+        self._running = asyncio.create_task(self._execute())
+        await asyncio.wait([self._running])
+        return INTERRUPTED if self._running.cancelled() else self._running.result()
+
+    async def _execute(self) -> Outcome:
+        if self._interrupted or self.work.over is not None:
+            return INTERRUPTED
+        try:
+            self._execution = self.handler.prepare(self.work, self._grace)
+            return await self._execution.run()
+        except Exception as error:  # noqa: BLE001 (for example, no thread could be started)
+            return Outcome.of_error(error, self.work.stopping)
+
+    def _later(self, seconds: float, action: Callable[[], None]) -> None:
+        self._timers.append(self._loop.call_later(seconds, action))
+
+    def _kill(self) -> None:
+        if self._execution is not None:
+            self._execution.kill()
+        self._later(KILL_SECONDS, self._mark_stuck)
+
+    def _warn_of_delay(self) -> None:
+        left = max(0.0, self.must_end_by - time.monotonic())
+        log.warning(
+            "Work %s: %s has not ended yet, and has %.0f s left.%s",
+            self.item.work_id,
+            self.handler.name,
+            left,
+            self._at(),
+        )
+
+    def _mark_stuck(self) -> None:
+        if not self.stuck:
+            self.stuck = True
+            log.error("Work %s: %s hangs and cannot be stopped.%s", self.item.work_id, self.handler.name, self._at())
+            self._on_stuck()
+
+    def _at(self) -> str:
+        stack = self._execution.stack() if self._execution is not None else ""
+        return f" It is at:\n{stack}" if stack else ""
+
+    def _begin(self) -> None:
+        self._started = asyncio.create_task(self._start())
+
+    async def _start(self) -> None:
+        try:
+            await self.claim.start()
+        except OVER as over:
+            self.revoked = True
+            self.lose(str(over))
+        except RingRiftError as error:
+            log.warning("Work %s could not be marked as running: %s", self.item.work_id, error)
+
+    async def _flush_progress(self) -> None:
+        if (progress := self.work._progress) is not self.sent_progress:
+            with suppress(ApiError):  # The report that follows meets the same refusal, and deals with it.
+                await self.claim.heartbeat(progress)
+
+    async def _acknowledge_loss(self, took: float) -> None:
+        if self.work.over == CANCELLED:
+            await self.claim.fail(CANCELLED, retry=False)  # The item stays ours until we say that it has stopped.
+        log.warning("Work %s stopped after %.1f s: %s", self.item.work_id, took, self.work.over)
+
+    async def _give_back(self, outcome: Outcome) -> None:
+        if self._started is None:
+            await self._start()
+        free = await self.claim.release(WORKER_ENDED)
+        log.info(
+            "Work %s was given back, %s: %s",
+            self.item.work_id,
+            "which costs no attempt" if free else "which costs an attempt with agents of this version",
+            outcome.error.partition("\n")[0],
+        )
+
+    async def _fail(self, outcome: Outcome, took: float) -> None:
+        self.outcome = outcome
+        log.warning("Work %s failed after %.1f s: %s", self.item.work_id, took, outcome.error)
+        after = await self.claim.fail(outcome.error, retry=outcome.kind != "fatal", pause=outcome.pause)
+        if after is not None and after.status == "failed":
+            log.warning("Work %s has failed for good. `ringrift work retry` runs it again.", self.item.work_id)
+
+    async def _complete(self, outcome: Outcome, next_types: Sequence[str], took: float) -> Mapping[str, Any] | None:
+        claimed = None
+        try:
+            if not self.claim.fenced and (why := await self.claim.lost()) is not None:
+                log.warning("The result of work %s came too late: %s", self.item.work_id, why)
+                return None
+            claimed = await self._report(outcome.result, next_types)
+        except OVER as over:
+            if not await self.claim.is_completed():
+                self.revoked = self.revoked or self._started is None
+                log.warning("The result of work %s came too late: %s", self.item.work_id, over)
+                return None
+        except ApiError as refused:
+            error = f"The result was not taken: {refused}"
+            await self._fail(Outcome("fatal" if isinstance(refused, InvalidRequest) else "failed", error=error), took)
+            return None
+        self.outcome = outcome
+        log.info("Work %s completed in %.1f s.", self.item.work_id, took)
+        return claimed
+
+    async def _report(self, result: Any, next_types: Sequence[str]) -> Mapping[str, Any] | None:
+        if next_types and self.claim.joins:
+            claimed = await self.claim.complete_and_claim(result, next_types)
+            if self.claim.joins:
+                return claimed
+        if self._started is None:
+            await self._start()
+        await self.claim.complete(result)
+        return None

@@ -1,0 +1,181 @@
+"""The process that runs one work item of an isolated function, in its main thread.
+
+It exchanges lines of JSON with the worker over a socket. It starts no thread, so the function may fork.
+"""
+
+from __future__ import annotations
+
+import base64
+import dataclasses
+import faulthandler
+import functools
+import importlib
+import json
+import multiprocessing
+import multiprocessing.spawn
+import os
+import pickle
+import signal
+import socket
+import sys
+import threading
+import traceback
+import types
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any
+
+from ..errors import Interrupted
+from ..model import WorkItem, read
+from ..process.awaited import awaited_process
+from ..signals import die_of
+from ..values import encode
+from .handle import Work
+from .inline import call
+from .outcome import INTERRUPTED, Outcome
+from .startup import StartedByImport
+
+_MAX_ORDERS_BYTES = 65_536
+
+
+class Channel:
+    """The socket to the worker."""
+
+    def __init__(self, descriptor: int) -> None:
+        self._socket = socket.socket(fileno=descriptor)
+        self._socket.set_inheritable(False)
+        self._socket.setblocking(True)
+        self._sending = threading.RLock()
+        self._earlier_orders: dict[str, Any] = {}
+
+    def send(self, message: dict[str, Any]) -> None:
+        with self._sending, suppress(OSError):  # If the worker is gone, this process is about to be killed.
+            self._socket.sendall(encode(message) + b"\n")
+
+    def receive(self, key: str) -> dict[str, Any]:
+        """Reads up to the message that has this key, and not a byte further."""
+        while True:
+            line = bytearray()
+            while not line.endswith(b"\n"):
+                ahead = self._socket.recv(_MAX_ORDERS_BYTES, socket.MSG_PEEK)
+                if not ahead:
+                    raise EOFError("the worker is gone")
+                line += self._socket.recv(ahead.find(b"\n") + 1 or len(ahead))
+            message: dict[str, Any] = json.loads(line)
+            if key in message:
+                return message
+            self._earlier_orders.update(message)
+
+    def orders(self) -> dict[str, Any]:
+        """What the worker has said since. It stays unread, so threads, forks and signal handlers all see it."""
+        orders = dict(self._earlier_orders)
+        with suppress(OSError):
+            for line in self._socket.recv(_MAX_ORDERS_BYTES, socket.MSG_PEEK | socket.MSG_DONTWAIT).split(b"\n")[:-1]:
+                orders.update(json.loads(line))
+        return orders
+
+
+class IsolatedWork(Work):
+    def __init__(self, item: WorkItem, channel: Channel) -> None:
+        super().__init__(item, item.last_attempt, self._is_stopping)
+        self._channel = channel
+        self._pid = os.getpid()
+        self._watched = False
+        self._signalled = False
+        self._raised = False
+
+    @property
+    def over(self) -> str | None:
+        over: str | None = self._channel.orders().get("over")
+        return over
+
+    def run(self, function: Callable[[Work], Any]) -> Outcome:
+        try:
+            try:
+                signal.signal(signal.SIGTERM, self._on_sigterm)
+                value = call(function, self)
+            finally:
+                self._raised = True
+        except BaseException as error:  # noqa: BLE001 (every failure is reported)
+            return Outcome.of_error(error, self._told_to_stop())
+        # A script with its own SIGTERM handler returns early, so only a result shows that it finished.
+        if value is None and self._told_to_stop() and not self._watched:
+            return INTERRUPTED
+        return Outcome.of_result(value)
+
+    def _told_to_stop(self) -> bool:
+        return self._signalled or "stopping" in self._channel.orders()
+
+    def _is_stopping(self) -> bool:
+        if not self._watched:
+            self._watched = True
+            self._channel.send({"watches_stopping": True})
+        return self._told_to_stop()
+
+    def _set_progress(self, value: Any) -> None:
+        self._channel.send({"progress": value})
+
+    def _on_sigterm(self, number: int, frame: types.FrameType | None) -> None:
+        orders = self._channel.orders()
+        if os.getpid() != self._pid or not (orders or self._watched):
+            die_of(number)
+        self._signalled = True
+        if self._raised or (self._watched and "interrupted" not in orders):
+            return
+        self._raised = True
+        # The awaited process got the signal too. An exception would make `subprocess.run` kill it while it saves.
+        if (pid := awaited_process(frame)) is not None and hasattr(os, "waitid"):
+            with suppress(ChildProcessError):
+                os.waitid(os.P_PID, pid, os.WEXITED | os.WNOWAIT)
+        raise Interrupted(orders.get("over") or "the worker is shutting down")
+
+
+def main() -> None:
+    channel = Channel(int(sys.argv[2]))
+    pid = os.getpid()
+    with suppress(AttributeError, RuntimeError, OSError):  # A standard stream may be closed.
+        faulthandler.enable()
+        sys.stdout.reconfigure(line_buffering=True)  # type: ignore[union-attr]
+    assignment = channel.receive("item")
+    try:
+        _import_main(assignment["preparation"])
+        function = _load(assignment["function"], channel)
+    except BaseException as error:  # noqa: BLE001 (every failure is reported)
+        text = Outcome.of_error(error, stopping=False).error or "it called sys.exit()"
+        outcome = Outcome("failed", error=f"The function could not be imported in its new process: {text}")
+    else:
+        outcome = IsolatedWork(read(WorkItem, assignment["item"]), channel).run(function)
+    if os.getpid() == pid:
+        channel.send({"outcome": dataclasses.asdict(outcome)})
+    signal.signal(signal.SIGTERM, signal.SIG_DFL)
+
+
+def find(module: object, qualified_name: str) -> Any:
+    """The object with this name in a module, or None."""
+    return functools.reduce(lambda outer, name: getattr(outer, name, None), qualified_name.split("."), module)
+
+
+def _import_main(preparation: dict[str, Any]) -> None:
+    """Imports the worker's main file as `spawn` does, but up to `client.run()` only, if that is not guarded."""
+    process: Any = multiprocessing.current_process()
+    process._inheriting = True
+    try:
+        multiprocessing.spawn.prepare(preparation)
+    except StartedByImport as reached:
+        frames = (frame for frame, _ in traceback.walk_tb(reached.__traceback__))
+        names = next(frame.f_globals for frame in frames if frame.f_globals.get("__name__") == "__mp_main__")
+        module = sys.modules["__main__"] = sys.modules["__mp_main__"] = types.ModuleType("__mp_main__")
+        vars(module).update(names)
+    finally:
+        del process._inheriting
+
+
+def _load(reference: list[str] | None, channel: Channel) -> Callable[[Work], Any]:
+    function: Callable[[Work], Any] | None = None
+    if reference is not None:
+        with suppress(ModuleNotFoundError):
+            function = find(importlib.import_module(reference[0]), reference[1])
+    if function is None:
+        channel.send({"needs_function": True})
+        function = pickle.loads(base64.b64decode(channel.receive("pickled")["pickled"]))
+    return function

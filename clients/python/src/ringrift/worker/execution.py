@@ -1,0 +1,44 @@
+"""The ways to run a work item, as the worker sees them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, Protocol
+
+from .handle import Work
+from .outcome import Outcome
+
+
+class Execution(Protocol):
+    """One run of a function or command. It belongs to the worker's event loop."""
+
+    async def run(self) -> Outcome:
+        """Returns when the run has ended and its memory is free."""
+
+    def announce_shutdown(self) -> None:
+        """The worker is shutting down, and the grace period begins."""
+
+    def interrupt(self) -> None:
+        """The run must end now, but may clean up."""
+
+    def kill(self) -> None:
+        """The time for cleaning up is over."""
+
+    def stack(self) -> str:
+        """Where its code is at the moment, if that is known."""
+
+
+class Handler(Protocol):
+    """What does the work of one type."""
+
+    @property
+    def name(self) -> str:
+        """How logs refer to it."""
+
+    def prepare(self, work: Work, grace: float) -> Execution:
+        """:param grace: seconds from SIGTERM to SIGKILL"""
+
+
+def function_name(function: Callable[..., Any]) -> str:
+    function = getattr(function, "func", function)
+    return f"the function {getattr(function, '__qualname__', type(function).__qualname__)}"

@@ -1,0 +1,103 @@
+"""Runs a function in the worker's own process: a coroutine function as a task, and any other in a thread."""
+
+from __future__ import annotations
+
+import asyncio
+import gc
+import inspect
+import signal
+import time
+import traceback
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+from ..errors import Interrupted
+from ..process.awaited import awaited_process
+from ..process.supervisor import descendants, send
+from ..running import Running
+from .execution import function_name
+from .handle import Work
+from .outcome import INTERRUPTED, Outcome
+
+# A collection can take a tenth of a second, which is too much after each of many short items.
+_COLLECT_AFTER_SECONDS = 1.0
+_SHOWN_FRAMES = 8
+_SIGKILL = getattr(signal, "SIGKILL", signal.SIGTERM)  # Windows has none.
+
+
+@dataclass(frozen=True)
+class InlineHandler:
+    function: Callable[[Work], Any]
+
+    @property
+    def name(self) -> str:
+        return function_name(self.function)
+
+    def prepare(self, work: Work, grace: float) -> InlineExecution:
+        return InlineExecution(self.function, work)
+
+
+def call(function: Callable[[Work], Any], work: Work) -> Any:
+    """Calls a function to its end, also if it returns a coroutine, as a decorated `async def` may."""
+    value = function(work)
+    return asyncio.run(value) if inspect.iscoroutine(value) else value
+
+
+class InlineExecution:
+    def __init__(self, function: Callable[[Work], Any], work: Work) -> None:
+        self._function = function
+        self._work = work
+        self._running: Running | None = None
+        self._awaited: list[int] = []
+
+    async def run(self) -> Outcome:
+        began = time.monotonic()
+        body = self._as_task if inspect.iscoroutinefunction(self._function) else self._in_thread
+        self._running = Running(body, name=f"ringrift-{self._work.id}")
+        await asyncio.wait([self._running.result])
+        # An interruption can also arrive just before or after the function.
+        missed = self._running.result.cancelled() or isinstance(self._running.result.exception(), Interrupted)
+        outcome: Outcome = INTERRUPTED if missed else self._running.result.result()
+        self._running = None
+        self.kill()
+        if outcome.kind != "completed" or time.monotonic() - began > _COLLECT_AFTER_SECONDS:
+            gc.collect()  # Models usually contain cycles, and the next attempt needs their memory.
+        # A function that ignores the status of its terminated subprocess returns without having done the work.
+        return INTERRUPTED if self._awaited else outcome
+
+    def announce_shutdown(self) -> None:
+        """The function learns of it by `work.stopping`."""
+
+    def interrupt(self) -> None:
+        if self._running is None:
+            return
+        # No exception reaches a thread that waits for a process, so that process has to end first.
+        pid = awaited_process(self._running.frame())
+        self._running.interrupt()
+        if pid is not None:
+            self._awaited = [pid, *(below for below, _, _ in descendants(pid))]
+            self._signal_awaited(signal.SIGTERM)
+
+    def kill(self) -> None:
+        self._signal_awaited(_SIGKILL)
+
+    def stack(self) -> str:
+        frame = self._running.frame() if self._running is not None else None
+        return "".join(traceback.format_stack(frame, _SHOWN_FRAMES)).rstrip() if frame is not None else ""
+
+    def _signal_awaited(self, number: int) -> None:
+        for pid in self._awaited:
+            send(pid, number)
+
+    def _in_thread(self) -> Outcome:
+        try:
+            return Outcome.of_result(call(self._function, self._work))
+        except BaseException as error:  # noqa: BLE001 (every failure is reported)
+            return Outcome.of_error(error, self._work.stopping)
+
+    async def _as_task(self) -> Outcome:
+        try:
+            return Outcome.of_result(await self._function(self._work))
+        except BaseException as error:  # noqa: BLE001 (every failure is reported)
+            return Outcome.of_error(error, self._work.stopping)

@@ -1,0 +1,147 @@
+"""Runs a function in a new Python process for each work item. This is the parent's side of `child`.
+
+The process is started afresh and not forked, because CUDA, threads and connections do not survive a fork.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import base64
+import json
+import os
+import socket
+import sys
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any
+
+import cloudpickle
+
+from ..values import describe, encode
+from . import child
+from .execution import function_name
+from .handle import Work
+from .outcome import MAX_RESULT_BYTES, Outcome
+from .supervised import SupervisedExecution
+
+_BOOTSTRAP = f"import json, sys; sys.path[:] = json.loads(sys.argv[1]); from {child.__name__} import main; main()"
+_LAST_MESSAGES_SECONDS = 1.0
+
+
+@dataclass(frozen=True)
+class IsolatedHandler:
+    function: Callable[[Work], Any]
+
+    @property
+    def name(self) -> str:
+        return function_name(self.function)
+
+    def prepare(self, work: Work, grace: float) -> IsolatedExecution:
+        return IsolatedExecution(self.function, work, grace)
+
+
+class IsolatedExecution(SupervisedExecution):
+    def __init__(self, function: Callable[[Work], Any], work: Work, grace: float) -> None:
+        super().__init__(work, grace)
+        self._function = function
+        self._writer: asyncio.StreamWriter | None = None
+        self._watches_stopping = False
+        self._outcome: asyncio.Future[Outcome] = asyncio.get_running_loop().create_future()
+
+    def announce_shutdown(self) -> None:
+        self._send({"stopping": True})
+        if self._watches_stopping and self._tree is not None:
+            # Its helpers, such as the workers of a DataLoader, must live until it has saved its state.
+            self._tree.terminate_main()
+        else:
+            self._terminate()
+
+    def interrupt(self) -> None:
+        self._send({"interrupted": True, "over": self._work.over})
+        self._terminate()
+
+    async def _run(self) -> Outcome:
+        ours, theirs = socket.socketpair()
+        with theirs:
+            reader, self._writer = await asyncio.open_unix_connection(sock=ours, limit=2 * MAX_RESULT_BYTES)
+            listening = asyncio.create_task(self._listen(reader))
+            try:
+                self._send(self._assignment())
+                tree = await self._start(_command(theirs.fileno()), {}, [theirs.fileno()])
+                theirs.close()
+                await asyncio.wait([tree.exited, self._outcome], return_when=asyncio.FIRST_COMPLETED)  # type: ignore[type-var]
+                # Exit handlers get their time, but a thread or process that was left running does not hold up the worker.
+                await asyncio.wait([tree.exited], timeout=self._grace)
+                await tree.stop(self._grace)
+                await asyncio.wait([listening], timeout=_LAST_MESSAGES_SECONDS)
+            finally:
+                listening.cancel()
+                self._writer.close()
+        if self._outcome.done():
+            return self._outcome.result()
+        ending = self._describe_exit(tree.exited.result())
+        return Outcome("failed", error=f"The process of {function_name(self._function)} {ending}.")
+
+    def _assignment(self) -> dict[str, Any]:
+        work = self._work
+        module, name = getattr(self._function, "__module__", ""), getattr(self._function, "__qualname__", "")
+        importable = child.find(sys.modules.get(module), name) is self._function
+        return {
+            "item": {
+                "work_id": work.id,
+                "work_type": work.type,
+                "config": work.config,
+                "status": "running",
+                "attempt": work.attempt,
+                "progress": work.last_progress,
+            },
+            "preparation": {"sys_argv": sys.argv, **_main_module()},
+            "function": [module, name] if importable else None,
+        }
+
+    async def _listen(self, reader: asyncio.StreamReader) -> None:
+        with suppress(OSError):
+            async for line in reader:
+                with suppress(ValueError):  # A process that is killed may leave half a line.
+                    self._receive(json.loads(line))
+
+    def _receive(self, message: dict[str, Any]) -> None:
+        if "progress" in message:
+            self._work._set_progress(message["progress"])
+        elif "watches_stopping" in message:
+            self._watches_stopping = True
+        elif "needs_function" in message:
+            self._send_function()
+        elif not self._outcome.done():
+            self._outcome.set_result(Outcome(**message["outcome"]))
+
+    def _send_function(self) -> None:
+        """Sends a function that cannot be imported, such as a closure, with the values that it refers to."""
+        try:
+            self._send({"pickled": base64.b64encode(cloudpickle.dumps(self._function)).decode()})
+        except Exception as error:  # noqa: BLE001 (a user's object may raise anything when it is pickled)
+            problem = (
+                f"With isolate=True, {function_name(self._function)} must be defined at the top level of a file, "
+                f"or use only values that can be pickled: {describe(error)}"
+            )
+            self._outcome.set_result(Outcome("failed", error=problem))
+            self.kill()
+
+    def _send(self, message: dict[str, Any]) -> None:
+        if self._writer is not None and not self._writer.is_closing():
+            self._writer.write(encode(message) + b"\n")
+
+
+def _command(channel: int) -> list[str]:
+    flags = [f"-W{option}" for option in sys.warnoptions] + ["-O"] * sys.flags.optimize
+    return [sys.executable, *flags, "-c", _BOOTSTRAP, json.dumps([str(entry) for entry in sys.path]), str(channel)]
+
+
+def _main_module() -> dict[str, str]:
+    """Tells `multiprocessing.spawn.prepare` how to import the main module."""
+    main = sys.modules["__main__"]
+    if name := getattr(getattr(main, "__spec__", None), "name", None):
+        return {"init_main_from_name": name}
+    path = getattr(main, "__file__", None)
+    return {"init_main_from_path": path} if path and os.path.isfile(path) else {}  # noqa: PTH113

@@ -1,0 +1,72 @@
+"""What isolated functions and commands have in common: a process tree for each work item."""
+
+from __future__ import annotations
+
+import asyncio
+from abc import ABC, abstractmethod
+from collections.abc import Mapping, Sequence
+
+from ..process.exits import describe_exit, oom_kills
+from ..process.tree import ProcessTree
+from .handle import Work
+from .outcome import Outcome
+from .startup import WORK_ID_VARIABLE
+
+
+class SupervisedExecution(ABC):
+    def __init__(self, work: Work, grace: float) -> None:
+        self._work = work
+        self._grace = grace
+        self._tree: ProcessTree | None = None
+        self._oom_kills: int | None = None
+        self._must_end = False
+
+    async def run(self) -> Outcome:
+        try:
+            return await self._run()
+        except (OSError, ValueError) as error:
+            return Outcome("failed", error=f"Its process could not be run: {error}")
+        finally:
+            self.kill()
+
+    @abstractmethod
+    async def _run(self) -> Outcome: ...
+
+    def announce_shutdown(self) -> None:
+        self._terminate()
+
+    def interrupt(self) -> None:
+        self._terminate()
+
+    def kill(self) -> None:
+        self._must_end = True
+        if self._tree is not None:
+            self._tree.kill()
+
+    def stack(self) -> str:
+        return ""
+
+    def _terminate(self) -> None:
+        self._must_end = True
+        if self._tree is not None:
+            self._tree.terminate()
+
+    async def _start(
+        self, command: Sequence[str], environment: Mapping[str, str], pass_fds: Sequence[int] = ()
+    ) -> ProcessTree:
+        work = self._work
+        named = {WORK_ID_VARIABLE: work.id, "RINGRIFT_WORK_TYPE": work.type, "RINGRIFT_WORK_ATTEMPT": str(work.attempt)}
+        self._oom_kills = oom_kills()
+        self._tree = await ProcessTree.start(command, {**named, **environment}, pass_fds=pass_fds)
+        if self._must_end:
+            self._tree.terminate()
+        return self._tree
+
+    async def _finish(self, tree: ProcessTree) -> int:
+        """Waits for the first process, and then ends the others, which could keep a GPU. Returns the status."""
+        status = await asyncio.shield(tree.exited)
+        await tree.stop(self._grace)
+        return status
+
+    def _describe_exit(self, status: int) -> str:
+        return describe_exit(status, self._oom_kills, oom_kills())

@@ -1,0 +1,166 @@
+from __future__ import annotations
+
+import io
+import json
+import subprocess
+import sys
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+import ringrift
+from ringrift.cli import main
+from ringrift.cli.inputs import read_configs
+
+from .programs import RINGRIFT, working
+
+Command = Callable[..., str]
+
+
+@pytest.fixture
+def command(
+    environment: dict[str, str], capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> Command:
+    """Runs the command in this process. It returns the output, or the errors if there is none."""
+
+    def run(*arguments: str, status: int = 0, stdin: bytes = b"") -> str:
+        monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(stdin)))
+        with pytest.raises(SystemExit) as ended:
+            main(arguments)
+        printed = capsys.readouterr()
+        assert ended.value.code == status, printed
+        return printed.out or printed.err
+
+    return run
+
+
+def test_the_command_answers_scripts(command: Command) -> None:
+    assert "leader      n-0" in command("status")
+    assert command("leader") == "n-0\n"
+    assert command("--version").startswith("ringrift 0.")
+    assert json.loads(command("members", "--json"))["members"][0]["node_id"] == "n-0"
+    command("kv", "put", "cli", '{"a": 1}')
+    assert command("kv", "get", "cli") == '{"a": 1}\n'
+    command("kv", "get", "nothing", status=1)
+    command("kv", "get", status=2)
+    work = command("work", "add", "by-hand", "{}", "--heartbeat-seconds", "5").strip()
+    assert work in command("work", "list", "--status", "pending")
+    assert json.loads(command("work", "get", work, "--json"))["retry_seconds"] == 5
+
+    locked = [*RINGRIFT, "lock", "cli", "--", "sh", "-c", "echo $RINGRIFT_LOCK_TOKEN; exit 3"]
+    ended = subprocess.run(locked, capture_output=True, timeout=60, check=False)
+    assert ended.returncode == 3 and int(ended.stdout) > 0
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+@pytest.mark.parametrize(
+    "text", ['{"a": "ü"}\r\n\r\n{"a": "\u2028"}\r\n', '[\n{"a": "ü"},\n{"a": "\u2028"}\n]'], ids=["lines", "list"]
+)
+def test_configs_are_read_from_files(tmp_path: Path, text: str, encoding: str) -> None:
+    (tmp_path / "sweep").write_bytes(text.encode(encoding))
+
+    assert read_configs(f"@{tmp_path}/sweep") == [{"a": "ü"}, {"a": "\u2028"}]
+
+
+@pytest.mark.parametrize(
+    ("argument", "problem"),
+    [
+        ("", "config in the argument is empty"),
+        ("epochs: 3", "config in the argument is not JSON.*'epochs: 3'.*allowed is a JSON object"),
+        ('{"a": 1}\n{"a": }', "line 2 column 7"),
+        ('{"a": 1}\n7', "config in line 2 of the argument is 7"),
+        ("@missing.json", "missing.json cannot be read: No such file"),
+    ],
+)
+def test_a_bad_config_is_named(argument: str, problem: str) -> None:
+    with pytest.raises(ValueError, match=problem):
+        read_configs(argument)
+
+
+def test_a_sweep_adds_an_item_for_each_line(client: ringrift.Client, command: Command, work_type: str) -> None:
+    sweep = "".join(json.dumps({"seed": seed}) + "\n" for seed in range(1001)).encode("utf-8-sig")
+
+    command("work", "add", work_type, "-", stdin=sweep + b"{", status=2)
+    assert not list(client.work.list(work_type=work_type))
+
+    ids = command("work", "add", work_type, "-", "--id", work_type, stdin=sweep).split()
+    assert ids == [f"{work_type}-{number}" for number in range(1, 1002)]
+    assert client.work.get(ids[-1]).config == {"seed": 1000}
+
+
+def test_values_are_stored_as_they_were_written(client: ringrift.Client, command: Command, tmp_path: Path) -> None:
+    (tmp_path / "c.json").write_text('{"a": [1.10, 1e400]}', encoding="utf-8-sig")
+
+    for value, stdin, shown in [
+        (f"@{tmp_path}/c.json", b"", '{"a": [1.10, 1e400]}'),
+        ("-", b"\xef\xbb\xbf1.10\n", "1.10"),
+        ('"@home"', b"", "@home"),
+        ("NaN", b"", "NaN"),
+    ]:
+        command("kv", "put", "written", value, stdin=stdin)
+        assert command("kv", "get", "written") == shown + "\n"
+
+
+def test_all_keys_are_listed(client: ringrift.Client, command: Command) -> None:
+    for number in range(5):
+        client.kv.put(f"listed/{number}", "x" * 300_000)
+
+    assert len(command("kv", "list", "listed/").splitlines()) == 6
+    for number in range(5):
+        client.kv.delete(f"listed/{number}")
+
+
+@pytest.mark.usefixtures("current_agent")
+def test_failed_work_runs_again_with_its_dependants(client: ringrift.Client, command: Command, work_type: str) -> None:
+    repaired = False
+    client.worker(work_type)(lambda work: 1 / repaired)
+
+    first = client.work.submit(work_type, max_attempts=1)
+    second = client.work.submit(work_type, depends_on=first)
+    with working(client):
+        assert client.work.wait(second.work_id, 60).status == "failed"
+        repaired = True
+
+        assert command("work", "retry", first.work_id).split() == [first.work_id, second.work_id]
+        assert client.work.wait(second.work_id, 60).inputs == [first.work_id]
+        assert client.work.get(second.work_id).result == 1
+    with pytest.raises(ringrift.WrongState):
+        client.work.retry(first.work_id)
+    assert "There is no work" in command("work", "retry", "nothing", status=1)
+
+
+@pytest.mark.usefixtures("current_agent")
+def test_a_type_is_limited_paused_and_counted(client: ringrift.Client, command: Command, work_type: str) -> None:
+    def claim() -> int:
+        body = {"node_id": "n-0", "work_types": [work_type], "max": 10}
+        return len(client.request("POST", "/work/claim", body=body)["items"])
+
+    items = client.work.submit_many([ringrift.new_work(work_type) for _ in range(3)])
+    assert client.work.get(items[0].work_id).pending_reason == "no_worker"
+
+    command("work", "pause", work_type)
+    assert claim() == 0
+    assert "paused" in command("work", "list", "--type", work_type).partition("WHY")[2].replace(work_type, "")
+    command("work", "resume", work_type)
+    command("work", "limit", work_type, "2")
+    assert claim() == 2
+    [counts] = [it for it in client.work.types() if it.work_type == work_type]
+    assert (counts.pending, counts.claimed, counts.limit, counts.paused) == (1, 2, 2, False)
+    assert work_type in command("work", "types")
+    command("work", "limit", work_type, "none")
+    assert claim() == 1
+
+
+@pytest.mark.usefixtures("current_agent")
+def test_a_cordoned_node_gets_no_work(client: ringrift.Client, command: Command, work_type: str) -> None:
+    claim = {"node_id": "elsewhere", "work_types": [work_type]}
+    item = client.work.submit(work_type)
+
+    assert command("cordon", "elsewhere", "--reason", "a bad GPU") == "elsewhere is cordoned, and holds no work\n"
+    assert not client.request("POST", "/work/claim", body=claim)["items"]
+    command("uncordon", "elsewhere")
+    assert client.request("POST", "/work/claim", body=claim)["items"]
+    assert item.work_id in command("cordon", "elsewhere", "--ttl", "5")
+    with pytest.raises(ringrift.WrongState):
+        client.cordon("elsewhere", if_idle=True)

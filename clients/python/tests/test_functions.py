@@ -1,0 +1,235 @@
+"""Functions as people write them, in the worker's own process."""
+
+from __future__ import annotations
+
+import asyncio
+import functools
+import gc
+import math
+import signal
+import sys
+import threading
+import time
+import weakref
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+import ringrift
+
+from .agents import until
+from .programs import Programs, all_end, working
+
+
+def test_no_progress_ends_a_job_or_its_heartbeats(client: ringrift.Client, work_type: str) -> None:
+    @client.worker(work_type)
+    def train(work: ringrift.Work) -> object:
+        for odd in (threading.Lock(), "x" * 10**6, 10**100, {"k" * 5000: 1}):
+            work.progress(odd)
+        state: dict[str, object] = {"loss": math.nan}
+        work.progress(state)
+        state["model"] = object()
+        until("the progress", lambda: client.work.get(work.id).progress == {"loss": "NaN"})
+        work.progress("done")
+        return {"loss": math.inf, "model": Path("/models/a")}
+
+    with working(client):
+        done = client.work.wait(client.work.submit(work_type, max_attempts=1).work_id, 60)
+
+    assert (done.result, done.progress) == ({"loss": "Infinity", "model": "/models/a"}, "done")
+
+
+class Model:
+    def __init__(self) -> None:
+        self.cycle = self
+
+
+@pytest.mark.parametrize("coroutine", [False, True], ids=["def", "async-def"])
+def test_a_failed_attempt_leaves_no_memory_to_the_next(
+    client: ringrift.Client, work_type: str, coroutine: bool
+) -> None:
+    models: weakref.WeakSet[Model] = weakref.WeakSet()
+    found = []
+
+    def train(work: ringrift.Work) -> None:
+        found.append(len(models))
+        model = Model()
+        models.add(model)
+        if work.attempt < 3:
+            raise RuntimeError(model) if work.attempt == 1 else ringrift.Retry(after=0)
+
+    async def train_async(work: ringrift.Work) -> None:
+        train(work)
+
+    client.worker(work_type)(train_async if coroutine else train)
+    gc.disable()
+    try:
+        with working(client):
+            client.work.wait(client.work.submit(work_type, retry_seconds=0).work_id, 60)
+    finally:
+        gc.enable()
+    assert found == [0, 0, 0]
+
+
+def test_a_scripts_habits_are_understood(client: ringrift.Client, work_type: str) -> None:
+    async def later() -> str:
+        return "awaited"
+
+    habits = {
+        "exit": functools.partial(sys.exit, 0),
+        "decorated": later,
+        "signal": functools.partial(signal.signal, signal.SIGUSR1, signal.SIG_IGN),
+    }
+    client.worker(work_type)(lambda work: habits[work.config["habit"]]())  # type: ignore[operator]
+
+    with working(client):
+        ended = [
+            client.work.wait(client.work.submit(work_type, {"habit": habit}, max_attempts=1).work_id, 60)
+            for habit in habits
+        ]
+
+    assert (ended[0].status, ended[1].result) == ("completed", "awaited")
+    assert "isolate=True" in ended[2].error
+
+
+def test_a_coroutine_that_blocks_keeps_its_work_and_is_named(
+    client: ringrift.Client, work_type: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    async def main() -> ringrift.WorkItem:
+        async with ringrift.AsyncClient() as inside:
+
+            @inside.worker(work_type)
+            async def blocking(work: ringrift.Work) -> str:
+                block(work)
+                return "done"
+
+            item = await inside.work.submit(work_type, max_attempts=1)
+            await (await inside.make_worker(1, 5, max_items=1)).run()
+            return await inside.work.get(item.work_id)
+
+    def block(work: ringrift.Work) -> None:
+        work.progress("blocking")
+        until("a heartbeat", lambda: client.work.get(work.id).progress == "blocking")
+        until("the warning", lambda: "blocked by the function" in caplog.text)
+
+    assert asyncio.run(main()).result == "done"
+    assert "main.<locals>.blocking" in caplog.text
+
+
+@pytest.mark.parametrize("kind", ["def", "async def"])
+def test_a_function_that_hangs_is_named_and_ends_the_worker(
+    client: ringrift.Client, programs: Programs, work_type: str, kind: str
+) -> None:
+    worker = programs.worker(
+        f"""
+        import concurrent.futures
+
+        {kind} job(work):
+            concurrent.futures.ThreadPoolExecutor().submit(time.sleep, 600).result()
+        """,
+        options="grace=0.5",
+    )
+    client.work.submit(work_type, timeout_seconds=1, heartbeat_seconds=4, max_attempts=1)
+
+    assert worker.wait(60) == 1
+    assert "the function job" in worker.output().partition("starts")[2]
+    assert ".submit(time.sleep, 600).result()" in worker.output()
+
+
+def test_other_items_finish_before_a_function_that_hangs_ends_the_worker(
+    client: ringrift.Client, programs: Programs, work_type: str
+) -> None:
+    worker = programs.worker(
+        """
+        def job(work):
+            mark(work.config["name"])
+            if work.config["name"] == "hanging":
+                time.sleep(600)
+            while not os.path.exists("finish"):
+                time.sleep(0.01)
+        """,
+        options="at_once=2, grace=0",
+    )
+    healthy, hanging = (
+        client.work.submit(work_type, {"name": name}, heartbeat_seconds=10) for name in ("healthy", "hanging")
+    )
+    programs.marked("hanging")
+    client.work.cancel(hanging.work_id)
+    worker.logged("hangs and cannot be stopped")
+    (programs.directory / "finish").touch()
+
+    assert worker.wait(60) == 1
+    assert "WorkerStuck" in worker.output()
+    assert client.work.get(healthy.work_id).status == "completed"
+
+
+@pytest.mark.parametrize(
+    "waits",
+    ['subprocess.run(["sh", "-c", f"sleep 600 & echo $! > p; mv p child; wait"])', "start_and_join()"],
+    ids=["subprocess", "multiprocessing"],
+)
+def test_cancelling_ends_the_process_that_a_function_waits_for(
+    client: ringrift.Client, programs: Programs, work_type: str, waits: str
+) -> None:
+    programs.worker(f"""
+        def start_and_join():
+            process = multiprocessing.get_context("fork").Process(target=lambda: (mark("child"), time.sleep(600)))
+            process.start()
+            process.join()
+
+        def job(work):
+            if work.config:
+                work.progress("waits")
+                {waits}
+    """)
+    item = client.work.submit(work_type, {"waits": True})
+    child = programs.marked("child")
+
+    client.work.cancel(item.work_id)
+
+    all_end(child)
+    assert client.work.wait(client.work.submit(work_type).work_id, 60).status == "completed"
+
+
+def test_a_spawned_child_does_not_become_a_worker(client: ringrift.Client, programs: Programs, work_type: str) -> None:
+    worker = programs.worker(
+        """
+        def job(work):
+            child = multiprocessing.get_context("spawn").Process(target=print)
+            child.start()
+            child.join()
+            return child.exitcode
+        """,
+        guard=False,
+    )
+    items = client.work.submit_many([ringrift.new_work(work_type, max_attempts=1) for _ in range(2)])
+
+    assert [client.work.wait(item.work_id, 60).result for item in items] == [1, 1]
+    assert 'under `if __name__ == "__main__":`' in worker.output()
+    assert worker.output().count("Waits for work") == 1
+
+
+def test_a_worker_logs_its_start_and_each_item_and_can_end_when_idle(
+    client: ringrift.Client, programs: Programs, work_type: str
+) -> None:
+    good, bad = (client.work.submit(work_type, {"by": by}, max_attempts=1).work_id for by in (1, 0))
+
+    worker = programs.worker("job = lambda work: 1 / work.config['by']", options="max_idle=0")
+
+    assert worker.wait(60) == 0
+    for line in ("Waits for work", f"{good} ({work_type}) starts", f"{good} completed", f"{bad} failed", "Traceback"):
+        assert line in worker.output()
+
+
+def test_a_worker_can_end_after_so_many_items(client: ringrift.Client, work_type: str) -> None:
+    client.work.submit_many([ringrift.new_work(work_type) for _ in range(5)])
+    client.worker(work_type)(lambda work: time.sleep(0))
+
+    async def two(inside: ringrift.AsyncClient) -> Any:
+        inside._functions.update(client._functions)
+        await (await inside.make_worker(4, 5, max_items=2)).run()
+
+    client._portal.call(two)
+
+    assert len(list(client.work.list("pending", work_type=work_type))) == 3

@@ -1,0 +1,64 @@
+from __future__ import annotations
+
+import threading
+from pathlib import Path
+
+import pytest
+
+import ringrift
+
+from .agents import LAST_RELEASED_JAR, RELEASED_JAR, TOKEN, Cluster, until
+from .programs import working
+
+pytestmark = pytest.mark.agents
+
+RELEASES = [
+    pytest.param(RELEASED_JAR, 1, id="first"),
+    pytest.param(RELEASED_JAR, 2, id="first-beside-this"),
+    pytest.param(LAST_RELEASED_JAR, 1, id="last"),
+    pytest.param(LAST_RELEASED_JAR, 2, id="last-beside-this"),
+]
+
+
+@pytest.mark.parametrize(("jar", "size"), RELEASES)
+def test_released_agents_do_what_they_can(
+    tmp_path: Path, caplog: pytest.LogCaptureFixture, jar: str | None, size: int
+) -> None:
+    if jar is None:
+        pytest.skip("no released jar is named; hack/python does that")
+    began = threading.Event()
+    with (
+        Cluster(tmp_path, size, [Path(jar)], profile="throttled").running() as old,
+        ringrift.Client(old.agents[0].url, token=TOKEN) as client,
+    ):
+
+        @client.worker("old")
+        def again(work: ringrift.Work) -> int:
+            work.progress(work.attempt)
+            if work.attempt == 1:
+                raise ringrift.Retry(after=0)
+            if work.config:
+                began.set()
+                until("the shutdown", lambda: work.stopping)
+                raise ringrift.Retry
+            return work.attempt
+
+        with working(client), client.lock("old"):
+            items = [client.work.submit("old") for _ in range(2)]
+            assert [client.work.wait(item.work_id, 60).result for item in items] == [2, 2]
+            interrupted = client.work.submit("old", {"waits": True})
+            assert began.wait(60)
+
+        after = client.work.get(interrupted.work_id)
+        assert (after.status, after.error) == ("pending", "its worker was ended")
+        with pytest.raises(ringrift.UpgradePending):
+            client.work.pause("old")
+        with pytest.raises(ringrift.UpgradePending):
+            client.cordon("n-0")
+        if size == 1:
+            with pytest.raises(ringrift.UpgradePending, match="too old to count work by type"):
+                client.work.types()
+        if jar == RELEASED_JAR:
+            with pytest.raises((ringrift.InvalidRequest, ringrift.UpgradePending)):
+                client.work.submit("old", depends_on=[items[0].work_id])
+    assert len([record for record in caplog.records if "takes no heartbeats" in record.message]) <= 1

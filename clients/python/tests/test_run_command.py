@@ -1,0 +1,83 @@
+"""`ringrift run`."""
+
+from __future__ import annotations
+
+import pytest
+
+import ringrift
+
+from .agents import until
+from .programs import RINGRIFT, Programs, alive, all_end, given_back
+
+
+def test_the_item_is_in_the_environment_and_the_status_is_the_outcome(
+    client: ringrift.Client, programs: Programs, work_type: str
+) -> None:
+    script = """
+        case $RINGRIFT_WORK_ID in
+            *-good) sleep 600 & mark left $!
+                echo 1 >> "$RINGRIFT_WORK_PROGRESS_FILE"; echo 2 >> "$RINGRIFT_WORK_PROGRESS_FILE"
+                printf %s "[$RINGRIFT_WORK_CONFIG, $RINGRIFT_WORK_ATTEMPT]" > "$RINGRIFT_WORK_RESULT_FILE" ;;
+            *-large) wc -c < "$RINGRIFT_WORK_CONFIG_FILE" > "$RINGRIFT_WORK_RESULT_FILE" ;;
+            *-bad) exit 3 ;;
+            *-hopeless) exit 64 ;;
+        esac
+    """
+    config = {"text": "$(touch pwned) 'ü'\n"}
+    client.work.submit(work_type, config, work_id=f"{work_type}-good")
+    client.work.submit(work_type, {"text": "x" * 500_000}, work_id=f"{work_type}-large")
+    client.work.submit(work_type, work_id=f"{work_type}-hopeless")
+    client.work.submit(work_type, work_id=f"{work_type}-bad", retry_seconds=600)
+
+    assert programs.run(script, "--max-idle=0", "--give-up-on=64").wait(60) == 0
+
+    good, large, bad, hopeless = (client.work.get(f"{work_type}-{it}") for it in ("good", "large", "bad", "hopeless"))
+    assert (good.result, good.progress) == ([config, 1], 2)
+    assert not alive(programs.marked("left"))
+    assert large.result > 500_000
+    assert (bad.status, bad.error) == ("pending", "The command exited with status 3.")
+    assert (hopeless.status, hopeless.attempts) == ("failed", 1)
+
+
+def test_a_command_that_does_not_exist_claims_nothing(
+    client: ringrift.Client, programs: Programs, work_type: str
+) -> None:
+    item = client.work.submit(work_type)
+
+    assert programs.start(*RINGRIFT, "run", work_type, "--", "./trian.sh").wait(60) == 127
+    assert client.work.get(item.work_id).last_attempt == 0
+
+
+def test_a_timeout_ends_the_command_and_says_so(client: ringrift.Client, programs: Programs, work_type: str) -> None:
+    worker = programs.run("trap '' TERM; sleep 600 & mark child $!; wait", "--grace=0.2")
+    client.work.submit(work_type, timeout_seconds=3, max_attempts=1)
+
+    all_end(programs.marked("child"))
+    worker.logged("timed out")
+
+
+@pytest.mark.parametrize(
+    ("trap", "completes"),
+    [("-", False), ("'exit 0'", False), ("""'echo 1 > "$RINGRIFT_WORK_RESULT_FILE"; exit 0'""", True), ("''", True)],
+    ids=["dies", "exits-with-0", "has-a-result", "ignores"],
+)
+@pytest.mark.usefixtures("current_agent")
+def test_after_sigterm_only_a_finished_command_completes_its_item(
+    client: ringrift.Client, programs: Programs, work_type: str, trap: str, completes: bool
+) -> None:
+    script = f'trap {trap} TERM; echo 7 > "$RINGRIFT_WORK_PROGRESS_FILE"; mark began'
+    worker = programs.run(script + "; until [ -e finish ]; do sleep 0.1; done")
+    item = client.work.submit(work_type, max_attempts=1)
+    programs.marked("began")
+    until("its start", lambda: client.work.get(item.work_id).status == "running")
+
+    worker.terminate()
+    if trap == "''":
+        worker.logged("Stopping")
+        (programs.directory / "finish").touch()
+
+    assert worker.wait(60) == 0
+    if completes:
+        assert client.work.get(item.work_id).status == "completed"
+    else:
+        assert given_back(client, item.work_id).progress == 7

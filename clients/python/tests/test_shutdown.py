@@ -1,0 +1,121 @@
+"""An orderly stop costs no attempt."""
+
+from __future__ import annotations
+
+import signal
+import threading
+from pathlib import Path
+
+import pytest
+
+import ringrift
+
+from .agents import TOKEN, Cluster, until
+from .programs import Programs, given_back, working
+
+UNTIL_STOPPING = """
+def job(work):
+    if work.last_progress:
+        return work.last_progress
+    mark("began")
+    while not work.stopping:
+        time.sleep(0.01)
+    work.progress({"epoch": 7})
+    """
+
+
+@pytest.mark.parametrize("isolate", [False, True], ids=["thread", "isolated"])
+@pytest.mark.parametrize("then", ["raise ringrift.Retry(after=60)", "time.sleep(600)"], ids=["retry", "too-slow"])
+@pytest.mark.usefixtures("current_agent")
+def test_work_that_is_given_back_returns_at_once_with_its_progress(
+    client: ringrift.Client, programs: Programs, work_type: str, then: str, isolate: bool
+) -> None:
+    grace = 60 if "Retry" in then else 2
+    worker = programs.worker(UNTIL_STOPPING + then, isolate=isolate, options=f"grace={grace}")
+    item = client.work.submit(work_type, max_attempts=1, retry_seconds=3600)
+    programs.marked("began")
+    until("its start", lambda: client.work.get(item.work_id).status == "running")
+
+    worker.terminate()
+
+    assert worker.wait(60) == 0
+    given_back(client, item.work_id)
+    client.worker(work_type)(lambda work: work.last_progress)
+    with working(client):
+        assert client.work.wait(item.work_id, 60).result == {"epoch": 7}
+
+
+@pytest.mark.parametrize("isolate", [False, True], ids=["thread", "isolated"])
+def test_work_may_finish_in_the_grace_period(
+    client: ringrift.Client, programs: Programs, work_type: str, isolate: bool
+) -> None:
+    worker = programs.worker(UNTIL_STOPPING + "return 'finished'", isolate=isolate)
+    item, later = client.work.submit(work_type), client.work.submit(work_type)
+    programs.marked("began")
+    until("its start", lambda: client.work.get(item.work_id).status == "running")
+
+    worker.terminate()
+
+    assert worker.wait(60) == 0
+    assert client.work.get(item.work_id).result == "finished"
+    assert client.work.get(later.work_id).last_attempt == 0
+
+
+@pytest.mark.parametrize(("kind", "isolate"), [("def", False), ("def", True), ("async def", False)])
+@pytest.mark.usefixtures("current_agent")
+def test_a_second_ctrl_c_stops_at_once(
+    client: ringrift.Client, programs: Programs, work_type: str, kind: str, isolate: bool
+) -> None:
+    source = f"""
+        {kind} job(work):
+            assert not work.stopping
+            mark("began")
+            while not work.stopping:
+                time.sleep(0.01)
+            mark("told")
+            time.sleep(600)
+    """
+    worker = programs.worker(source, isolate=isolate, options="grace=600")
+    item = client.work.submit(work_type, max_attempts=1)
+    programs.marked("began")
+
+    worker.send_signal(signal.SIGINT)
+    programs.marked("told")
+    worker.send_signal(signal.SIGINT)
+
+    worker.wait(60)
+    given_back(client, item.work_id)
+    assert kind == "async def" or f"for work {item.work_id}; Ctrl-C" in worker.output()
+
+
+def test_a_worker_that_waits_ends_at_once(environment: dict[str, str], programs: Programs) -> None:
+    worker = programs.worker("job = print")
+    worker.logged("Waits for work")
+
+    worker.terminate()
+
+    assert worker.wait(15) == 0  # Its claim would have waited for 20 s.
+
+
+@pytest.mark.agents
+def test_work_goes_on_while_its_agent_restarts(tmp_path: Path) -> None:
+    began, restarted = threading.Event(), threading.Event()
+
+    with Cluster(tmp_path, 1).running() as cluster, ringrift.Client(cluster.urls, token=TOKEN) as client:
+
+        @client.worker("steady")
+        def steady(work: ringrift.Work) -> int:
+            began.set()
+            restarted.wait(120)
+            work.progress("after the restart")
+            until("a heartbeat", lambda: client.work.get(work.id).progress, 120)
+            return work.attempt
+
+        with working(client):
+            item = client.work.submit("steady", max_attempts=1, heartbeat_seconds=120)
+            assert began.wait(60)
+            cluster.agents[0].kill()
+            restarted.set()
+            cluster.agents[0].start()
+            cluster.leader()
+            assert client.work.wait(item.work_id, 60).result == 1

@@ -1,0 +1,167 @@
+from __future__ import annotations
+
+import enum
+import json
+import math
+import random
+import subprocess
+import sys
+from collections import Counter
+from dataclasses import dataclass
+from datetime import date, datetime, timedelta, timezone
+from decimal import Decimal
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+import ringrift
+from ringrift.values import MAX_PROGRESS_BYTES, as_progress, encode, plain
+from ringrift.worker.outcome import MAX_ERROR_CHARACTERS, Outcome
+
+
+@dataclass
+class Metrics:
+    loss: float
+    file: Path
+
+
+class Phase(enum.Enum):
+    TRAIN = "train"
+
+
+class Scalar:
+    """Behaves like a number of NumPy or PyTorch."""
+
+    def __init__(self, value: float) -> None:
+        self.value = value
+
+    def tolist(self) -> float:
+        return self.value
+
+
+class Hostile(Exception):
+    def __repr__(self) -> str:
+        raise RuntimeError
+
+    __str__ = tolist = __repr__
+
+
+@pytest.mark.parametrize(
+    ("value", "written"),
+    [
+        ([math.nan, math.inf, -math.inf], ["NaN", "Infinity", "-Infinity"]),
+        (Metrics(math.nan, Path("/m.pt")), {"loss": "NaN", "file": "/m.pt"}),
+        (datetime(2030, 1, 2, 3, tzinfo=timezone.utc), "2030-01-02T03:00:00+00:00"),
+        ({date(2030, 1, 2): timedelta(minutes=1.5)}, {"2030-01-02": 90}),
+        ({Scalar(3): Scalar(math.nan), None: (1, 2), 0.5: True}, {"3": "NaN", "null": [1, 2], "0.5": True}),
+        ([{3, 1, 2}, b"\xff", Phase.TRAIN, Decimal("1.10"), range(2)], [[1, 2, 3], "/w==", "train", "1.10", [0, 1]]),
+        (Counter("aab"), {"a": 2, "b": 1}),
+        ([2**200, 2**300], [2**200, str(2**300)]),
+    ],
+)
+def test_usual_values_are_written_as_json(value: Any, written: Any) -> None:
+    assert plain(value) == written
+    assert json.loads(encode([value, math.nan])) == [written, "NaN"]
+    assert as_progress(value) == written
+
+
+def circular() -> list[Any]:
+    value: list[Any] = []
+    value += [value] * 50
+    return value
+
+
+@pytest.mark.parametrize(
+    ("value", "problem"),
+    [
+        ({"a": [1, object()]}, r"object cannot be written as JSON \(at \['a'\]\[1\]\)"),
+        (circular(), "contains itself"),
+        ({1: "a", "1": "b"}, "two keys"),
+        (Hostile(), "Hostile cannot be written"),
+    ],
+    ids=["object", "circular", "keys", "hostile"],
+)
+def test_what_has_no_json_is_refused_as_a_result_and_described_as_progress(value: Any, problem: str) -> None:
+    with pytest.raises(ValueError, match=problem):
+        plain(value)
+    assert len(encode(as_progress(value))) <= MAX_PROGRESS_BYTES
+
+
+def test_large_progress_keeps_its_small_entries() -> None:
+    kept = as_progress({"history": list(range(10**6)), "text": "ü" * 5000, "epoch": 7})
+
+    assert kept["epoch"] == 7
+    assert kept["history"].startswith("[0, 1, 2")
+
+
+@pytest.mark.parametrize("seed", range(50))
+def test_any_progress_fits(seed: int) -> None:
+    chance = random.Random(seed)
+
+    def value(depth: int) -> Any:
+        leaves = [math.nan, 1 << 20_000, "\U0001f600" * chance.randrange(3000), "\udcff", Hostile(), b"x" * 5000, 1.5]
+        if depth == 0 or chance.random() < 0.2:
+            return chance.choice(leaves)
+        entries = [value(depth - 1) for _ in range(chance.choice([1, 2, 20]))]
+        return entries if chance.random() < 0.5 else {chance.choice([*leaves, i]): it for i, it in enumerate(entries)}
+
+    assert len(json.dumps(as_progress(value(2)), allow_nan=False, separators=(",", ":"))) <= MAX_PROGRESS_BYTES
+
+
+@pytest.mark.parametrize(
+    "error",
+    [
+        ValueError("x" * 5_000_000),
+        ringrift.Retry("x" * 5_000_000, after=math.nan),
+        ringrift.GiveUp("\udcff" * 5_000_000),
+        Hostile(),
+        SystemExit(3),
+    ],
+    ids=lambda error: type(error).__name__,
+)
+def test_every_error_becomes_a_text_that_an_agent_takes(error: BaseException) -> None:
+    outcome = Outcome.of_error(error, stopping=False)
+
+    assert outcome.kind in ("failed", "fatal")
+    assert 0 < len(outcome.error.encode()) < 10 * MAX_ERROR_CHARACTERS
+
+
+def test_a_huge_message_does_not_hide_where_it_came_from() -> None:
+    def culprit() -> None:
+        raise ValueError("x" * 100_000)
+
+    with pytest.raises(ValueError) as raised:
+        culprit()
+
+    assert "in culprit" in Outcome.of_error(raised.value, stopping=False).error
+
+
+def test_status_0_is_a_success_unless_the_worker_is_stopping() -> None:
+    assert Outcome.of_error(SystemExit(0), stopping=False).kind == "completed"
+    assert Outcome.of_error(SystemExit(), stopping=True).kind == "interrupted"
+
+
+def test_new_work_takes_what_people_write() -> None:
+    item = ringrift.new_work("a", depends_on="prepare-7", timeout_seconds=1.5 * 3600, not_before=timedelta(hours=1))
+
+    assert (item["depends_on"], encode(item["timeout_seconds"]), item["retry_seconds"]) == (["prepare-7"], b"5400", 5)
+    assert datetime.fromisoformat(item["not_before"]) > datetime.now(timezone.utc) + timedelta(minutes=30)
+    with pytest.raises(ValueError, match="timeout_seconds=inf: allowed"):
+        ringrift.new_work("a", timeout_seconds=math.inf)
+
+
+def test_a_profiled_thread_goes_on_after_an_interruption() -> None:
+    script = """
+import sys, time
+from ringrift.errors import Interrupted
+from ringrift.running import Interruptible
+try:
+    with Interruptible() as inside:
+        inside.interrupt()
+        time.sleep(60)
+except Interrupted:
+    sys.setprofile(lambda *_: None)
+    (lambda: print("went on"))()
+"""
+    assert subprocess.check_output([sys.executable, "-c", script], timeout=60) == b"went on\n"
