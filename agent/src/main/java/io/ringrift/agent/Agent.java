@@ -13,6 +13,8 @@ import io.ringrift.agent.election.io.EpochStore;
 import io.ringrift.agent.gateway.Housekeeper;
 import io.ringrift.agent.gateway.StateGateway;
 import io.ringrift.agent.gateway.admin.RaftOperations;
+import io.ringrift.agent.gateway.queue.HostProber;
+import io.ringrift.agent.gateway.queue.LeavingVoter;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.logging.LoggerNames;
@@ -66,6 +68,7 @@ final class Agent {
     private RestServer server;
     private PeerTransport transport;
     private PeerTransport forwards;
+    private LeavingVoter leavingVoter;
     private Optional<TlsWatch> tls = Optional.empty();
 
     /** @param configState valid; this agent owns it from now on */
@@ -133,7 +136,8 @@ final class Agent {
         server.drain();
         return configuration
                 .stop()
-                .transform(closed -> endsWithPod ? loop.retireWithDisk() : loop.retire())
+                .transform(closed -> leavingVoter.prepare())
+                .transform(prepared -> endsWithPod ? loop.retireWithDisk() : loop.retire())
                 .transform(handedOver -> behindServices ? server.awaitQuiet() : Future.succeededFuture())
                 .transform(quiet -> Future.join(loop.stop(), swim.stop()))
                 .transform(left -> server.close())
@@ -234,7 +238,8 @@ final class Agent {
         loop.subscribe(metrics::record);
         loop.subscribe(state::note);
         state.observe(metrics);
-        new Housekeeper(view, raft.localLog()).follow(raft);
+        new Housekeeper(view, raft.localLog(), new HostProber(loops.rest(), forwards)).follow(raft);
+        leavingVoter = new LeavingVoter(loops.rest(), view, raft.localLog(), state);
     }
 
     private PeerTransport transport(PeerTransport.Limits limits) {

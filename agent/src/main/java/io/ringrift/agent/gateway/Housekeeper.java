@@ -2,8 +2,7 @@ package io.ringrift.agent.gateway;
 
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.coordinator.io.RaftPort;
-import io.ringrift.agent.membership.Member;
-import io.ringrift.agent.membership.MemberState;
+import io.ringrift.agent.gateway.queue.HostProber;
 import io.ringrift.agent.state.Housekeeping;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
@@ -14,11 +13,8 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * While this node leads: proposes what is due in the replicated state by time or by membership. It looks when the Raft peer reports, on that thread, and has no timer of
@@ -33,14 +29,16 @@ public final class Housekeeper {
     private final System.Logger logger = System.getLogger(Housekeeper.class.getName());
     private final Supplier<AgentView> view;
     private final StateLog log;
+    private final HostProber hosts;
     private final AtomicBoolean underWay = new AtomicBoolean();
     private Optional<String> restoring = Optional.empty();
     private long restoringNanos;
     private long lookedNanos = System.nanoTime() - LOOK_NANOS;
 
-    public Housekeeper(Supplier<AgentView> view, StateLog log) {
+    public Housekeeper(Supplier<AgentView> view, StateLog log, HostProber hosts) {
         this.view = view;
         this.log = log;
+        this.hosts = hosts;
     }
 
     /** Looks twice to four times a second while {@code raft} reports. */
@@ -57,25 +55,35 @@ public final class Housekeeper {
     }
 
     private void keepHouse() {
-        if (!log.mayAct() || !underWay.compareAndSet(false, true)) {
+        if (!log.mayAct()) {
+            hosts.forget();
             return;
         }
-        AgentView seen = view.get();
-        Set<String> gone = nodes(seen, Housekeeper::isGone);
-        Set<String> living = nodes(seen, member -> !isGone(member));
+        if (!underWay.compareAndSet(false, true)) {
+            return;
+        }
         try {
-            long now = log.nowMillis();
-            log.readLocal(this::abandoned)
-                    .or(() -> log.readLocal(state -> Housekeeping.next(state, gone, living, now)))
-                    .ifPresentOrElse(
-                            command -> log.submit(
-                                            List.of(StateRequest.of(command).encode()))
-                                    .whenComplete((done, failure) -> underWay.set(false)),
-                            () -> underWay.set(false));
+            List<Command> due = log.readLocal(this::abandoned).map(List::of).orElseGet(this::due);
+            if (due.isEmpty()) {
+                underWay.set(false);
+            } else {
+                log.submit(due.stream()
+                                .map(command -> StateRequest.of(command).encode())
+                                .toList())
+                        .whenComplete((done, failure) -> underWay.set(false));
+            }
         } catch (StateLogException stoppedMeanwhile) {
             underWay.set(false);
             logger.log(Level.DEBUG, "[Raft] {0}", stoppedMeanwhile.getMessage());
         }
+    }
+
+    private List<Command> due() {
+        long now = log.nowMillis();
+        int newestKind = log.newestEntry();
+        Housekeeping.Members members =
+                hosts.look(view.get().members(), log.readLocal(Housekeeping::worthWatching), now);
+        return log.readLocal(state -> Housekeeping.next(state, members, newestKind, now));
     }
 
     /** Whoever restored is gone: what came so far takes the room of a backup, at every voter. */
@@ -87,13 +95,5 @@ public final class Housekeeper {
         }
         return now.filter(same -> System.nanoTime() - restoringNanos >= ABANDONED_NANOS)
                 .map(same -> Command.endOfRestore());
-    }
-
-    private static boolean isGone(Member member) {
-        return member.state() == MemberState.FAILED || member.state() == MemberState.LEFT;
-    }
-
-    private static Set<String> nodes(AgentView seen, Predicate<Member> which) {
-        return seen.members().stream().filter(which).map(Member::nodeId).collect(Collectors.toUnmodifiableSet());
     }
 }

@@ -62,7 +62,8 @@ final class LongPollRequests {
         return prospect(request, until, client)
                 .compose(longPollResult -> switch (longPollResult) {
                     case LongPollResult.InVain(byte[] answer) -> last(answer, request);
-                    case LongPollResult.Open() when client.isComplete() -> Future.succeededFuture(NOTHING);
+                    case LongPollResult.Open _, LongPollResult.Ask _
+                    when client.isComplete() -> Future.succeededFuture(NOTHING);
                     case LongPollResult.Open() when clock.get().compareTo(until) < 0 -> await(request, until, client);
                     case LongPollResult.Ask _, LongPollResult.Open _ ->
                         ask.apply(How.COMMITTED, request).compose(answer -> awaitMore(answer, request, until, client));

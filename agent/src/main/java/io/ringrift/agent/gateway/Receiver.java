@@ -32,16 +32,16 @@ final class Receiver {
 
     private final Vertx vertx;
     private final StateLog log;
-    private final Intake intake;
+    private final Admission admission;
     private final Waiters waiters;
     private final LapsedLeaseQueue lease;
     /** By agent: ends the message of it that waits here. */
     private final Map<String, Promise<Void>> waits = new HashMap<>();
 
-    Receiver(Vertx vertx, Supplier<Duration> clock, StateLog log, Intake intake, Waiters waiters) {
+    Receiver(Vertx vertx, Supplier<Duration> clock, StateLog log, Admission admission, Waiters waiters) {
         this.vertx = vertx;
         this.log = log;
-        this.intake = intake;
+        this.admission = admission;
         this.waiters = waiters;
         this.lease = new LapsedLeaseQueue(
                 log::isLeaseLapsed, clock, (after, step) -> vertx.setTimer(after.toMillis(), fired -> step.run()));
@@ -65,8 +65,10 @@ final class Receiver {
      * Answers when one of those who wait is to be told something, or another message of the same agent comes.
      *
      * @param gone ends when the agent waits no more
+     * @param newestEntry the highest kind of entry that the agent reads
      */
-    Future<byte[]> await(LongPollBatch.Asked asked, Duration now, Future<Void> gone) throws IOException {
+    Future<byte[]> await(LongPollBatch.Asked asked, Duration now, Future<Void> gone, int newestEntry)
+            throws IOException {
         List<Wanted> wanted = new ArrayList<>(asked.wants().size());
         for (LongPollBatch.Want want : asked.wants()) {
             wanted.add(new Wanted(StateRequest.decode(want.request()), now.plusMillis(want.waitMillis())));
@@ -87,9 +89,11 @@ final class Receiver {
                                     .findFirst()
                                     .get()
                                     .mapEmpty()
-                            : Future.succeededFuture(LongPollBatch.encodeProspects(told.stream()
-                                    .map(one -> one.isComplete() ? one.result() : new LongPollResult.Open())
-                                    .toList()));
+                            : Future.succeededFuture(LongPollBatch.encodeProspects(
+                                    told.stream()
+                                            .map(one -> one.isComplete() ? one.result() : new LongPollResult.Open())
+                                            .toList(),
+                                    newestEntry));
                 });
     }
 
@@ -149,12 +153,12 @@ final class Receiver {
     }
 
     private Future<byte[]> submit(byte[] request) {
-        return log.mayAct() ? intake.submit(request) : lease.over().compose(over -> submitOrRefuse(request));
+        return log.mayAct() ? admission.submit(request) : lease.over().compose(over -> submitOrRefuse(request));
     }
 
     private Future<byte[]> submitOrRefuse(byte[] request) {
         return log.mayAct()
-                ? intake.submit(request)
+                ? admission.submit(request)
                 : Future.failedFuture(
                         new StateLogException(Kind.NOT_LEADER, "This node does not act as Raft's leader."));
     }

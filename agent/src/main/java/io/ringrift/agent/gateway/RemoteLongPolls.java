@@ -7,6 +7,7 @@ import io.ringrift.agent.peers.PeerTransport.Ask;
 import io.ringrift.agent.state.forward.LongPollBatch;
 import io.ringrift.agent.state.forward.LongPollBatch.Want;
 import io.ringrift.agent.state.forward.LongPollResult;
+import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.StateRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -23,7 +24,7 @@ import java.util.function.Supplier;
  * that begins to wait has it sent anew, which ends the one before. On one event loop only.
  */
 final class RemoteLongPolls {
-    static final String PATH = "/cluster/waits";
+    static final String PATH = "/cluster/waits?reads=" + EntryKinds.NEWEST;
 
     private static final String CONTENT_TYPE = "application/octet-stream";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);

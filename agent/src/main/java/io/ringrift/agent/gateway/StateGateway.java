@@ -3,6 +3,7 @@ package io.ringrift.agent.gateway;
 import io.ringrift.agent.api.state.StateApi;
 import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.gateway.queue.WorkMetrics;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.membership.Address;
@@ -68,6 +69,7 @@ public final class StateGateway implements StateApi {
     private final LongPollRequests patient;
     private final UndeliveredClaims untaken;
     private final Intake intake;
+    private final Admission admission;
     private final Receiver here;
     private final StateLimitUpdater limits;
     private final Map<Address, Lane> lanes = new HashMap<>();
@@ -108,7 +110,8 @@ public final class StateGateway implements StateApi {
                 (how, request) -> round(how, request, waitingAttempts));
         this.untaken = new UndeliveredClaims(vertx, clock, request -> deliver(How.COMMITTED, request.encode()));
         this.intake = new Intake(vertx, log);
-        this.here = new Receiver(vertx, clock, log, intake, waiters);
+        this.admission = new Admission(vertx, clock, log, intake, waiters);
+        this.here = new Receiver(vertx, clock, log, admission, waiters);
         this.limits = new StateLimitUpdater(vertx, clock, log, new VoterMemoryQuery(view, transport));
         news.missed(Duration.ZERO);
     }
@@ -239,7 +242,7 @@ public final class StateGateway implements StateApi {
         switch (intake.isCollecting() ? new Course.Here() : course()) {
             case Course.Here() -> {
                 counters.here.increment();
-                intake.submit(delivery.request).onComplete(settled);
+                admission.submit(delivery.request).onComplete(settled);
             }
             case Course.There(Address to) -> {
                 counters.forwarded.increment();
@@ -405,9 +408,10 @@ public final class StateGateway implements StateApi {
     }
 
     @Override
-    public Future<byte[]> awaited(byte[] message, Future<Void> agent) {
+    public Future<byte[]> awaited(byte[] message, Future<Void> agent, int newestEntry) {
         try {
-            return here.await(LongPollBatch.decode(message), clock.get(), agent).recover(StateGateway::refused);
+            return here.await(LongPollBatch.decode(message), clock.get(), agent, newestEntry)
+                    .recover(StateGateway::refused);
         } catch (IOException unreadable) {
             return Future.failedFuture(unreadable(unreadable));
         }
@@ -424,6 +428,7 @@ public final class StateGateway implements StateApi {
     public void observe(Metrics metrics) {
         counters.observe(metrics);
         metrics.gauge("ringrift_state_waiting", "Requests that wait here for work or a lock.", waiters::size);
+        WorkMetrics.register(metrics, log);
     }
 
     /** Takes note of leaders that come and go. From any one thread. */

@@ -5,8 +5,10 @@ import io.ringrift.agent.state.model.Command;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Predicate;
 
@@ -20,24 +22,32 @@ final class WaitQueue<T> {
     private final Map<Command, Queue<Waiter<T>>> byWant = new HashMap<>();
     private int size;
 
-    private record Waiter<T>(T who, int wants) {}
+    /** @param node of a claim; empty for one who waits for a result */
+    private record Waiter<T>(T who, int wants, Optional<String> node) {}
 
     void add(Command command, T who) {
-        int wants = command instanceof Command.ClaimWork claim ? claim.max() : 1;
-        byWant.computeIfAbsent(wanted(command), same -> new ArrayDeque<>()).add(new Waiter<>(who, wants));
+        Waiter<T> waiter = command instanceof Command.ClaimWork claim
+                ? new Waiter<>(who, claim.max(), Optional.of(claim.node()))
+                : new Waiter<>(who, 1, Optional.empty());
+        byWant.computeIfAbsent(wanted(command), same -> new ArrayDeque<>()).add(waiter);
         size++;
     }
 
     /**
-     * Those whose turn it is; they leave the line.
+     * Those whose turn it is; they leave the line. Claims of cordoned nodes keep their places.
      *
      * @param gone whose turn does not count, because nobody waits there any more
      */
     List<T> call(ReplicatedState state, Predicate<T> gone) {
         List<T> called = new ArrayList<>();
         byWant.forEach((wanted, waiting) -> {
-            for (long left = state.offers(wanted); left > 0 && !waiting.isEmpty(); ) {
-                Waiter<T> first = waiting.remove();
+            Iterator<Waiter<T>> next = waiting.iterator();
+            for (long left = state.offers(wanted); left > 0 && next.hasNext(); ) {
+                Waiter<T> first = next.next();
+                if (first.node.filter(state::isCordoned).isPresent()) {
+                    continue;
+                }
+                next.remove();
                 called.add(first.who);
                 left -= gone.test(first.who) ? 0 : first.wants;
             }
@@ -70,7 +80,7 @@ final class WaitQueue<T> {
     private static Command wanted(Command command) {
         return switch (command) {
             case Command.ClaimWork(var node, var types, var max) -> new Command.ClaimWork("", types, 1);
-            case Command.AcquireLock lock -> new Command.AcquireLock(lock.name(), "", 0);
+
             default -> command;
         };
     }

@@ -4,6 +4,7 @@ import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.LongPollResult;
 import io.ringrift.agent.state.forward.StateLogException;
+import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.StateRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -35,6 +37,7 @@ final class Waiters {
     private final StateLog log;
     private final Supplier<Duration> clock;
     private final WaitQueue<Waiter> waitQueue = new WaitQueue<>();
+    private final LockQueue<Waiter> lockQueue = new LockQueue<>(2 * MOST);
     private Duration swept = Duration.ZERO;
     private long seen = -1;
     private boolean looking;
@@ -88,21 +91,48 @@ final class Waiters {
 
     private Future<LongPollResult> join(Wanted wanted, Future<Void> gone) {
         // Another message of the same agent may have taken the place of many. Not looked at for each that is refused.
-        if (waitQueue.size() >= MOST && isSweepDue(LOOK)) {
+        if (waiting() >= MOST && isSweepDue(LOOK)) {
             sweep();
         }
-        if (waitQueue.size() >= MOST) {
+        if (waiting() >= MOST) {
             return Future.failedFuture(new StateLogException(
                     StateLogException.Kind.OVERLOADED, "More than " + MOST + " requests wait already."));
         }
         Waiter waiter = new Waiter(wanted, Promise.promise(), gone);
-        waitQueue.add(wanted.request().command(), waiter);
+        if (wanted.request().command() instanceof Command.AcquireLock acquire) {
+            lockQueue.add(acquire, waiter);
+            // The lock may be free already, and kept for somebody who does not come.
+            seen = -1;
+        } else {
+            waitQueue.add(wanted.request().command(), waiter);
+        }
         schedule();
         return waiter.told.future();
     }
 
     int size() {
         return size;
+    }
+
+    private int waiting() {
+        return waitQueue.size() + lockQueue.size();
+    }
+
+    /** Whether anybody has a place in the queue of a lock. */
+    boolean hasLockQueue() {
+        return !lockQueue.isEmpty();
+    }
+
+    /** Whether this request would now take a lock that somebody else has waited for longer. */
+    boolean wouldOvertake(Command.AcquireLock acquire) {
+        return !lockQueue.isTurnOf(acquire, clock.get())
+                && read(state -> !state.isLocked(acquire.name(), log.nowMillis()))
+                        .orElse(false);
+    }
+
+    /** The sender of this request has the lock, or was refused for good. */
+    void granted(Command.AcquireLock acquire) {
+        lockQueue.granted(acquire).forEach(waiter -> waiter.told.complete(new LongPollResult.Ask()));
     }
 
     /** What can be said at once; empty where this node does not lead. */
@@ -116,11 +146,21 @@ final class Waiters {
         if (state.hasAnswered(wanted.request())) {
             return new LongPollResult.InVain(LongPollRequests.NOTHING);
         }
+        if (now.compareTo(wanted.until()) < 0 && isBehindOthers(state, wanted.request(), now)) {
+            return new LongPollResult.Open();
+        }
         return state.inVain(wanted.request(), log.nowMillis())
                 .<LongPollResult>map(answer -> now.compareTo(wanted.until()) < 0
                         ? new LongPollResult.Open()
                         : new LongPollResult.InVain(answer.encode()))
                 .orElseGet(LongPollResult.Ask::new);
+    }
+
+    private boolean isBehindOthers(ReplicatedState state, StateRequest request, Duration now) {
+        return request.command() instanceof Command.AcquireLock acquire
+                && request.epoch().orElse(state.epoch()) >= state.epoch()
+                && !lockQueue.isTurnOf(acquire, now)
+                && !state.isHeldBy(acquire, log.nowMillis());
     }
 
     /** What was applied here, where this node leads: in this order, so that no pause in between makes it older than the question. */
@@ -133,8 +173,8 @@ final class Waiters {
     }
 
     private void schedule() {
-        size = waitQueue.size();
-        if (!looking && size > 0) {
+        size = waiting();
+        if (!looking && (size > 0 || hasLockQueue())) {
             looking = true;
             vertx.setTimer(LOOK.toMillis(), fired -> look());
         }
@@ -142,7 +182,7 @@ final class Waiters {
 
     private void look() {
         looking = false;
-        boolean sweepDue = isSweepDue(SWEEP.plusMillis(waitQueue.size() / SWEPT_A_MILLISECOND));
+        boolean sweepDue = isSweepDue(SWEEP.plusMillis(waiting() / SWEPT_A_MILLISECOND));
         // Another leader begins with an entry as well.
         if (sweepDue || hasChanged()) {
             callLucky();
@@ -164,7 +204,7 @@ final class Waiters {
     private void callLucky() {
         Optional<List<Waiter>> called = read(this::call);
         if (called.isEmpty()) {
-            waitQueue.remove(all -> true).forEach(waiter -> waiter.told.complete(new LongPollResult.Open()));
+            remove(all -> true).forEach(waiter -> waiter.told.complete(new LongPollResult.Open()));
         }
         called.ifPresent(lucky -> lucky.forEach(waiter -> waiter.told.complete(new LongPollResult.Ask())));
     }
@@ -178,7 +218,7 @@ final class Waiters {
     private void sweep() {
         Duration now = clock.get();
         swept = now;
-        List<Waiter> over = waitQueue.remove(
+        List<Waiter> over = remove(
                 waiter -> waiter.gone.isComplete() || waiter.wanted.until().compareTo(now) <= 0);
         List<Waiter> late =
                 over.stream().filter(waiter -> !waiter.gone.isComplete()).toList();
@@ -191,13 +231,21 @@ final class Waiters {
         over.forEach(waiter -> waiter.told.tryComplete(new LongPollResult.Open()));
     }
 
+    private List<Waiter> remove(Predicate<Waiter> over) {
+        List<Waiter> removed = new ArrayList<>(waitQueue.remove(over));
+        removed.addAll(lockQueue.remove(over, clock.get()));
+        return removed;
+    }
+
     private List<Waiter> call(ReplicatedState state) {
         if (state.entries() == seen) {
             return List.of();
         }
-        List<Waiter> called = waitQueue.call(state, waiter -> waiter.gone.isComplete());
+        Predicate<Waiter> gone = waiter -> waiter.gone.isComplete();
+        List<Waiter> called = new ArrayList<>(waitQueue.call(state, gone));
+        called.addAll(lockQueue.call(state::isFree, gone, clock.get()));
         // Whoever was called may not ask after all: then it is the next one's turn.
-        seen = called.isEmpty() ? state.entries() : -1;
+        seen = called.isEmpty() && !lockQueue.hasFreeLock() ? state.entries() : -1;
         return called;
     }
 }

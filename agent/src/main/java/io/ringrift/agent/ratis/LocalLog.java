@@ -39,7 +39,7 @@ public final class LocalLog implements StateLog {
         this.changed = changed;
         this.commands = new GroupCommit(
                 this::entryMillis,
-                () -> peer.get().map(Peer::newestEntry).orElse(EntryKinds.FIRST),
+                this::newestEntry,
                 () -> peer.get().map(Peer::preferredEntry).orElse(EntryKinds.FIRST),
                 this::propose,
                 (wait, what) -> CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
@@ -79,6 +79,11 @@ public final class LocalLog implements StateLog {
     @Override
     public boolean isLeaseLapsed() {
         return acting.isPresent() && !mayAct();
+    }
+
+    @Override
+    public int newestEntry() {
+        return peer.get().map(Peer::newestEntry).orElse(EntryKinds.FIRST);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.codec.Source;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.Formats;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,10 +21,10 @@ import java.util.zip.GZIPOutputStream;
  */
 public final class Backup {
     /** What {@link Command.Restore} takes; never changed. */
-    static final Limits FIRST = new Limits(16 << 20, 24 << 20, Long.MAX_VALUE, ReplicatedState.PLAIN_SNAPSHOT);
+    static final Limits FIRST = new Limits(16 << 20, 24 << 20, Long.MAX_VALUE, Formats.PLAIN);
 
     /** What {@link Command.RestoreLarge} takes; never changed. */
-    static final Limits LARGE = new Limits(32 << 20, 32 << 20, 32 << 20, ReplicatedState.PLAIN_SNAPSHOT);
+    static final Limits LARGE = new Limits(32 << 20, 32 << 20, 32 << 20, Formats.PLAIN);
 
     /** Before a piece is handed out. */
     private static final int PIECE = 64 << 10;
@@ -43,12 +44,12 @@ public final class Backup {
     record Limits(long packed, long unpacked, long state, int version) {
 
         /** What {@link Command.RestoreAny} takes: whatever fits into a state of that limit, with what is finished and however it is encoded. */
-        static Limits of(long limit) {
-            return any(largest(limit));
+        static Limits of(long limit, int version) {
+            return any(largest(limit), version);
         }
 
-        private static Limits any(long most) {
-            return new Limits(most, most, most, ReplicatedState.SNAPSHOT);
+        private static Limits any(long most, int version) {
+            return new Limits(most, most, most, version);
         }
     }
 
@@ -56,7 +57,8 @@ public final class Backup {
     private enum Form {
         FIRST,
         LARGE,
-        ANY
+        ANY,
+        VERSION_3
     }
 
     /** What a restore of a backup takes. */
@@ -85,6 +87,7 @@ public final class Backup {
                 case FIRST -> new Command.Restore(id, number, last, content);
                 case LARGE -> new Command.RestoreLarge(id, number, last, content);
                 case ANY -> new Command.RestoreAny(id, number, last, content);
+                case VERSION_3 -> new Command.RestoreVersion3(id, number, last, content);
             };
         }
     }
@@ -139,7 +142,7 @@ public final class Backup {
     public static Needs check(Source source, int length, long most) throws IOException {
         long[] unpacked = {0};
         int[] version = {0};
-        Limits limits = Limits.any(most);
+        Limits limits = Limits.any(most, Formats.NEWEST);
         Source content = unpack(source, limits.unpacked);
         ReplicatedState state = ReplicatedState.ofBackup(
                 (to, from, wanted) -> {
@@ -151,7 +154,7 @@ public final class Backup {
                 limits);
         long largest = Math.max(Math.max(length, unpacked[0]), state.bytes());
         if (version[0] > LARGE.version || largest > LARGE.state) {
-            return new Needs(Form.ANY, largest);
+            return new Needs(version[0] > Formats.LEASES ? Form.VERSION_3 : Form.ANY, largest);
         }
         return new Needs(length > FIRST.packed || unpacked[0] > FIRST.unpacked ? Form.LARGE : Form.FIRST, largest);
     }

@@ -3,6 +3,7 @@ package io.ringrift.agent.state;
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Source;
 import io.ringrift.agent.state.codec.TableReader;
+import io.ringrift.agent.state.model.Formats;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -133,7 +134,7 @@ final class EarlyRestore {
         if (tables == null) {
             // What was read of a head that was cut would else be there twice.
             state = new ReplicatedState();
-            version = state.readHead(in, ReplicatedState.SNAPSHOT);
+            version = state.readHead(in, Formats.NEWEST);
             tables = new ArrayDeque<>(state.rows(version));
         } else if (rowsLeft < 0) {
             tables.element().head().read(in);

@@ -1,11 +1,18 @@
 package io.ringrift.agent.state;
 
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.work.WorkQueue;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** What the leader proposes by itself, so that claims of the dead and overdue ones end though nobody asks for anything. Pure. */
 public final class Housekeeping {
@@ -15,23 +22,85 @@ public final class Housekeeping {
     private Housekeeping() {}
 
     /**
-     * The next command that is due; empty where nothing is.
+     * What the leader knows of the members.
      *
-     * @param gone members that are FAILED or LEFT
-     * @param living members that are neither
+     * @param living members that are neither FAILED nor LEFT
+     * @param restarting those of the failed members whose host may still be there
+     * @param replaced living members whose former host is gone, each with the time at which it was seen FAILED
      */
-    public static Optional<Command> next(ReplicatedState state, Set<String> gone, Set<String> living, long nowMillis) {
-        Set<String> holders = state.holders();
+    public record Members(
+            Set<String> living,
+            Set<String> failed,
+            Set<String> left,
+            Set<String> restarting,
+            Map<String, Long> replaced) {}
+
+    /**
+     * The commands that are due.
+     *
+     * @param newestKind the highest kind of entry that every voter reads
+     */
+    public static List<Command> next(ReplicatedState state, Members members, int newestKind, long nowMillis) {
+        List<Command> due = ofReplacedHosts(state, members.replaced());
+        Command.NodesGone gone = gone(state, members, newestKind >= EntryKinds.CORDONS);
+        if (!gone.nodes().equals(state.nodesDown()) || state.work().isAffectedBy(gone)) {
+            // The older command keeps the log readable for older versions.
+            due.add(gone.left().isEmpty() && gone.restarting().isEmpty() ? new Command.NodesDown(gone.nodes()) : gone);
+        }
+        boolean overdue = state.nextDeadlineMillis().orElse(Long.MAX_VALUE) <= nowMillis;
+        boolean idle = state.nowMillis() + IDLE.toMillis() <= nowMillis;
+        return due.isEmpty() && (overdue || idle) ? List.of(new Command.Tick()) : due;
+    }
+
+    /** The nodes that would keep something through a restart of their agent: work with a heartbeat, or a cordon. */
+    public static Set<String> worthWatching(ReplicatedState state) {
+        Set<String> nodes = claimants(state, true);
+        nodes.addAll(state.work().cordons.nodes());
+        return nodes;
+    }
+
+    private static Command.NodesGone gone(ReplicatedState state, Members members, boolean tellsApart) {
+        Set<String> withHeartbeats = claimants(state, true);
+        Set<String> withoutHeartbeats = claimants(state, false);
+        Set<String> withJobs = state.nodesWithJobs();
+        Predicate<String> holdsWork = node -> withHeartbeats.contains(node) || withoutHeartbeats.contains(node);
+
         // Membership forgets who has been gone for long; what such a node holds is as orphaned as before.
         Set<String> down = new TreeSet<>(state.nodesDown());
-        down.removeIf(nodeId -> living.contains(nodeId) || !holders.contains(nodeId));
-        down.addAll(gone);
-        if (!down.equals(state.nodesDown()) || state.isWorkHeldBy(down)) {
-            return Optional.of(new Command.NodesDown(down));
-        }
-        OptionalLong deadline = state.nextDeadlineMillis();
-        boolean due = deadline.isPresent() && deadline.getAsLong() <= nowMillis;
-        boolean idle = state.nowMillis() + IDLE.toMillis() <= nowMillis;
-        return due || idle ? Optional.of(new Command.Tick()) : Optional.empty();
+        down.removeIf(node -> members.living().contains(node) || !(holdsWork.test(node) || withJobs.contains(node)));
+        down.addAll(members.failed());
+        down.addAll(members.left());
+
+        // A restarting node is only reported if it holds something else too, and its work can be spared all the same.
+        Set<String> restarting = new TreeSet<>(members.restarting());
+        restarting.retainAll(withHeartbeats);
+        down.removeIf(node -> restarting.contains(node)
+                && !(tellsApart && (withoutHeartbeats.contains(node) || withJobs.contains(node))));
+        restarting.retainAll(down);
+
+        Set<String> left = new TreeSet<>(members.left());
+        left.removeIf(node -> !tellsApart || !(holdsWork.test(node) || state.isCordoned(node)));
+        return new Command.NodesGone(down, left, restarting);
+    }
+
+    /** Ends what a node had before its host was replaced, and leaves what its successor has been given since. */
+    private static List<Command> ofReplacedHosts(ReplicatedState state, Map<String, Long> replaced) {
+        List<Command> due = new ArrayList<>();
+        replaced.forEach((node, failedMillis) -> {
+            state.work().held().stream()
+                    .filter(item -> item.claimant().equals(Optional.of(node)) && item.changedMillis() <= failedMillis)
+                    .forEach(item -> due.add(WorkQueue.failLost(item)));
+            state.work().cordons.of(node).stream()
+                    .filter(cordon -> cordon.sinceMillis() <= failedMillis)
+                    .forEach(cordon -> due.add(new Command.UncordonNode(node, Optional.of(cordon.owner()))));
+        });
+        return due;
+    }
+
+    private static Set<String> claimants(ReplicatedState state, boolean withHeartbeat) {
+        return state.work().held().stream()
+                .filter(item -> (item.lease().heartbeatMillis() > 0) == withHeartbeat)
+                .flatMap(item -> item.claimant().stream())
+                .collect(Collectors.toCollection(HashSet::new));
     }
 }

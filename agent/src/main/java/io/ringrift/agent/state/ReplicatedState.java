@@ -12,11 +12,13 @@ import io.ringrift.agent.state.model.Answer.Code;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.StateRequest.Once;
 import io.ringrift.agent.state.tables.StateUse;
 import io.ringrift.agent.state.tables.Tables;
+import io.ringrift.agent.state.work.WorkQueue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,18 +27,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /**
  * What all voters agree on: who leads under which epoch, keys, work, jobs and locks. The same entries in the same order make the
  * same state on every node: time and chance come with the entries. Owned by the thread that applies the log.
  */
 public final class ReplicatedState {
-    /** The version of snapshots that every agent reads. */
-    static final int PLAIN_SNAPSHOT = 1;
-
-    /** With what came with leases. */
-    static final int SNAPSHOT = 2;
-
     private static final long LATE_MILLIS = 5_000;
 
     private Tables tables = new Tables();
@@ -98,9 +95,16 @@ public final class ReplicatedState {
      * @param fence the epoch that came with the request: refused where a leader of a higher one was seen
      */
     public Answer read(Command.Read command, OptionalLong fence) {
+        return read(command, fence, now);
+    }
+
+    /** The same, with the ages in an overview counted up to {@code nowMillis}: the last entry may be old. */
+    public Answer read(Command.Read command, OptionalLong fence, long nowMillis) {
         try {
             fence.ifPresent(this::fence);
-            return execute(command);
+            return command instanceof Command.Overview overview
+                    ? overview(overview, Math.max(now, nowMillis))
+                    : execute(command);
         } catch (Refused refused) {
             return refused.answer();
         }
@@ -108,7 +112,7 @@ public final class ReplicatedState {
 
     /** What there is now. Quick, whatever there is. */
     public Snapshot snapshot() {
-        DeferredBytes now = DeferredBytes.of(out -> write(out, tables.limit()));
+        DeferredBytes now = DeferredBytes.of(out -> write(out, tables.limit(), true));
         return sink -> {
             Encoder out = new Encoder(sink);
             while (now.writeNext(out)) {}
@@ -116,20 +120,17 @@ public final class ReplicatedState {
         };
     }
 
-    /** As the first version knows it, where that can hold all of this. */
-    private void write(Encoder out, long limit) throws IOException {
-        boolean plain = limit == Budget.MAX_BYTES && tables.isPlain() && deduplicator.isPlain();
-        out.tag(plain ? PLAIN_SNAPSHOT : SNAPSHOT)
-                .number(epoch)
-                .optional(holder)
-                .number(now)
-                .texts(down);
+    /** In the lowest version that can hold all of this. */
+    private void write(Encoder out, long limit, boolean withCordons) throws IOException {
+        int ofLimit = limit == Budget.MAX_BYTES ? Formats.PLAIN : Formats.LEASES;
+        int version = Math.max(ofLimit, Math.max(tables.version(withCordons), deduplicator.version()));
+        out.tag(version).number(epoch).optional(holder).number(now).texts(down);
         deduplicator.write(out);
         restoring.write(out, newestKind);
-        if (!plain) {
+        if (version > Formats.PLAIN) {
             out.number(limit).tag(begun ? 1 : 0);
         }
-        tables.write(out, plain);
+        tables.write(out, version, withCordons);
     }
 
     /** What users put in, in the form of a snapshot, but for the checksum. */
@@ -138,7 +139,7 @@ public final class ReplicatedState {
         backup.now = now;
         backup.tables = tables;
         // The limit belongs to the voters, not to what is in their state.
-        return DeferredBytes.of(out -> backup.write(out, Budget.MAX_BYTES));
+        return DeferredBytes.of(out -> backup.write(out, Budget.MAX_BYTES, false));
     }
 
     /** The state that a backup makes, before anything is continued from another one. @throws IOException no backup, a damaged or too large one */
@@ -154,7 +155,7 @@ public final class ReplicatedState {
     /** Takes the place of everything. Where it fails nothing has changed. @throws IOException no snapshot, or a damaged one */
     public void readSnapshot(Source source) throws IOException {
         ReplicatedState read = new ReplicatedState();
-        read.take(new Decoder(source), SNAPSHOT);
+        read.take(new Decoder(source), Formats.NEWEST);
         tables = read.tables;
         deduplicator = read.deduplicator;
         down = read.down;
@@ -191,7 +192,8 @@ public final class ReplicatedState {
 
     /** When something ends by itself: a {@link Command.Tick} is due then. In milliseconds since 1970. */
     public OptionalLong nextDeadlineMillis() {
-        return tables.nextDeadline();
+        return LongStream.concat(tables.nextDeadline().stream(), tables.work.cordons.nextDeadline().stream())
+                .min();
     }
 
     /** The nodes that were last said to be FAILED or LEFT. */
@@ -199,16 +201,19 @@ public final class ReplicatedState {
         return down;
     }
 
-    /** Nodes that hold work, or to which jobs were given that have not ended. */
-    Set<String> holders() {
-        Set<String> holders = tables.jobs.nodes();
-        holders.addAll(tables.work.claimants());
-        return holders;
+    /** Nodes to which jobs were given that have not ended. */
+    Set<String> nodesWithJobs() {
+        return tables.jobs.nodes();
     }
 
-    /** Whether one of these nodes holds work. */
-    boolean isWorkHeldBy(Set<String> nodes) {
-        return tables.work.claimants().stream().anyMatch(nodes::contains);
+    /** The queue, for reading only. */
+    public WorkQueue work() {
+        return tables.work;
+    }
+
+    /** Whether claims of this node get nothing. */
+    public boolean isCordoned(String node) {
+        return tables.work.cordons.isCordoned(node);
     }
 
     /** Whether a claim of these types would get anything; none: of any type. */
@@ -231,6 +236,7 @@ public final class ReplicatedState {
             return Optional.empty();
         }
         return switch (request.command()) {
+            case Command.ClaimWork claim when isCordoned(claim.node()) -> Optional.of(new Answer.Claimed(List.of()));
             case Command.ClaimWork claim
             when !hasPendingWork(claim.types()) && tables.work.nextDeadline().orElse(Long.MAX_VALUE) > nowMillis ->
                 Optional.of(new Answer.Claimed(List.of()));
@@ -260,11 +266,21 @@ public final class ReplicatedState {
     public long offers(Command command) {
         return switch (command) {
             case Command.ClaimWork claim -> tables.work.pending(claim.types());
-            case Command.AcquireLock lock -> isFree(lock.name()) ? 1 : 0;
+
             case Command.GetWork(var id) ->
                 tables.work.find(id).filter(item -> !item.status().isFinished()).isPresent() ? 0 : Long.MAX_VALUE;
             default -> 0;
         };
+    }
+
+    /** Whether this request would only prolong a lock that its sender holds. */
+    public boolean isHeldBy(Command.AcquireLock acquire, long nowMillis) {
+        return isLocked(acquire.name(), nowMillis) && lockedByOther(acquire).isEmpty();
+    }
+
+    /** Whether somebody holds the lock, and still does at that time. */
+    public boolean isLocked(String lock, long nowMillis) {
+        return tables.locks.lasts(lock, nowMillis);
     }
 
     /** Whether nobody holds the lock. */
@@ -413,6 +429,13 @@ public final class ReplicatedState {
             case Command.GetWork(var id) -> tables.work.get(id);
             case Command.ListWork list -> tables.work.list(list);
             case Command.CountWork() -> tables.work.count();
+            case Command.InterruptWork interrupt -> tables.work.interrupt(interrupt, now);
+            case Command.RetryWork(var id) -> tables.work.retry(id, now);
+            case Command.CordonNode cordon -> tables.work.cordons.cordon(cordon, now);
+            case Command.UncordonNode(var node, var owner) -> tables.work.cordons.uncordon(node, owner, now);
+            case Command.LimitType(var type, var limit) -> tables.work.types.limit(type, limit, now);
+            case Command.PauseType(var type, var paused) -> tables.work.types.pause(type, paused, now);
+            case Command.Overview overview -> overview(overview, now);
             case Command.AssignJob(var id, var node, var details) ->
                 JobTable.state(tables.jobs.assign(id, node, details, now), down);
             case Command.StartJob(var id, var node) -> JobTable.state(tables.jobs.start(id, node, now), down);
@@ -424,24 +447,35 @@ public final class ReplicatedState {
             case Command.RenewLock(var name, var owner, var token) -> tables.locks.renew(name, owner, token, now);
             case Command.ReleaseLock(var name, var owner, var token) -> tables.locks.release(name, owner, token);
             case Command.GetLock(var name) -> tables.locks.get(name, now);
-            case Command.Tick() -> new Answer.Done();
+            case Command.Tick _, Command.AdoptCordons _ -> new Answer.Done();
             case Command.LimitState(var bytes) -> {
                 tables.limit(bytes);
                 yield new Answer.Done();
             }
-            case Command.NodesDown(var nodes) -> nodesDown(nodes);
+            case Command.NodesDown(var nodes) -> nodesGone(new Command.NodesGone(nodes, Set.of(), Set.of()));
+            case Command.NodesGone gone -> nodesGone(gone);
             case Command.Restore(var id, var piece, var last, var content) ->
                 restore(id, piece, last, content, Backup.FIRST);
             case Command.RestoreLarge(var id, var piece, var last, var content) ->
                 restore(id, piece, last, content, Backup.LARGE);
             case Command.RestoreAny(var id, var piece, var last, var content) ->
-                restore(id, piece, last, content, Backup.Limits.of(tables.limit()));
+                restore(id, piece, last, content, Backup.Limits.of(tables.limit(), Formats.LEASES));
+            case Command.RestoreVersion3(var id, var piece, var last, var content) ->
+                restore(id, piece, last, content, Backup.Limits.of(tables.limit(), Formats.CORDONS));
         };
     }
 
-    private Answer nodesDown(Set<String> nodes) {
-        down = new TreeSet<>(nodes);
-        tables.work.release(down, now);
+    private Answer overview(Command.Overview overview, long at) {
+        return switch (overview) {
+            case Command.GetNode(var node) -> tables.work.cordons.get(node, at);
+            case Command.ListNodes() -> tables.work.cordons.list(at);
+            case Command.CountTypes(var types) -> tables.work.types.count(types, at);
+        };
+    }
+
+    private Answer nodesGone(Command.NodesGone gone) {
+        down = new TreeSet<>(gone.nodes());
+        tables.work.release(gone, now);
         return new Answer.Done();
     }
 
@@ -476,13 +510,13 @@ public final class ReplicatedState {
 
     /** What reads the tables that follow the head of a snapshot of that version. */
     List<TableReader> rows(int version) {
-        return tables.rows(version == PLAIN_SNAPSHOT);
+        return tables.rows(version);
     }
 
     /** Reads what stands before the tables. Returns its version. @param newest the highest that may come */
     int readHead(Decoder in, int newest) throws IOException {
         int version = in.tag();
-        if (version < PLAIN_SNAPSHOT || version > newest) {
+        if (version < Formats.PLAIN || version > newest) {
             throw Decoder.malformed("a snapshot of version " + version + ", and " + newest + " is known");
         }
         epoch = in.number();
@@ -492,7 +526,7 @@ public final class ReplicatedState {
         deduplicator.read(in);
         restoring = Restoring.read(in);
         newestKind = restoring.newestKind();
-        boolean plain = version == PLAIN_SNAPSHOT;
+        boolean plain = version == Formats.PLAIN;
         long limit = plain ? Budget.MAX_BYTES : in.number();
         begun = !plain && in.flag();
         tables.limit(limit);

@@ -20,6 +20,9 @@ public interface StateLog {
     /** This node leads by Raft, and may act again as soon as a majority of the voters answers in time. */
     boolean isLeaseLapsed();
 
+    /** The highest kind of entry that every voter is known to read. */
+    int newestEntry();
+
     /** What time it is for the state, in milliseconds since 1970. Throws {@link StateLogException} where no peer runs here. */
     long nowMillis();
 

@@ -3,6 +3,8 @@ package io.ringrift.agent.telemetry;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -36,6 +38,7 @@ public final class Metrics {
     private final AtomicReference<Instant> certificateNotAfter = new AtomicReference<>();
     // Micrometer's function counters hold what they read only weakly.
     private final List<Supplier<Number>> observed = new CopyOnWriteArrayList<>();
+    private final List<Runnable> beforeScrape = new CopyOnWriteArrayList<>();
     // Finding a timer in the registry takes several times as long as recording with it.
     private final Map<List<Object>, Timer> requests = new ConcurrentHashMap<>();
 
@@ -107,6 +110,16 @@ public final class Metrics {
         Gauge.builder(name, value).description(help).register(registry);
     }
 
+    /** Figures whose labels come and go. @param series read at every scrape; the caller bounds their number */
+    public void gauges(String name, String help, Supplier<Map<Tags, Double>> series) {
+        MultiGauge gauges = MultiGauge.builder(name).description(help).register(registry);
+        beforeScrape.add(() -> gauges.register(
+                series.get().entrySet().stream()
+                        .<MultiGauge.Row<?>>map(one -> MultiGauge.Row.of(one.getKey(), one.getValue()))
+                        .toList(),
+                true));
+    }
+
     /** A count that another part of the agent keeps; {@code name} without the {@code _total} it is shown with. */
     public void counter(String name, String help, Supplier<Number> value) {
         observed.add(value);
@@ -131,7 +144,8 @@ public final class Metrics {
     }
 
     /** Everything, as Prometheus' text format. */
-    public String scrape() {
+    public synchronized String scrape() {
+        beforeScrape.forEach(Runnable::run);
         return registry.scrape();
     }
 

@@ -7,6 +7,7 @@ import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.StateRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -54,16 +55,16 @@ class WaitQueueTest {
     }
 
     @Test
-    void aLockIsForOneOfThoseWhoWaitForIt() {
-        apply(new Command.AcquireLock("l", "x", 60_000));
-        for (String who : List.of("y", "z")) {
-            waitQueue.add(new Command.AcquireLock("l", who, 1_000), who);
-            waitQueue.add(new Command.AcquireLock("free-" + who, who, 1_000), "free-" + who);
-        }
-        assertThat(call()).containsExactlyInAnyOrder("free-y", "free-z");
-        apply(new Command.ReleaseLock("l", "x", 1));
-        assertThat(call()).containsExactly("y");
-        assertThat(waitQueue.remove("z"::equals)).containsExactly("z");
+    void aCordonedNodeKeepsItsPlaceAndTakesNobodysTurn() {
+        waitQueue.add(new Command.ClaimWork("a", Set.of(), 1), "cordoned");
+        waitQueue.add(new Command.ClaimWork("b", Set.of(), 1), "second");
+        waitQueue.add(new Command.ClaimWork("c", Set.of(), 1), "third");
+        apply(new Command.CordonNode("a", "user", Optional.empty(), OptionalLong.empty(), false));
+        add("t");
+        assertThat(call()).containsExactly("second");
+        apply(new Command.UncordonNode("a", Optional.empty()));
+        assertThat(call()).containsExactly("cordoned");
+        assertThat(waitQueue.remove("third"::equals)).containsExactly("third");
         assertThat(waitQueue.size()).isZero();
     }
 }

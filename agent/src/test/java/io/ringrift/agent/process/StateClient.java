@@ -11,6 +11,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.List;
 
 /** A user of one agent's replicated state. */
 final class StateClient {
@@ -52,6 +53,22 @@ final class StateClient {
 
     Answer delete(String path) {
         return send("DELETE", path, "");
+    }
+
+    /** Adds work with one attempt and a long lease, whose type is its id, and has {@code node} claim and start it. */
+    void startWork(String id, String node) {
+        post(
+                        "/work",
+                        new JsonObject()
+                                .put("work_id", id)
+                                .put("work_type", id)
+                                .put("max_attempts", 1)
+                                .put("heartbeat_seconds", 600)
+                                .encode())
+                .expect(201);
+        JsonObject by = new JsonObject().put("node_id", node);
+        post("/work/claim", by.copy().put("work_types", List.of(id)).encode()).expect(200);
+        post("/work/" + id + "/start", by.encode()).expect(200);
     }
 
     byte[] bytes(String path) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.WorkItem;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -14,7 +16,9 @@ class HousekeepingTest {
     private final Replica replica = new Replica();
 
     private Optional<Command> next(Set<String> gone, Set<String> living) {
-        Optional<Command> next = Housekeeping.next(replica.state, gone, living, replica.now);
+        Housekeeping.Members members = new Housekeeping.Members(living, gone, Set.of(), Set.of(), Map.of());
+        Optional<Command> next = Housekeeping.next(replica.state, members, EntryKinds.NEWEST, replica.now).stream()
+                .findFirst();
         next.ifPresent(replica::ask);
         return next;
     }

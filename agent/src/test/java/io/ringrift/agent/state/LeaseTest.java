@@ -13,6 +13,7 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Answer.Code;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
@@ -335,7 +336,7 @@ class LeaseTest {
         Outcome answered = new Outcome.Answered(claimed.encode());
         byte[] older = StateBatch.encodeOutcomes(List.of(answered), EntryKinds.FIRST);
         byte[] told = ((Outcome.Answered) StateBatch.decodeOutcomes(older).getFirst()).answer();
-        assertThat(Answer.isOfLeases(told)).isFalse();
+        assertThat(Answer.version(told)).isEqualTo(Formats.PLAIN);
         assertThat(((Answer.Claimed) Answer.decode(told)).items().getFirst().id())
                 .isEqualTo("a");
         assertThat(StateBatch.encodeOutcomes(List.of(answered), EntryKinds.NEWEST))

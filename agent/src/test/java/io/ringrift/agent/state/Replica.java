@@ -90,6 +90,21 @@ public final class Replica {
         return ((Answer.Added) ask(new Command.AddWork(List.of(work)))).items().getFirst();
     }
 
+    /** Adds work with one attempt and a heartbeat of a minute, as the clients do. */
+    WorkItem add(String id, String type, String... dependsOn) {
+        Command.Terms terms = new Command.Terms(60_000, 0, 0, List.of(dependsOn), dependsOn.length > 0);
+        return add(new Command.NewWork(Optional.of(id), type, json("{}"), 50, 1, 3_600_000, terms));
+    }
+
+    /** Claims and starts the next work. */
+    WorkItem start(String node) {
+        return ((Answer.Work) ask(new Command.StartWork(claim(node, 1).getFirst(), node))).item();
+    }
+
+    Answer cordon(String node, String owner, OptionalLong ttlMillis) {
+        return ask(new Command.CordonNode(node, owner, Optional.empty(), ttlMillis, false));
+    }
+
     List<String> claim(String node, int max) {
         return ((Answer.Claimed) ask(new Command.ClaimWork(node, Set.of(), max)))
                 .items().stream().map(WorkItem::id).toList();

@@ -36,6 +36,7 @@ class ReplicatedStateProperties {
             Applied here = one.apply(entry);
             Applied there = other.apply(entry);
             assertThat(there.accepted()).isEqualTo(here.accepted());
+            assertThat(other.use()).isEqualTo(one.use());
             assertThat(Arrays.deepEquals(
                             there.results().toArray(), here.results().toArray()))
                     .isTrue();
@@ -119,6 +120,7 @@ class ReplicatedStateProperties {
         long epoch = 1;
         long now = 0;
         entries.add(ReplicatedState.begin(epoch, "n1"));
+        boolean withCordons = random.nextBoolean();
         for (int i = 0; i < ENTRIES; i++) {
             now += random.nextInt(3) == 0 ? random.nextInt(20_000) : 10;
             if (random.nextInt(30) == 0) {
@@ -127,8 +129,11 @@ class ReplicatedStateProperties {
             }
             List<byte[]> requests = new ArrayList<>();
             for (int k = random.nextInt(4); k >= 0; k--) {
-                byte[] request =
-                        new StateRequest(once(random, 10L * i + 4 - k), fence(random, epoch), command(random)).encode();
+                byte[] request = new StateRequest(
+                                once(random, 10L * i + 4 - k),
+                                fence(random, epoch),
+                                withCordons && random.nextInt(4) == 0 ? newerCommand(random) : command(random))
+                        .encode();
                 requests.add(request);
                 if (random.nextInt(10) == 0) {
                     requests.add(request);
@@ -211,6 +216,44 @@ class ReplicatedStateProperties {
                         ? new Command.CompleteWork(id, node(random), attempt(random), value)
                         : new Command.StartWork(id, node(random), attempt(random));
             default -> random.nextBoolean() ? new Command.NodesDown(Set.of(node(random))) : new Command.Tick();
+        };
+    }
+
+    /** A command of {@link EntryKinds#CORDONS}. */
+    private static Command newerCommand(Random random) {
+        String id = "w" + random.nextInt(30);
+        String type = "t" + random.nextInt(3);
+        OptionalLong number = random.nextBoolean() ? OptionalLong.empty() : OptionalLong.of(random.nextInt(3));
+        return switch (random.nextInt(12)) {
+            case 0, 1 ->
+                new Command.InterruptWork(id, node(random), 1 + random.nextInt(2), Optional.of(Replica.json("1")));
+            case 2 -> new Command.RetryWork(id);
+            case 3 ->
+                new Command.CordonNode(
+                        node(random),
+                        "o" + random.nextInt(2),
+                        Optional.of("why"),
+                        number.stream().map(n -> n * 30_000).findFirst(),
+                        random.nextBoolean());
+            case 4 -> new Command.UncordonNode(node(random), Optional.of("o0").filter(owner -> random.nextBoolean()));
+            case 5 -> new Command.LimitType(type, number);
+            case 6 -> new Command.PauseType(type, random.nextInt(3) == 0);
+            case 7 -> {
+                Set<String> gone = Set.of(node(random));
+                yield random.nextBoolean()
+                        ? new Command.NodesGone(gone, gone, Set.of())
+                        : new Command.NodesGone(gone, Set.of(), gone);
+            }
+            case 8 -> random.nextBoolean() ? new Command.ListNodes() : new Command.CountTypes(Set.of());
+            default ->
+                new Command.AddWork(List.of(new Command.NewWork(
+                        Optional.of(id),
+                        type,
+                        Replica.json("{}"),
+                        50,
+                        1,
+                        60_000,
+                        new Command.Terms(0, 0, 0, List.of("w" + random.nextInt(30)), true))));
         };
     }
 

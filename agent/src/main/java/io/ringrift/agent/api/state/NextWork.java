@@ -45,9 +45,14 @@ final class NextWork {
 
     /** Whether it came before the start, as can happen while the leader changes. */
     private static boolean isEarly(Answer completed) {
-        return completed instanceof Answer.Refusal refusal
+        return isRefusedAs("claimed", completed);
+    }
+
+    /** Whether a step was refused because the work has this status. */
+    static boolean isRefusedAs(String status, Answer answer) {
+        return answer instanceof Answer.Refusal refusal
                 && refusal.code() == Answer.Code.WRONG_STATE
-                && "claimed".equals(refusal.details().get("status"));
+                && status.equals(refusal.details().get("status"));
     }
 
     private Future<Answer> ask(Command command, OptionalLong epoch) {

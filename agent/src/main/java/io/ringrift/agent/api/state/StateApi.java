@@ -40,8 +40,9 @@ public interface StateApi {
      * Answers another agent when there is something to be said to one of its clients that wait. Both are messages of {@link io.ringrift.agent.state.StateWaits}.
      *
      * @param agent ends when it goes away
+     * @param newestEntry the highest kind of entry that it reads
      */
-    Future<byte[]> awaited(byte[] message, Future<Void> agent);
+    Future<byte[]> awaited(byte[] message, Future<Void> agent, int newestEntry);
 
     /** Whether requests are held until somebody leads. */
     boolean isHolding();

@@ -27,6 +27,7 @@ final class StateCommands {
     private static final int ATTEMPTS = 3;
     private static final long WORK_SECONDS = 3_600;
     private static final long LOCK_SECONDS = 300;
+    private static final String CORDON_OWNER = "user";
 
     private StateCommands() {}
 
@@ -66,6 +67,7 @@ final class StateCommands {
     }
 
     private static Command.NewWork newWork(JsonObject item) {
+        List<String> dependsOn = texts(item.getJsonArray("depends_on"));
         Command.Terms terms = new Command.Terms(
                 or(item.getLong("heartbeat_seconds"), 0L) * 1_000,
                 Optional.ofNullable(item.getString("not_before"))
@@ -73,7 +75,8 @@ final class StateCommands {
                                 0, OffsetDateTime.parse(time).toInstant().toEpochMilli()))
                         .orElse(0L),
                 or(item.getLong("retry_seconds"), 0L) * 1_000,
-                texts(item.getJsonArray("depends_on")));
+                dependsOn,
+                !dependsOn.isEmpty());
         // Whoever sends heartbeats is not cut off while he does, unless told so.
         long timeout = terms.heartbeatMillis() > 0 ? StateRoutes.LONGEST_WORK_SECONDS : WORK_SECONDS;
         return new Command.NewWork(
@@ -131,13 +134,20 @@ final class StateCommands {
     }
 
     static Command heartbeat(Request request) {
-        return new Command.HeartbeatWork(
-                request.path().get("id"),
-                node(request),
-                attempt(request),
-                body(request).getValue("progress") instanceof RawJson json
-                        ? Optional.of(json.utf8())
-                        : Optional.empty());
+        return new Command.HeartbeatWork(request.path().get("id"), node(request), attempt(request), progress(request));
+    }
+
+    static Optional<byte[]> progress(Request request) {
+        return body(request).getValue("progress") instanceof RawJson json ? Optional.of(json.utf8()) : Optional.empty();
+    }
+
+    static Command interruptWork(Request request) {
+        return new Command.InterruptWork(
+                request.path().get("id"), node(request), body(request).getInteger("attempt"), progress(request));
+    }
+
+    static Command retryWork(Request request) {
+        return new Command.RetryWork(request.path().get("id"));
     }
 
     static Command cancelWork(Request request) {
@@ -162,7 +172,45 @@ final class StateCommands {
     }
 
     static Command countWork(Request request) {
-        return new Command.CountWork();
+        return query(request, "by").isPresent() ? new Command.CountTypes(Set.of()) : new Command.CountWork();
+    }
+
+    // ---- nodes and work types
+
+    static Command cordon(Request request) {
+        JsonObject body = body(request);
+        Long ttl = body.getLong("ttl_seconds");
+        return new Command.CordonNode(
+                request.path().get("id"),
+                or(body.getString("owner"), CORDON_OWNER),
+                Optional.ofNullable(body.getString("reason")),
+                ttl == null ? OptionalLong.empty() : OptionalLong.of(ttl * 1_000),
+                or(body.getBoolean("if_idle"), false));
+    }
+
+    static Command uncordon(Request request) {
+        return new Command.UncordonNode(request.path().get("id"), query(request, "owner"));
+    }
+
+    static Command getNode(Request request) {
+        return new Command.GetNode(request.path().get("id"));
+    }
+
+    static Command limitType(Request request) {
+        return new Command.LimitType(
+                request.path().get("type"), OptionalLong.of(body(request).getLong("limit")));
+    }
+
+    static Command unlimitType(Request request) {
+        return new Command.LimitType(request.path().get("type"), OptionalLong.empty());
+    }
+
+    static Command pauseType(Request request) {
+        return new Command.PauseType(request.path().get("type"), true);
+    }
+
+    static Command resumeType(Request request) {
+        return new Command.PauseType(request.path().get("type"), false);
     }
 
     // ---- jobs

@@ -7,6 +7,7 @@ import io.ringrift.agent.http.message.Reply;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Job;
 import io.ringrift.agent.state.model.KeyValue;
+import io.ringrift.agent.state.model.TypeCounts;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkLease;
 import io.vertx.core.buffer.Buffer;
@@ -15,13 +16,14 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** Answers of the replicated state as the JSON that clients see. */
 final class StateDocuments {
     private static final Set<String> NUMBERS =
-            Set.of("version", "token", "epoch", "limit_bytes", "used_bytes", "attempt");
+            Set.of("version", "token", "epoch", "limit_bytes", "used_bytes", "attempt", "held");
 
     private StateDocuments() {}
 
@@ -52,6 +54,20 @@ final class StateDocuments {
     }
 
     private static Reply reply(Answer answer) {
+        return reply(answer, StateDocuments::work);
+    }
+
+    /** The same, with the reason why each item is pending. @param types by name, as far as they are known */
+    static Reply reply(Answer answer, Map<String, TypeCounts> types) {
+        return reply(answer, (to, item) -> {
+            work(to, item);
+            PendingReason.of(item, types)
+                    .ifPresent(reason ->
+                            to.text("pending_reason", reason.token()).text("pending_message", reason.message()));
+        });
+    }
+
+    private static Reply reply(Answer answer, JsonBytes.Members<WorkItem> work) {
         return switch (answer) {
             case Answer.Value(var value) -> json(JsonBytes.object(value, StateDocuments::keyValue));
             case Answer.Version version ->
@@ -64,12 +80,11 @@ final class StateDocuments {
                                 .textOrNull("next", next(all, more, KeyValue::key))));
             case Answer.Added(var items) -> items(201, items);
             case Answer.Claimed(var items) -> items(200, items);
-            case Answer.Work(var item) -> json(JsonBytes.object(item, StateDocuments::work));
+            case Answer.Work(var item) -> json(JsonBytes.object(item, work));
             case Answer.WorkPage(var items, var more) ->
                 json(JsonBytes.object(
                         items,
-                        (to, all) -> to.many("items", all, StateDocuments::work)
-                                .textOrNull("next", next(all, more, WorkItem::id))));
+                        (to, all) -> to.many("items", all, work).textOrNull("next", next(all, more, WorkItem::id))));
             case Answer.WorkCounts(var counts) -> json(JsonBytes.object(counts, StateDocuments::counts));
             case Answer.JobState state -> json(JsonBytes.object(state, StateDocuments::job));
             case Answer.Jobs(var jobs, var more) ->
@@ -94,6 +109,15 @@ final class StateDocuments {
                                 .number("attempt", of.attempt())
                                 .flag("cancelled", of.cancelled())
                                 .seconds("expires_in_seconds", Math.max(0, of.expiresInMillis()))));
+            case Answer.Retried retried ->
+                json(JsonBytes.object(retried, (to, of) -> {
+                    work(to, of.item());
+                    to.texts("retried", of.ids()).number("retried_count", of.count());
+                }));
+            case Answer.Node(var node) -> json(JsonBytes.object(node, QueueDocuments::node));
+            case Answer.Nodes nodes -> json(JsonBytes.object(nodes, QueueDocuments::nodes));
+            case Answer.Type(var type) -> json(JsonBytes.object(type, QueueDocuments::type));
+            case Answer.Types types -> json(JsonBytes.object(types, QueueDocuments::types));
             case Answer.Done() -> Reply.ok(new JsonObject());
             case Answer.Refusal refusal -> throw exception(refusal);
         };
@@ -135,6 +159,7 @@ final class StateDocuments {
                 .number("attempts", item.attempts())
                 .number("attempt", item.attempt())
                 .number("max_attempts", item.maxAttempts())
+                .number("interruptions", item.lease().history().interruptions())
                 .seconds("timeout_seconds", item.timeoutMillis())
                 .textOrNull("claimed_by", item.claimant().filter(node -> item.status() != WorkItem.Status.PENDING))
                 .text("created_at", time(item.createdMillis()))
@@ -162,9 +187,12 @@ final class StateDocuments {
                 .texts("depends_on", workLease.dependsOn())
                 .flag("cancelled", workLease.cancelled())
                 .raw("progress", workLease.progress());
+        if (!workLease.history().inputs().isEmpty()) {
+            to.texts("inputs", workLease.history().inputs());
+        }
     }
 
-    private static void counts(JsonBytes to, List<Long> counts) {
+    static void counts(JsonBytes to, List<Long> counts) {
         for (WorkItem.Status status : WorkItem.Status.values()) {
             // Leaders of the first version do not know the last one.
             to.number(lower(status), status.ordinal() < counts.size() ? counts.get(status.ordinal()) : 0);
@@ -184,11 +212,11 @@ final class StateDocuments {
                 .members(job.details());
     }
 
-    private static String lower(Enum<?> status) {
+    static String lower(Enum<?> status) {
         return status.name().toLowerCase(Locale.ROOT);
     }
 
-    private static String time(long millis) {
+    static String time(long millis) {
         return Instant.ofEpochMilli(millis).toString();
     }
 }

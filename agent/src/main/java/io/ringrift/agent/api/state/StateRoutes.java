@@ -47,6 +47,8 @@ public final class StateRoutes {
     private static final int MAX_DEPENDENCIES = 100;
     private static final int MAX_WAIT_SECONDS = 30;
     private static final int HOUR_SECONDS = 3_600;
+    private static final int MAX_REASON = 256;
+    private static final int MAX_TYPE_LIMIT = 1_000_000;
 
     /** The highest time-out of work. */
     static final long LONGEST_WORK_SECONDS = 30 * DAY_SECONDS;
@@ -104,8 +106,13 @@ public final class StateRoutes {
                 change(
                         "POST",
                         "/work/{id}/release",
-                        Shape.of(required("node_id", nodeId()), required("attempt", ATTEMPT)),
-                        StateCommands::releaseWork),
+                        new Body.Json(
+                                Shape.of(
+                                        required("node_id", nodeId()),
+                                        required("attempt", ATTEMPT),
+                                        optional("progress", anything(MAX_PROGRESS))),
+                                true),
+                        this::releaseWork),
                 change(
                         "POST",
                         "/work/{id}/heartbeat",
@@ -134,10 +141,11 @@ public final class StateRoutes {
                                 optional("retry_seconds", whole(0, HOUR_SECONDS))),
                         StateCommands::failWork),
                 changeMaybe("/work/{id}/cancel", Shape.of(), StateCommands::cancelWork),
-                read("/work/stats", Map.of(), StateCommands::countWork),
-                read("/work/{id}", Map.of("wait_seconds", digits(0, MAX_WAIT_SECONDS)), StateCommands::getWork),
+                changeMaybe("/work/{id}/retry", Shape.of(), StateCommands::retryWork),
+                read("/work/stats", Map.of("by", oneOf("type")), StateCommands::countWork),
+                readWork("/work/{id}", Map.of("wait_seconds", digits(0, MAX_WAIT_SECONDS)), StateCommands::getWork),
                 delete("/work/{id}", Map.of(), StateCommands::deleteWork),
-                read(
+                readWork(
                         "/work",
                         page(Map.of(
                                 "status", oneOf("pending", "claimed", "running", "completed", "failed", "cancelled"),
@@ -145,6 +153,18 @@ public final class StateRoutes {
                                 "node", nodeId(),
                                 "after", text(ID))),
                         StateCommands::listWork),
+                change(
+                        "PUT",
+                        "/work-types/{type}/limit",
+                        Shape.of(required("limit", whole(0, MAX_TYPE_LIMIT))),
+                        StateCommands::limitType),
+                delete("/work-types/{type}/limit", Map.of(), StateCommands::unlimitType),
+                changeMaybe("/work-types/{type}/pause", Shape.of(), StateCommands::pauseType),
+                delete("/work-types/{type}/pause", Map.of(), StateCommands::resumeType),
+                read("/members/work", Map.of(), request -> new Command.ListNodes()),
+                read("/members/{id}/cordon", Map.of(), StateCommands::getNode),
+                changeMaybe("/members/{id}/cordon", cordon(), StateCommands::cordon),
+                delete("/members/{id}/cordon", Map.of("owner", text(ID)), StateCommands::uncordon),
                 change("PUT", "/jobs/{id}", job(), StateCommands::assignJob),
                 changeMaybe("/jobs/{id}/start", Shape.of(optional("node_id", nodeId())), StateCommands::startJob),
                 changeMaybe(
@@ -175,15 +195,15 @@ public final class StateRoutes {
                         Route.Access.PEER,
                         new Body.Bytes(MAX_FORWARDED),
                         Query.ANY,
-                        request -> bytes(state.forwarded(bytes(request), newestEntry(request)))),
+                        request -> bytes(state.forwarded(bytes(request), newestEntry(request, EntryKinds.FIRST)))),
                 new Route(
                         "POST",
                         "/cluster/waits",
                         Route.Access.PEER,
                         new Body.Bytes(MAX_FORWARDED),
                         Query.ANY,
-                        request -> bytes(
-                                state.awaited(bytes(request), request.client().get()))));
+                        request -> bytes(state.awaited(
+                                bytes(request), request.client().get(), newestEntry(request, EntryKinds.LEASES)))));
     }
 
     private static Shape workItem() {
@@ -200,14 +220,22 @@ public final class StateRoutes {
                 optional("depends_on", texts(0, MAX_DEPENDENCIES, ID)));
     }
 
+    private static Shape cordon() {
+        return Shape.of(
+                optional("owner", text(ID)),
+                optional("reason", text(MAX_REASON)),
+                optional("ttl_seconds", whole(1, LONGEST_WORK_SECONDS)),
+                optional("if_idle", flag()));
+    }
+
     private static Shape.Field attempt() {
         return optional("attempt", ATTEMPT);
     }
 
-    /** Earlier versions do not say it. */
-    private static int newestEntry(Request request) {
+    /** Earlier versions do not say it; they read {@code otherwise}. */
+    private static int newestEntry(Request request, int otherwise) {
         String reads = request.query().get("reads");
-        return digits(1, Integer.MAX_VALUE).holds().test(reads) ? Integer.parseInt(reads) : EntryKinds.FIRST;
+        return digits(1, Integer.MAX_VALUE).holds().test(reads) ? Integer.parseInt(reads) : otherwise;
     }
 
     /** What else is given belongs to the job, under names that mean nothing here. */
@@ -235,9 +263,23 @@ public final class StateRoutes {
     }
 
     private Route read(String path, Map<String, Check> parameters, Parse parse) {
+        return readRoute(path, parameters, asks(parse));
+    }
+
+    private Route readWork(String path, Map<String, Check> parameters, Parse parse) {
+        return readRoute(
+                path,
+                parameters,
+                request -> WorkReads.answer(
+                        parse.apply(request),
+                        read -> send(request, read, patience(request)),
+                        read -> send(request, read, Duration.ZERO)));
+    }
+
+    private static Route readRoute(String path, Map<String, Check> parameters, Handler handler) {
         Map<String, Check> known = new HashMap<>(parameters);
         known.put("consistency", CONSISTENCY);
-        return route("GET", path, Route.Access.OPEN, Body.NONE, new Query(known, FENCED, true), asks(parse));
+        return route("GET", path, Route.Access.OPEN, Body.NONE, new Query(known, FENCED, true), handler);
     }
 
     private Route delete(String path, Map<String, Check> parameters, Parse parse) {
@@ -265,7 +307,9 @@ public final class StateRoutes {
     private static Route route(
             String method, String path, Route.Access access, Body body, Query query, Handler handler) {
         Map<String, Check> variables = new HashMap<>();
-        PathTemplate.variables(path).forEach(name -> variables.put(name, text(name.equals("key") ? KEY : ID)));
+        PathTemplate.variables(path)
+                .forEach(name -> variables.put(
+                        name, path.startsWith("/members/") ? nodeId() : text(name.equals("key") ? KEY : ID)));
         return new Route(method, path, access, body, query, request -> {
             checkVariables(variables, request);
             return handler.apply(request);
@@ -294,20 +338,47 @@ public final class StateRoutes {
         return next.complete(request, epoch(request));
     }
 
+    /** Work that was not started goes back by the older command, which older voters know too. */
+    private Future<Reply> releaseWork(Request request) {
+        if (StateCommands.progress(request).isPresent()) {
+            return ask(request, StateCommands.interruptWork(request));
+        }
+        // The client's key belongs to the first command. No header has a tab at its end, so this key is nobody else's.
+        StateRequest interrupt = new StateRequest(
+                Optional.ofNullable(request.headers().get(ONCE))
+                        .map(key -> new StateRequest.Once.Key(key + "\t", false)),
+                epoch(request),
+                StateCommands.interruptWork(request));
+        return reply(send(request, StateCommands.releaseWork(request), Duration.ZERO)
+                .compose(answer -> isRunning(answer) ? state.ask(interrupt) : Future.succeededFuture(answer)));
+    }
+
+    private static boolean isRunning(byte[] answer) {
+        return NextWork.isRefusedAs("running", StateDocuments.answer(answer));
+    }
+
     private static OptionalLong epoch(Request request) {
         String epoch = request.headers().get(EPOCH);
         return epoch == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(epoch));
     }
 
     private Future<Reply> ask(Request request, Command command) {
-        String key = request.headers().get(ONCE);
-        boolean waits = !patience(request).isZero();
-        StateRequest asked = new StateRequest(
-                Optional.ofNullable(key).map(name -> new StateRequest.Once.Key(name, waits)), epoch(request), command);
-        Future<byte[]> answer = "stale".equals(request.query().get("consistency"))
-                ? state.askStale(asked)
-                : ask(asked, patience(request), request);
+        return reply(send(request, command, patience(request)));
+    }
+
+    private static Future<Reply> reply(Future<byte[]> answer) {
         return answer.compose(bytes -> OffLoopExecutor.given(bytes.length, () -> StateDocuments.reply(bytes)));
+    }
+
+    private Future<byte[]> send(Request request, Command command, Duration patience) {
+        String key = request.headers().get(ONCE);
+        StateRequest asked = new StateRequest(
+                Optional.ofNullable(key).map(name -> new StateRequest.Once.Key(name, !patience.isZero())),
+                epoch(request),
+                command);
+        return "stale".equals(request.query().get("consistency"))
+                ? state.askStale(asked)
+                : ask(asked, patience, request);
     }
 
     private Future<byte[]> ask(StateRequest asked, Duration patience, Request request) {

@@ -2,6 +2,7 @@ package io.ringrift.agent.http.message;
 
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
+import java.util.OptionalLong;
 
 /** Writes one JSON object, stored documents byte by byte into it. */
 public final class JsonBytes {
@@ -38,6 +39,15 @@ public final class JsonBytes {
 
     public JsonBytes number(String name, long value) {
         return plain(name, Long.toString(value));
+    }
+
+    public JsonBytes numberOrNull(String name, OptionalLong value) {
+        return value.isPresent() ? number(name, value.getAsLong()) : plain(name, "null");
+    }
+
+    /** Milliseconds as seconds, or null. */
+    public JsonBytes secondsOrNull(String name, OptionalLong millis) {
+        return millis.isPresent() ? seconds(name, millis.getAsLong()) : plain(name, "null");
     }
 
     /** Milliseconds as seconds, with a fraction where there is one. */

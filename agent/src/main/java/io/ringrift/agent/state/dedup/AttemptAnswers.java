@@ -3,6 +3,7 @@ package io.ringrift.agent.state.dedup;
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.StateRequest.Once.Attempt;
 import java.io.IOException;
@@ -55,11 +56,9 @@ final class AttemptAnswers {
         bytes += OVERHEAD + kept.length;
     }
 
-    /** Whether agents of the first version can read all of them. */
-    boolean isPlain() {
-        return sessions.values().stream()
-                .flatMap(session -> session.answers.values().stream())
-                .noneMatch(Answer::isOfLeases);
+    /** The lowest version of a snapshot that can hold all of them. */
+    int version() {
+        return Formats.of(sessions.values(), session -> Formats.of(session.answers.values(), Answer::version));
     }
 
     /** Forgets agents that were not heard of for long. */

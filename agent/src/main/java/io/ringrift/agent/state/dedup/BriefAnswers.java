@@ -32,6 +32,7 @@ final class BriefAnswers {
             case Answer.Added(var items) -> new Answer.Added(brief(items));
             case Answer.Claimed(var items) -> new Answer.Claimed(brief(items));
             case Answer.Work(var item) -> new Answer.Work(brief(item));
+            case Answer.Retried(var item, var ids, var count) -> new Answer.Retried(brief(item), ids, count);
             case JobState(var job, var orphaned) ->
                 new JobState(job.with(brief(job.details(), EMPTY), brief(job.outcome(), NOTHING)), orphaned);
             default -> answer;
@@ -45,6 +46,8 @@ final class BriefAnswers {
                 case Answer.Added(var items) -> new Answer.Added(whole(items, tables)).encode();
                 case Answer.Claimed(var items) -> new Answer.Claimed(whole(items, tables)).encode();
                 case Answer.Work(var item) -> new Answer.Work(whole(item, tables)).encode();
+                case Answer.Retried(var item, var ids, var count) ->
+                    new Answer.Retried(whole(item, tables), ids, count).encode();
                 case JobState(var job, var orphaned) -> new JobState(whole(job, tables), orphaned).encode();
                 default -> remembered;
             };

@@ -41,9 +41,9 @@ public final class Deduplicator {
         return clients.isNearlyFull();
     }
 
-    /** Whether agents of the first version can read all of it. */
-    public boolean isPlain() {
-        return clients.isPlain() && agents.isPlain();
+    /** The lowest version of a snapshot that can hold all of it. */
+    public int version() {
+        return Math.max(clients.version(), agents.version());
     }
 
     /** Forgets what nobody will ask for any more. */

@@ -3,6 +3,7 @@ package io.ringrift.agent.state.dedup;
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.Refused;
 import java.io.IOException;
 import java.util.Iterator;
@@ -69,9 +70,9 @@ final class RememberedAnswers {
         bytes += remembered.size(key);
     }
 
-    /** Whether agents of the first version can read all of them. */
-    boolean isPlain() {
-        return byKey.values().stream().noneMatch(remembered -> Answer.isOfLeases(remembered.answer()));
+    /** The lowest version of a snapshot that can hold all of them. */
+    int version() {
+        return Formats.of(byKey.values(), remembered -> Answer.version(remembered.answer()));
     }
 
     void advance(long now) {

@@ -4,7 +4,6 @@ import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.forward.StateLogException.Kind;
 import io.ringrift.agent.state.model.Answer;
-import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.StateRequest;
 import java.io.IOException;
 import java.util.List;
@@ -64,10 +63,7 @@ public final class StateBatch {
 
     private static void write(Encoder out, Outcome outcome, int newestEntry) throws IOException {
         switch (outcome) {
-            case Outcome.Answered(var answer)
-            when newestEntry < EntryKinds.LEASES && Answer.isOfLeases(answer) ->
-                out.tag(0).bytes(Answer.withoutLeases(answer));
-            case Outcome.Answered(var answer) -> out.tag(0).bytes(answer);
+            case Outcome.Answered(var answer) -> out.tag(0).bytes(Answer.readableBy(newestEntry, answer));
             case Outcome.Failed(var kind, var message) ->
                 out.tag(1 + kind.ordinal()).text(message);
         }

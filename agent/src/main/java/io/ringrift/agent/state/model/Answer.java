@@ -47,6 +47,29 @@ public sealed interface Answer {
      */
     record Beat(String id, int attempt, boolean cancelled, long expiresInMillis) implements Answer {}
 
+    /**
+     * To a retry.
+     *
+     * @param ids the first of the work items that are pending again
+     * @param count how many those are in all
+     */
+    record Retried(WorkItem item, List<String> ids, long count) implements Answer {}
+
+    record Node(NodeWork node) implements Answer {}
+
+    /** @param unfinished the number of work items that are pending or held */
+    record Nodes(List<NodeWork> nodes, long unfinished) implements Answer {}
+
+    record Type(TypeCounts type) implements Answer {}
+
+    /**
+     * Counts by work type.
+     *
+     * @param more the number of types that are left out
+     * @param totals of all types, in the order of {@link WorkItem.Status}
+     */
+    record Types(List<TypeCounts> types, long more, List<Long> totals) implements Answer {}
+
     record Done() implements Answer {}
 
     /**
@@ -77,14 +100,17 @@ public sealed interface Answer {
         STALE_ATTEMPT
     }
 
-    /** Whether agents cannot read it that read no entries of a kind with leases. */
-    static boolean isOfLeases(byte[] encoded) {
-        return AnswerCodec.isOfLeases(encoded);
+    /** The lowest of the {@link Formats} whose readers can decode it. */
+    static int version(byte[] encoded) {
+        return AnswerCodec.version(encoded);
     }
 
-    /** The same answer for such agents, without what they do not know. */
-    static byte[] withoutLeases(byte[] encoded) throws IOException {
-        return AnswerCodec.withoutLeases(decode(encoded)).encode();
+    /** The same answer without what is unknown to an agent that reads entries up to this kind. */
+    static byte[] readableBy(int entryKind, byte[] encoded) throws IOException {
+        int version = Formats.readBy(entryKind);
+        return version(encoded) <= version
+                ? encoded
+                : AnswerCodec.reduced(decode(encoded), version).encode();
     }
 
     /** Whether a leader could not read the request, and nothing has changed. */

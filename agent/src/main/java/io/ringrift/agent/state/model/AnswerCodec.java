@@ -14,6 +14,9 @@ final class AnswerCodec {
     /** From here on, answers hold what came with leases. */
     private static final int LEASES = 14;
 
+    /** From here on, answers hold what came with cordons. */
+    private static final int CORDONS = 28;
+
     private static final List<Code> CODES = List.of(Code.values());
 
     private AnswerCodec() {}
@@ -30,8 +33,7 @@ final class AnswerCodec {
                 out.tag(3).many(values, (to, value) -> value.write(to)).tag(more ? 1 : 0);
             case Answer.Added(var items) -> items(out, 4, items);
             case Answer.Claimed(var items) -> items(out, 5, items);
-            case Answer.Work(var item) when item.isPlain() -> item.write(out.tag(6));
-            case Answer.Work(var item) -> item.writeWhole(out.tag(6 + LEASES));
+            case Answer.Work(var item) -> item.write(out.tag(tag(6, item.version())), item.version());
             case Answer.WorkPage(var items, var more) -> items(out, 7, items).tag(more ? 1 : 0);
             case Answer.WorkCounts(var counts) -> out.tag(8).many(counts, Encoder::number);
             case JobState state -> write(out.tag(9), state);
@@ -47,6 +49,19 @@ final class AnswerCodec {
             }
             case Answer.Beat(var id, var attempt, var cancelled, var expires) ->
                 out.tag(LEASES).text(id).number(attempt).tag(cancelled ? 1 : 0).number(expires);
+            case Answer.Retried(var item, var ids, var count) -> {
+                item.write(out.tag(40), Formats.CORDONS);
+                out.texts(ids).number(count);
+            }
+            case Answer.Node(var node) -> node.write(out.tag(41));
+            case Answer.Nodes(var nodes, var unfinished) ->
+                out.tag(42).many(nodes, (to, node) -> node.write(to)).number(unfinished);
+            case Answer.Type(var type) -> type.write(out.tag(43));
+            case Answer.Types(var types, var more, var totals) ->
+                out.tag(44)
+                        .many(types, (to, type) -> type.write(to))
+                        .number(more)
+                        .many(totals, Encoder::number);
             case Answer.Done() -> out.tag(12);
             case Answer.Refusal(var code, var message, var details) ->
                 out.tag(13)
@@ -59,28 +74,44 @@ final class AnswerCodec {
     }
 
     private static Encoder items(Encoder out, int tag, List<WorkItem> items) throws IOException {
-        return items.stream().allMatch(WorkItem::isPlain)
-                ? out.tag(tag).many(items, (to, item) -> item.write(to))
-                : out.tag(tag + LEASES).many(items, (to, item) -> item.writeWhole(to));
+        int version = Formats.of(items, WorkItem::version);
+        return out.tag(tag(tag, version)).many(items, (to, item) -> item.write(to, version));
     }
 
-    static boolean isOfLeases(byte[] encoded) {
-        return encoded.length > 0 && encoded[0] >= LEASES;
+    /** The tag of an answer whose work items are in this version. */
+    private static int tag(int plain, int version) {
+        return switch (version) {
+            case Formats.PLAIN -> plain;
+            case Formats.LEASES -> plain + LEASES;
+            default -> plain + CORDONS;
+        };
     }
 
-    static Answer withoutLeases(Answer answer) {
+    static int version(byte[] encoded) {
+        return version(encoded.length == 0 ? 0 : encoded[0]);
+    }
+
+    private static int version(int tag) {
+        if (tag >= CORDONS) {
+            return Formats.CORDONS;
+        }
+        return tag >= LEASES ? Formats.LEASES : Formats.PLAIN;
+    }
+
+    static Answer reduced(Answer answer, int version) {
         return switch (answer) {
-            case Answer.Added(var items) -> new Answer.Added(plain(items));
-            case Answer.Claimed(var items) -> new Answer.Claimed(plain(items));
-            case Answer.Work(var item) -> new Answer.Work(item.plain());
-            case Answer.WorkPage(var items, var more) -> new Answer.WorkPage(plain(items), more);
-            case Answer.Held(var lock, var expires) -> new Answer.Held(lock.plain(), expires);
+            case Answer.Added(var items) -> new Answer.Added(reduced(items, version));
+            case Answer.Claimed(var items) -> new Answer.Claimed(reduced(items, version));
+            case Answer.Work(var item) -> new Answer.Work(item.reducedTo(version));
+            case Answer.WorkPage(var items, var more) -> new Answer.WorkPage(reduced(items, version), more);
+            case Answer.Held(var lock, var expires)
+            when version == Formats.PLAIN -> new Answer.Held(lock.plain(), expires);
             default -> answer;
         };
     }
 
-    private static List<WorkItem> plain(List<WorkItem> items) {
-        return items.stream().map(WorkItem::plain).toList();
+    private static List<WorkItem> reduced(List<WorkItem> items, int version) {
+        return items.stream().map(item -> item.reducedTo(version)).toList();
     }
 
     static Answer decode(byte[] bytes) throws IOException {
@@ -92,14 +123,15 @@ final class AnswerCodec {
 
     private static Answer read(Decoder in) throws IOException {
         int tag = in.tag();
+        Decoder.Each<WorkItem> item = each -> WorkItem.read(each, version(tag));
         return switch (tag) {
             case 1 -> new Answer.Value(KeyValue.read(in));
             case 2 -> new Answer.Version(in.text(), in.number());
             case 3 -> new Answer.Values(in.many(KeyValue::read), in.flag());
-            case 4 -> new Answer.Added(in.many(WorkItem::read));
-            case 5 -> new Answer.Claimed(in.many(WorkItem::read));
-            case 6 -> new Answer.Work(WorkItem.read(in));
-            case 7 -> new Answer.WorkPage(in.many(WorkItem::read), in.flag());
+            case 4, 4 + LEASES, 4 + CORDONS -> new Answer.Added(in.many(item));
+            case 5, 5 + LEASES, 5 + CORDONS -> new Answer.Claimed(in.many(item));
+            case 6, 6 + LEASES, 6 + CORDONS -> new Answer.Work(item.read(in));
+            case 7, 7 + LEASES, 7 + CORDONS -> new Answer.WorkPage(in.many(item), in.flag());
             case 8 -> new Answer.WorkCounts(in.many(Decoder::number));
             case 9 -> state(in);
             case 10 -> new Answer.Jobs(in.many(AnswerCodec::state), in.flag());
@@ -107,11 +139,12 @@ final class AnswerCodec {
             case 12 -> new Answer.Done();
             case 13 -> new Answer.Refusal(code(in), in.text(), details(in));
             case LEASES -> new Answer.Beat(in.text(), in.number(Integer.MAX_VALUE), in.flag(), in.number());
-            case 4 + LEASES -> new Answer.Added(in.many(WorkItem::readWhole));
-            case 5 + LEASES -> new Answer.Claimed(in.many(WorkItem::readWhole));
-            case 6 + LEASES -> new Answer.Work(WorkItem.readWhole(in));
-            case 7 + LEASES -> new Answer.WorkPage(in.many(WorkItem::readWhole), in.flag());
             case 11 + LEASES -> new Answer.Held(Lock.readWhole(in), in.number());
+            case 40 -> new Answer.Retried(item.read(in), in.texts(), in.number());
+            case 41 -> new Answer.Node(NodeWork.read(in));
+            case 42 -> new Answer.Nodes(in.many(NodeWork::read), in.number());
+            case 43 -> new Answer.Type(TypeCounts.read(in));
+            case 44 -> new Answer.Types(in.many(TypeCounts::read), in.number(), in.many(Decoder::number));
             default -> throw Decoder.malformed("answer " + tag);
         };
     }

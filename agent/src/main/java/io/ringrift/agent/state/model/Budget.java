@@ -46,6 +46,11 @@ public final class Budget {
         return finished > Math.max(limit - (used - finished), limit / 8);
     }
 
+    /** Whether results that are kept for dependants have taken more than the eighth that the limit may be exceeded by. */
+    public boolean isOverrun() {
+        return unfinished() > limit + limit / 8;
+    }
+
     /** Whether entries of earlier kinds may soon refuse what there is room for. */
     public boolean isNearlyFull() {
         return used > Math.min(limit, MAX_BYTES) / 4 * 3;

@@ -30,6 +30,14 @@ public sealed interface Command {
     /** Changes nothing, so that it may be answered from what was applied here, where that is good enough. */
     sealed interface Read extends Command {}
 
+    /** A read that the leader answers under its lease. It stays out of the log, so older voters can still open that. */
+    sealed interface Overview extends Read {
+        @Override
+        default Traits traits() {
+            return Traits.addsNoData(EntryKinds.CORDONS);
+        }
+    }
+
     // ---------------------------------------------------------------- key-value
 
     /** @param ifVersion the version that the key must have; 0: it must not exist */
@@ -87,6 +95,18 @@ public sealed interface Command {
                 Optional<String> id, String type, byte[] config, int priority, int maxAttempts, long timeoutMillis) {
             this(id, type, config, priority, maxAttempts, timeoutMillis, Terms.NONE);
         }
+
+        NewWork withoutInputs() {
+            return new NewWork(
+                    id,
+                    type,
+                    config,
+                    priority,
+                    maxAttempts,
+                    timeoutMillis,
+                    new Terms(
+                            terms.heartbeatMillis(), terms.notBeforeMillis(), terms.retryMillis(), terms.dependsOn()));
+        }
     }
 
     /**
@@ -96,15 +116,24 @@ public sealed interface Command {
      * @param notBeforeMillis when it can be claimed, in milliseconds since 1970; 0: at once
      * @param retryMillis the pause before the second attempt, doubled with every further one; 0: none
      * @param dependsOn the ids of the work that has to be completed first
+     * @param keepsInputs whether the results of that work are kept until this work has ended
      */
-    record Terms(long heartbeatMillis, long notBeforeMillis, long retryMillis, List<String> dependsOn) {
+    record Terms(
+            long heartbeatMillis, long notBeforeMillis, long retryMillis, List<String> dependsOn, boolean keepsInputs) {
         public static final Terms NONE = new Terms(0, 0, 0, List.of());
+
+        public Terms(long heartbeatMillis, long notBeforeMillis, long retryMillis, List<String> dependsOn) {
+            this(heartbeatMillis, notBeforeMillis, retryMillis, dependsOn, false);
+        }
 
         boolean isNone() {
             return equals(NONE);
         }
 
         int kind() {
+            if (keepsInputs) {
+                return EntryKinds.CORDONS;
+            }
             return isNone() ? EntryKinds.FIRST : EntryKinds.LEASES;
         }
     }
@@ -181,6 +210,22 @@ public sealed interface Command {
         }
     }
 
+    /** Gives back work whose worker was told to stop; this costs no attempt. Without progress the last one stays. */
+    record InterruptWork(String id, String node, int attempt, Optional<byte[]> progress) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.CORDONS);
+        }
+    }
+
+    /** Makes failed or cancelled work pending again, with the work that failed because of it. */
+    record RetryWork(String id) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsData(EntryKinds.CORDONS);
+        }
+    }
+
     /** What nobody holds. */
     record DeleteWork(String id) implements Command {
         @Override
@@ -221,6 +266,48 @@ public sealed interface Command {
             return Traits.addsNoData(EntryKinds.FIRST);
         }
     }
+
+    // ---------------------------------------------------------------- nodes and work types
+
+    /** With {@code ifIdle} it is refused if the node holds work. */
+    record CordonNode(String node, String owner, Optional<String> reason, OptionalLong ttlMillis, boolean ifIdle)
+            implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.CORDONS);
+        }
+    }
+
+    /** Without an owner it removes all cordons of the node. */
+    record UncordonNode(String node, Optional<String> owner) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.CORDONS);
+        }
+    }
+
+    record GetNode(String node) implements Overview {}
+
+    /** Lists the nodes that hold work or are cordoned. */
+    record ListNodes() implements Overview {}
+
+    /** Without a limit it removes the present one. */
+    record LimitType(String type, OptionalLong limit) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.CORDONS);
+        }
+    }
+
+    record PauseType(String type, boolean paused) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.CORDONS);
+        }
+    }
+
+    /** Counts these types or, if none is named, those with the most unfinished work. */
+    record CountTypes(Set<String> types) implements Overview {}
 
     // ---------------------------------------------------------------- jobs
 
@@ -315,6 +402,27 @@ public sealed interface Command {
         }
     }
 
+    /**
+     * Like {@link NodesDown}, but it tells apart how the nodes went.
+     *
+     * @param left those that left in good order: their work is interrupted, and their cordons end
+     * @param restarting those whose host still answers: they keep the work that has a heartbeat
+     */
+    record NodesGone(Set<String> nodes, Set<String> left, Set<String> restarting) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.CORDONS);
+        }
+    }
+
+    /** Changes nothing. Once it is in the log, a voter that is away is taken to read its kind. */
+    record AdoptCordons() implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsNoData(EntryKinds.CORDONS);
+        }
+    }
+
     /** How much the state may hold from now on, in bytes: what the voter with the least memory can. */
     record LimitState(long bytes) implements Command {
         @Override
@@ -350,6 +458,14 @@ public sealed interface Command {
         @Override
         public Traits traits() {
             return Traits.addsData(EntryKinds.LEASES);
+        }
+    }
+
+    /** Like {@link RestoreAny}, for a backup in {@link Formats#CORDONS}. */
+    record RestoreVersion3(long id, int piece, boolean last, byte[] content) implements Command {
+        @Override
+        public Traits traits() {
+            return Traits.addsData(EntryKinds.CORDONS);
         }
     }
 }

@@ -17,6 +17,9 @@ import java.util.TreeSet;
 final class CommandCodec {
     private static final int MAX_PAGE = 10_000;
 
+    /** The lowest tag of the commands of {@link EntryKinds#CORDONS}. */
+    private static final int FIRST_OF_CORDONS = 61;
+
     private CommandCodec() {}
 
     static void write(Encoder out, Command command) throws IOException {
@@ -31,6 +34,12 @@ final class CommandCodec {
                 out.tag(4).text(prefix).optional(after).number(limit);
             case Command.AddWork(var items)
             when command.traits().kind() == EntryKinds.FIRST -> out.tag(10).many(items, CommandCodec::write);
+            case Command.AddWork(var items)
+            when command.traits().kind() == EntryKinds.CORDONS ->
+                out.tag(61).many(items, (to, work) -> {
+                    write(to, work, work.terms());
+                    to.tag(work.terms().keepsInputs() ? 1 : 0);
+                });
             case Command.AddWork(var items) -> out.tag(50).many(items, (to, work) -> write(to, work, work.terms()));
             case Command.ClaimWork(var node, var types, var max) ->
                 out.tag(11).text(node).texts(types).number(max);
@@ -87,27 +96,59 @@ final class CommandCodec {
                 piece(out.tag(43), id, piece, last, content);
             case Command.RestoreAny(var id, var piece, var last, var content) ->
                 piece(out.tag(59), id, piece, last, content);
+            case Command.InterruptWork(var id, var node, var attempt, var progress) ->
+                out.tag(62)
+                        .text(id)
+                        .text(node)
+                        .number(attempt)
+                        .many(progress.stream().toList(), Encoder::bytes);
+            case Command.RetryWork(var id) -> out.tag(63).text(id);
+            case Command.CordonNode(var node, var owner, var reason, var ttl, var ifIdle) ->
+                out.tag(64)
+                        .text(node)
+                        .text(owner)
+                        .optional(reason)
+                        .optional(ttl)
+                        .tag(ifIdle ? 1 : 0);
+            case Command.UncordonNode(var node, var owner) ->
+                out.tag(65).text(node).optional(owner);
+            case Command.GetNode(var node) -> out.tag(66).text(node);
+            case Command.ListNodes() -> out.tag(67);
+            case Command.LimitType(var type, var limit) ->
+                out.tag(68).text(type).optional(limit);
+            case Command.PauseType(var type, var paused) ->
+                out.tag(69).text(type).tag(paused ? 1 : 0);
+            case Command.CountTypes(var types) -> out.tag(70).texts(types);
+            case Command.NodesGone(var nodes, var left, var restarting) ->
+                out.tag(71).texts(nodes).texts(left).texts(restarting);
+            case Command.AdoptCordons() -> out.tag(72);
+            case Command.RestoreVersion3(var id, var piece, var last, var content) ->
+                piece(out.tag(73), id, piece, last, content);
         }
     }
 
     /** @param kind of the entry that it stands in */
     static Command read(Decoder in, int kind) throws IOException {
-        Command command = read(in);
+        int tag = in.tag();
+        if (tag >= FIRST_OF_CORDONS && kind < EntryKinds.CORDONS) {
+            // Older voters do not know the tag, and all voters must give the same answer.
+            throw Decoder.malformed("command " + tag);
+        }
+        Command command = command(tag, in);
         if (command.traits().kind() > kind) {
             throw Decoder.malformed("a command that entries of kind " + kind + " do not have");
         }
         return command;
     }
 
-    private static Command read(Decoder in) throws IOException {
-        int tag = in.tag();
+    private static Command command(int tag, Decoder in) throws IOException {
         return switch (tag) {
             case 1 -> new Command.PutKey(in.text(), in.bytes(), in.optionalNumber());
             case 2 -> new Command.DeleteKey(in.text(), OptionalLong.empty());
             case 3 -> new Command.GetKey(in.text());
             case 4 -> new Command.ListKeys(in.text(), in.optionalText(), in.number(MAX_PAGE));
             case 5 -> new Command.DeleteKey(in.text(), OptionalLong.of(in.number()));
-            case 10 -> new Command.AddWork(in.many(each -> newWork(each, false)));
+            case 10 -> new Command.AddWork(in.many(each -> newWork(each, EntryKinds.FIRST)));
             case 11 -> new Command.ClaimWork(in.text(), set(in), in.number(MAX_PAGE));
             case 12 -> new Command.StartWork(in.text(), in.text());
             case 13 -> new Command.CompleteWork(in.text(), in.text(), in.bytes());
@@ -129,23 +170,31 @@ final class CommandCodec {
             case 41 -> new Command.NodesDown(set(in));
             case 42 -> new Command.Restore(in.number(), in.number(Integer.MAX_VALUE), in.flag(), in.bytes());
             case 43 -> new Command.RestoreLarge(in.number(), in.number(Integer.MAX_VALUE), in.flag(), in.bytes());
-            case 50 -> new Command.AddWork(in.many(each -> newWork(each, true)));
+            case 50 -> new Command.AddWork(in.many(each -> newWork(each, EntryKinds.LEASES)));
             case 51 -> new Command.StartWork(in.text(), in.text(), number(in));
             case 52 -> new Command.CompleteWork(in.text(), in.text(), number(in), in.bytes());
             case 53 ->
                 new Command.FailWork(in.text(), in.text(), attempt(in), in.bytes(), in.flag(), in.optionalNumber());
-            case 54 ->
-                new Command.HeartbeatWork(
-                        in.text(),
-                        in.text(),
-                        attempt(in),
-                        in.many(Decoder::bytes).stream().findFirst());
+            case 54 -> new Command.HeartbeatWork(in.text(), in.text(), attempt(in), progress(in));
             case 55 -> new Command.CancelWork(in.text());
             case 56 -> new Command.ReturnWork(in.text(), in.text(), in.number(Integer.MAX_VALUE));
             case 57 -> page(in.optionalText(), in);
             case 58 -> new Command.AcquireLock(in.text(), in.text(), Optional.of(in.text()), in.number());
             case 59 -> new Command.RestoreAny(in.number(), in.number(Integer.MAX_VALUE), in.flag(), in.bytes());
             case 60 -> new Command.LimitState(in.number());
+            case 61 -> new Command.AddWork(in.many(each -> newWork(each, EntryKinds.CORDONS)));
+            case 62 -> new Command.InterruptWork(in.text(), in.text(), in.number(Integer.MAX_VALUE), progress(in));
+            case 63 -> new Command.RetryWork(in.text());
+            case 64 -> new Command.CordonNode(in.text(), in.text(), in.optionalText(), in.optionalNumber(), in.flag());
+            case 65 -> new Command.UncordonNode(in.text(), in.optionalText());
+            case 66 -> new Command.GetNode(in.text());
+            case 67 -> new Command.ListNodes();
+            case 68 -> new Command.LimitType(in.text(), in.optionalNumber());
+            case 69 -> new Command.PauseType(in.text(), in.flag());
+            case 70 -> new Command.CountTypes(set(in));
+            case 71 -> new Command.NodesGone(set(in), set(in), set(in));
+            case 72 -> new Command.AdoptCordons();
+            case 73 -> new Command.RestoreVersion3(in.number(), in.number(Integer.MAX_VALUE), in.flag(), in.bytes());
             default -> throw Decoder.malformed("command " + tag);
         };
     }
@@ -190,8 +239,12 @@ final class CommandCodec {
         return OptionalInt.of(in.number(Integer.MAX_VALUE));
     }
 
-    /** @param terms whether they follow */
-    private static NewWork newWork(Decoder in, boolean terms) throws IOException {
+    private static Optional<byte[]> progress(Decoder in) throws IOException {
+        return in.many(Decoder::bytes).stream().findFirst();
+    }
+
+    /** @param kind of the command, which says how much of the terms follows */
+    private static NewWork newWork(Decoder in, int kind) throws IOException {
         return new NewWork(
                 in.optionalText(),
                 in.text(),
@@ -199,7 +252,14 @@ final class CommandCodec {
                 in.number(Integer.MAX_VALUE),
                 in.number(Integer.MAX_VALUE),
                 in.number(),
-                terms ? new Command.Terms(in.number(), in.number(), in.number(), in.texts()) : Command.Terms.NONE);
+                kind == EntryKinds.FIRST
+                        ? Command.Terms.NONE
+                        : new Command.Terms(
+                                in.number(),
+                                in.number(),
+                                in.number(),
+                                in.texts(),
+                                kind == EntryKinds.CORDONS && in.flag()));
     }
 
     private static Optional<WorkItem.Status> status(Decoder in) throws IOException {

@@ -32,15 +32,28 @@ public final class EntryKinds {
     /** Leases of work, work that waits for a time or for other work, holders of locks, and a limit that follows the voters' memory. */
     public static final int LEASES = 6;
 
+    /**
+     * Cordons, interruptions, retries, rules of work types, and results that are kept for dependants. Older commands
+     * respect what these leave in the state. No older voter can have such a state, since it reads neither this kind nor
+     * {@link Formats#CORDONS}.
+     */
+    public static final int CORDONS = 7;
+
     /** The newest that is read here. */
-    public static final int NEWEST = LEASES;
+    public static final int NEWEST = CORDONS;
 
     /** What came with each kind above the first, for people who wait for it. */
     private static final Map<Integer, String> FEATURES = new TreeMap<>(Map.of(
-            CONDITIONAL_DELETES, "conditional deletes",
-            ROOM, "deletes of work and jobs",
-            LARGE_RESTORES, "restoring backups above 16 MiB",
-            LEASES, "leases of work"));
+            CONDITIONAL_DELETES,
+            "conditional deletes",
+            ROOM,
+            "deletes of work and jobs",
+            LARGE_RESTORES,
+            "restoring backups above 16 MiB",
+            LEASES,
+            "leases of work",
+            CORDONS,
+            "cordons and interruptions"));
 
     private EntryKinds() {}
 
@@ -55,7 +68,7 @@ public final class EntryKinds {
     }
 
     /**
-     * The same for voters of the first version, without what later ones guard besides; empty where there is no such command.
+     * The same for older voters, without what later ones guard besides; empty where there is no such command.
      *
      * @param command of a later kind
      */
@@ -66,6 +79,10 @@ public final class EntryKinds {
                 Optional.of(new Command.CompleteWork(id, node, result));
             case Command.FailWork(var id, var node, var attempt, var error, var retry, var pause)
             when retry && pause.isEmpty() -> Optional.of(new Command.FailWork(id, node, error));
+            case Command.AddWork(var items)
+            when command.traits().kind() == CORDONS ->
+                Optional.of(new Command.AddWork(
+                        items.stream().map(Command.NewWork::withoutInputs).toList()));
             default -> Optional.empty();
         };
     }

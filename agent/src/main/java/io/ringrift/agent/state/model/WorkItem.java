@@ -3,6 +3,7 @@ package io.ringrift.agent.state.model;
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Encoder;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -56,7 +57,7 @@ public record WorkItem(
         }
     }
 
-    private static final List<Status> STATUSES = List.of(Status.values());
+    static final List<Status> STATUSES = List.of(Status.values());
     private static final int OVERHEAD = 400;
 
     /** What it takes, in bytes, estimated. */
@@ -69,9 +70,12 @@ public record WorkItem(
         return attempts + lease.untaken();
     }
 
-    /** Whether the first version's work can be all of this. */
-    public boolean isPlain() {
-        return status != Status.CANCELLED && lease.isNone();
+    /** The lowest of the {@link Formats} that can hold all of this. */
+    public int version() {
+        if (!lease.history().equals(WorkHistory.NONE)) {
+            return Formats.CORDONS;
+        }
+        return status != Status.CANCELLED && lease.isNone() ? Formats.PLAIN : Formats.LEASES;
     }
 
     /** Whether nothing has to happen before it can be claimed. */
@@ -80,7 +84,11 @@ public record WorkItem(
     }
 
     public WorkItem claimed(String by, long now) {
-        return with(Status.CLAIMED, attempts + 1, Optional.of(by), now, deadline(now, now), outcome, lease);
+        WorkHistory history = lease.history();
+        WorkLease next = history.resumable().isEmpty()
+                ? lease
+                : lease.with(history.with(history.interruptions(), Optional.empty()));
+        return with(Status.CLAIMED, attempts + 1, Optional.of(by), now, deadline(now, now), outcome, next);
     }
 
     /** The time that it may take counts from here anew. */
@@ -126,7 +134,49 @@ public record WorkItem(
     public WorkItem untaken(long now) {
         return lease.cancelled()
                 ? with(Status.CANCELLED, attempts, claimant, now, 0, outcome, lease)
-                : with(Status.PENDING, attempts - 1, claimant, now, 0, outcome, lease.withUntaken());
+                : with(Status.PENDING, attempts - 1, claimant, now, 0, outcome, lease.withUntaken(1));
+    }
+
+    /**
+     * Back to pending at once; the claim counts as an interruption instead of an attempt.
+     *
+     * @param resumable whether its worker may still be running it
+     */
+    public WorkItem interrupted(boolean resumable, long now) {
+        WorkItem back = untaken(now);
+        WorkHistory history = lease.history();
+        return lease.cancelled()
+                ? back
+                : back.with(back.lease.with(history.with(
+                        history.interruptions() + 1, Optional.of(status).filter(held -> resumable))));
+    }
+
+    /** Whether it was interrupted when this node left, and nobody has claimed it since. */
+    public boolean isResumableBy(String node) {
+        return status == Status.PENDING
+                && lease.history().resumable().isPresent()
+                && claimant.equals(Optional.of(node));
+    }
+
+    /** Held again under the same attempt, as if it had not been interrupted. */
+    public WorkItem resumed(long now) {
+        WorkHistory history = lease.history();
+        WorkLease before = lease.withUntaken(-1).with(history.with(history.interruptions() - 1, Optional.empty()));
+        return with(
+                history.resumable().orElseThrow(), attempts + 1, claimant, now, deadline(now, now), outcome, before);
+    }
+
+    /**
+     * Pending again with all its attempts. The numbers of its claims continue, so that a late result is still refused.
+     *
+     * @param dependsOn the ids of the work that it has to wait for
+     */
+    public WorkItem retried(List<String> dependsOn, long now) {
+        // Before the first attempt this is the time that the user asked for, and afterwards a pause between attempts.
+        long notBefore = attempts == 0 && lease.notBeforeMillis() > now ? lease.notBeforeMillis() : 0;
+        WorkLease fresh =
+                lease.reset().withUntaken(attempts).dependingOn(dependsOn).notBefore(notBefore);
+        return with(Status.PENDING, 0, claimant, now, 0, "null".getBytes(StandardCharsets.US_ASCII), fresh);
     }
 
     /** Nobody holds it: it ends; else its claimant is told. */
@@ -202,14 +252,17 @@ public record WorkItem(
                 lease);
     }
 
-    /** As the first version knows it: cancelled work has failed there. */
-    WorkItem plain() {
+    /** As agents know it that read no higher version. For the first version, cancelled work has failed. */
+    WorkItem reducedTo(int version) {
+        if (version > Formats.PLAIN) {
+            return version >= Formats.CORDONS ? this : with(lease.with(WorkHistory.NONE));
+        }
         Status known = status == Status.CANCELLED ? Status.FAILED : status;
         return with(known, attempts, claimant, changedMillis, deadlineMillis, outcome, WorkLease.NONE);
     }
 
-    /** What is plain, as the first version writes it. */
-    public void write(Encoder out) throws IOException {
+    /** @param version at least its own */
+    public void write(Encoder out, int version) throws IOException {
         out.text(id)
                 .text(type)
                 .bytes(config)
@@ -222,19 +275,15 @@ public record WorkItem(
                 .number(attempts)
                 .optional(claimant);
         out.number(changedMillis).number(deadlineMillis).bytes(outcome);
+        if (version > Formats.PLAIN) {
+            lease.write(out, version);
+        }
     }
 
-    public void writeWhole(Encoder out) throws IOException {
-        write(out);
-        lease.write(out);
-    }
-
-    public static WorkItem read(Decoder in) throws IOException {
-        return read(in, Status.FAILED);
-    }
-
-    public static WorkItem readWhole(Decoder in) throws IOException {
-        return read(in, Status.CANCELLED).with(WorkLease.read(in));
+    public static WorkItem read(Decoder in, int version) throws IOException {
+        return version == Formats.PLAIN
+                ? read(in, Status.FAILED)
+                : read(in, Status.CANCELLED).with(WorkLease.read(in, version));
     }
 
     /** @param last the highest status that there may be */

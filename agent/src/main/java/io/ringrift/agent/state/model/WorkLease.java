@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a piece of work has beyond that of the first version.
@@ -18,6 +20,7 @@ import java.util.List;
  * @param cancelled whoever holds it is to stop; it ends as cancelled
  * @param delivered it was completed all the same: its outcome is a result
  * @param progress a JSON document, as the last heartbeat brought it; {@code null} in JSON before
+ * @param history interruptions and inputs
  */
 public record WorkLease(
         long heartbeatMillis,
@@ -27,9 +30,10 @@ public record WorkLease(
         int untaken,
         boolean cancelled,
         boolean delivered,
-        byte[] progress) {
-    static final WorkLease NONE =
-            new WorkLease(0, 0, 0, List.of(), 0, false, false, "null".getBytes(StandardCharsets.US_ASCII));
+        byte[] progress,
+        WorkHistory history) {
+    static final WorkLease NONE = new WorkLease(
+            0, 0, 0, List.of(), 0, false, false, "null".getBytes(StandardCharsets.US_ASCII), WorkHistory.NONE);
 
     private static final long LONGEST_PAUSE_MILLIS = 3_600_000;
     private static final int OVERHEAD = 100;
@@ -37,17 +41,19 @@ public record WorkLease(
 
     /** What was to wait for a time that is over waits for none. */
     public static WorkLease of(Command.Terms terms, long now) {
+        List<String> dependsOn = terms.dependsOn().stream().distinct().toList();
         return terms.isNone()
                 ? NONE
                 : new WorkLease(
                         terms.heartbeatMillis(),
                         terms.retryMillis(),
                         terms.notBeforeMillis() > now ? terms.notBeforeMillis() : 0,
-                        terms.dependsOn().stream().distinct().toList(),
+                        dependsOn,
                         0,
                         false,
                         false,
-                        NONE.progress);
+                        NONE.progress,
+                        terms.keepsInputs() ? new WorkHistory(0, dependsOn, Optional.empty()) : WorkHistory.NONE);
     }
 
     /** Whether the first version's work has all of this. */
@@ -59,7 +65,8 @@ public record WorkLease(
                 && untaken == 0
                 && !cancelled
                 && !delivered
-                && Arrays.equals(progress, NONE.progress);
+                && Arrays.equals(progress, NONE.progress)
+                && history.equals(WorkHistory.NONE);
     }
 
     /** What it takes, in bytes, estimated. Only what was asked for at first and progress count: nothing that happens to work makes it grow unseen. */
@@ -68,7 +75,7 @@ public record WorkLease(
         return (isAgreed ? OVERHEAD : 0)
                 + progress.length
                 - NONE.progress.length
-                + dependsOn.stream()
+                + Stream.concat(dependsOn.stream(), history.inputs().stream())
                         .mapToLong(id -> OF_ONE_ID + 2L * id.length())
                         .sum();
     }
@@ -79,39 +86,88 @@ public record WorkLease(
     }
 
     public WorkLease notBefore(long millis) {
-        return new WorkLease(heartbeatMillis, retryMillis, millis, dependsOn, untaken, cancelled, delivered, progress);
+        return new WorkLease(
+                heartbeatMillis, retryMillis, millis, dependsOn, untaken, cancelled, delivered, progress, history);
     }
 
     public WorkLease dependingOn(List<String> ids) {
         return new WorkLease(
-                heartbeatMillis, retryMillis, notBeforeMillis, ids, untaken, cancelled, delivered, progress);
+                heartbeatMillis, retryMillis, notBeforeMillis, ids, untaken, cancelled, delivered, progress, history);
     }
 
     WorkLease withProgress(byte[] latest) {
         return new WorkLease(
-                heartbeatMillis, retryMillis, notBeforeMillis, dependsOn, untaken, cancelled, delivered, latest);
+                heartbeatMillis,
+                retryMillis,
+                notBeforeMillis,
+                dependsOn,
+                untaken,
+                cancelled,
+                delivered,
+                latest,
+                history);
     }
 
-    WorkLease withUntaken() {
+    /** Takes claims out of the count of attempts or, if negative, back into it. */
+    WorkLease withUntaken(int more) {
         return new WorkLease(
-                heartbeatMillis, retryMillis, notBeforeMillis, dependsOn, untaken + 1, cancelled, delivered, progress);
+                heartbeatMillis,
+                retryMillis,
+                notBeforeMillis,
+                dependsOn,
+                untaken + more,
+                cancelled,
+                delivered,
+                progress,
+                history);
     }
 
     /** @param result whether its outcome is one */
     WorkLease cancelled(boolean result) {
-        return new WorkLease(heartbeatMillis, retryMillis, notBeforeMillis, dependsOn, untaken, true, result, progress);
+        return new WorkLease(
+                heartbeatMillis, retryMillis, notBeforeMillis, dependsOn, untaken, true, result, progress, history);
     }
 
-    void write(Encoder out) throws IOException {
+    WorkLease with(WorkHistory other) {
+        return new WorkLease(
+                heartbeatMillis,
+                retryMillis,
+                notBeforeMillis,
+                dependsOn,
+                untaken,
+                cancelled,
+                delivered,
+                progress,
+                other);
+    }
+
+    /** Forgets a cancellation and the interruptions. */
+    WorkLease reset() {
+        return new WorkLease(
+                heartbeatMillis,
+                retryMillis,
+                notBeforeMillis,
+                dependsOn,
+                untaken,
+                false,
+                false,
+                progress,
+                history.with(0, Optional.empty()));
+    }
+
+    void write(Encoder out, int version) throws IOException {
         out.number(heartbeatMillis)
                 .number(retryMillis)
                 .number(notBeforeMillis)
                 .texts(dependsOn)
                 .number(untaken);
         out.tag(cancelled ? 1 : 0).tag(delivered ? 1 : 0).bytes(progress);
+        if (version >= Formats.CORDONS) {
+            history.write(out);
+        }
     }
 
-    static WorkLease read(Decoder in) throws IOException {
+    static WorkLease read(Decoder in, int version) throws IOException {
         WorkLease workLease = new WorkLease(
                 in.number(),
                 in.number(),
@@ -120,7 +176,8 @@ public record WorkLease(
                 in.number(Integer.MAX_VALUE),
                 in.flag(),
                 in.flag(),
-                in.bytes());
+                in.bytes(),
+                version >= Formats.CORDONS ? WorkHistory.read(in) : WorkHistory.NONE);
         return workLease.isNone() ? NONE : workLease;
     }
 }

@@ -6,10 +6,14 @@ import io.ringrift.agent.state.jobs.JobTable;
 import io.ringrift.agent.state.kv.KeyValues;
 import io.ringrift.agent.state.locks.Locks;
 import io.ringrift.agent.state.model.Budget;
+import io.ringrift.agent.state.model.Cordon;
+import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.Job;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.work.WorkQueue;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -23,21 +27,37 @@ public final class Tables {
     public final JobTable jobs = new JobTable(budget);
     public final Locks locks = new Locks(budget);
 
-    /** Whether a snapshot of the first version can hold all of them. */
-    public boolean isPlain() {
-        return work.isPlain() && locks.isPlain();
+    /** The lowest version of a snapshot that can hold all of them. @param withCordons false for a backup */
+    public int version(boolean withCordons) {
+        if (work.types.hasRules() || !cordons(withCordons).isEmpty()) {
+            return Formats.CORDONS;
+        }
+        return Math.max(work.version(), locks.isPlain() ? Formats.PLAIN : Formats.LEASES);
     }
 
-    /** What reads each table into these empty ones, in the order of a snapshot. @param plain as in the first version's */
-    public List<TableReader> rows(boolean plain) {
-        return List.of(keys.rows(), work.rows(plain), jobs.rows(), locks.rows(plain));
+    /** What reads each table into these empty ones, in the order of a snapshot of that version. */
+    public List<TableReader> rows(int version) {
+        List<TableReader> all = new ArrayList<>(
+                List.of(keys.rows(), work.rows(version), jobs.rows(), locks.rows(version == Formats.PLAIN)));
+        if (version >= Formats.CORDONS) {
+            all.addAll(List.of(work.types.rows(), work.cordons.rows()));
+        }
+        return all;
     }
 
-    public void write(Encoder out, boolean plain) throws IOException {
+    public void write(Encoder out, int version, boolean withCordons) throws IOException {
         keys.write(out);
-        work.write(out, plain);
+        work.write(out, version);
         jobs.write(out);
-        locks.write(out, plain);
+        locks.write(out, version == Formats.PLAIN);
+        if (version >= Formats.CORDONS) {
+            work.types.write(out);
+            out.many(cordons(withCordons), (to, cordon) -> cordon.write(to));
+        }
+    }
+
+    private Collection<Cordon> cordons(boolean wanted) {
+        return wanted ? work.cordons.all() : List.of();
     }
 
     /** Versions, numbers and tokens go on where these ended, and the limit stays. */
@@ -65,6 +85,10 @@ public final class Tables {
 
     /** Forgets what was finished first, until the rest has its room. */
     public void makeRoom() {
+        // A result is always taken, so kept ones could otherwise grow until the voters run out of memory.
+        while (budget.isOverrun() && work.oldestKept().isPresent()) {
+            work.remove(work.oldestKept().get());
+        }
         while (budget.makesRoom() && budget.isCrowded()) {
             Optional<WorkItem> item = work.oldestFinished();
             Optional<Job> job = jobs.oldestFinished();

@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /** Finds the work that is next for something, in logarithmic time. */
 public final class WorkIndex {
@@ -23,18 +25,21 @@ public final class WorkIndex {
     /** and so many pieces of it at most. */
     public static final int KEPT_ITEMS = 10_000;
 
-    private static final Comparator<WorkItem> BY_URGENCY =
+    static final Comparator<WorkItem> BY_URGENCY =
             Comparator.comparingInt((WorkItem item) -> -item.priority()).thenComparingLong(WorkItem::sequence);
     private static final Comparator<WorkItem> BY_START = Comparator.comparingLong(
                     (WorkItem item) -> item.lease().notBeforeMillis())
             .thenComparingLong(WorkItem::sequence);
     private static final Comparator<WorkItem> BY_DEADLINE =
             Comparator.comparingLong(WorkItem::deadlineMillis).thenComparingLong(WorkItem::sequence);
-    private static final Comparator<WorkItem> BY_CHANGE =
+    static final Comparator<WorkItem> BY_CHANGE =
             Comparator.comparingLong(WorkItem::changedMillis).thenComparingLong(WorkItem::sequence);
 
-    private final NavigableSet<WorkItem> pending = new TreeSet<>(BY_URGENCY);
-    private final Map<String, NavigableSet<WorkItem>> pendingByType = new HashMap<>();
+    private final Map<String, TypeIndex> byType = new HashMap<>();
+    /** The best claimable item of each type, so that a claim of any type skips a paused one in one step. */
+    private final NavigableSet<WorkItem> bestOfTypes = new TreeSet<>(BY_URGENCY);
+
+    private long claimable;
     /** What cannot be claimed yet, by the time from which on it can. */
     private final NavigableSet<WorkItem> later = new TreeSet<>(BY_START);
 
@@ -43,55 +48,66 @@ public final class WorkIndex {
 
     private final NavigableSet<WorkItem> held = new TreeSet<>(BY_DEADLINE);
     private final NavigableSet<WorkItem> finished = new TreeSet<>(BY_CHANGE);
+    /** Completed work whose result is kept for unfinished dependants. */
+    private final NavigableSet<WorkItem> kept = new TreeSet<>(BY_CHANGE);
+    /** The ids of the work that has failed while it waited for that of an id. */
+    private final Map<String, NavigableSet<String>> failedDependents = new HashMap<>();
+
     private final Map<Status, Long> counts = new EnumMap<>(Status.class);
 
-    void add(WorkItem item) {
+    /** @param isKept whether it is finished and must not be forgotten yet */
+    void add(WorkItem item, boolean isKept) {
         counts.merge(item.status(), 1L, Long::sum);
+        updateType(item, 1, TypeIndex::add);
         switch (item.status()) {
             case PENDING -> {
-                if (item.isReady()) {
-                    pending.add(item);
-                    pendingByType
-                            .computeIfAbsent(item.type(), type -> new TreeSet<>(BY_URGENCY))
-                            .add(item);
-                } else {
-                    addLater(item);
+                if (item.lease().notBeforeMillis() > 0) {
+                    later.add(item);
                 }
             }
             case CLAIMED, RUNNING -> held.add(item);
-            case COMPLETED, FAILED, CANCELLED -> finished.add(item);
+            case COMPLETED, FAILED, CANCELLED -> (isKept ? kept : finished).add(item);
         }
+        dependentsLike(item)
+                .ifPresent(all -> item.lease()
+                        .dependsOn()
+                        .forEach(id ->
+                                all.computeIfAbsent(id, same -> new TreeSet<>()).add(item.id())));
     }
 
-    void remove(WorkItem item) {
+    /** @param isKept as when it was added */
+    void remove(WorkItem item, boolean isKept) {
         counts.merge(item.status(), -1L, Long::sum);
+        updateType(item, -1, TypeIndex::remove);
         switch (item.status()) {
-            case PENDING -> {
-                if (item.isReady()) {
-                    pending.remove(item);
-                    removeFrom(pendingByType, item.type(), item);
-                } else {
-                    removeLater(item);
-                }
-            }
+            case PENDING -> later.remove(item);
             case CLAIMED, RUNNING -> held.remove(item);
-            case COMPLETED, FAILED, CANCELLED -> finished.remove(item);
+            case COMPLETED, FAILED, CANCELLED -> (isKept ? kept : finished).remove(item);
+        }
+        dependentsLike(item).ifPresent(all -> item.lease().dependsOn().forEach(id -> removeFrom(all, id, item.id())));
+    }
+
+    private void updateType(WorkItem item, int step, BiConsumer<TypeIndex, WorkItem> update) {
+        TypeIndex type = byType.computeIfAbsent(item.type(), name -> new TypeIndex());
+        if (TypeIndex.isClaimable(item)) {
+            claimable += step;
+            type.best().ifPresent(bestOfTypes::remove);
+            update.accept(type, item);
+            type.best().ifPresent(bestOfTypes::add);
+        } else {
+            update.accept(type, item);
+        }
+        if (type.isEmpty()) {
+            byType.remove(item.type());
         }
     }
 
-    private void addLater(WorkItem item) {
-        if (item.lease().notBeforeMillis() > 0) {
-            later.add(item);
-        }
-        item.lease()
-                .dependsOn()
-                .forEach(id ->
-                        dependents.computeIfAbsent(id, same -> new TreeSet<>()).add(item.id()));
-    }
-
-    private void removeLater(WorkItem item) {
-        later.remove(item);
-        item.lease().dependsOn().forEach(id -> removeFrom(dependents, id, item.id()));
+    private Optional<Map<String, NavigableSet<String>>> dependentsLike(WorkItem item) {
+        return switch (item.status()) {
+            case PENDING -> Optional.of(dependents);
+            case FAILED -> Optional.of(failedDependents);
+            case CLAIMED, RUNNING, COMPLETED, CANCELLED -> Optional.empty();
+        };
     }
 
     private static <T> void removeFrom(Map<String, NavigableSet<T>> sets, String key, T element) {
@@ -107,6 +123,11 @@ public final class WorkIndex {
         return List.copyOf(dependents.getOrDefault(id, Collections.emptyNavigableSet()));
     }
 
+    /** The ids of the work that has failed while it waited for that of this id. */
+    Set<String> failedDependents(String id) {
+        return failedDependents.getOrDefault(id, Collections.emptyNavigableSet());
+    }
+
     /** What was to wait until now. */
     Optional<WorkItem> due(long now) {
         return later.isEmpty() || later.first().lease().notBeforeMillis() > now
@@ -114,27 +135,34 @@ public final class WorkIndex {
                 : Optional.of(later.first());
     }
 
-    /** What is claimed next: highest priority first, then what was added first. */
-    Optional<WorkItem> best(Set<String> types) {
+    /**
+     * What is claimed next: highest priority first, then what was added first.
+     *
+     * @param open whether work of a type may be claimed now
+     */
+    Optional<WorkItem> best(Set<String> types, Predicate<String> open) {
         if (types.isEmpty()) {
-            return pending.isEmpty() ? Optional.empty() : Optional.of(pending.first());
+            return bestOfTypes.stream().filter(item -> open.test(item.type())).findFirst();
         }
         return types.stream()
-                .map(pendingByType::get)
-                .filter(ofType -> ofType != null)
-                .map(NavigableSet::first)
+                .filter(open)
+                .flatMap(name -> type(name).best().stream())
                 .min(BY_URGENCY);
     }
 
-    /** How much there is to be claimed of these types; none: of any type. */
-    long pending(Set<String> types) {
-        return types.isEmpty()
-                ? pending.size()
-                : types.stream()
-                        .map(pendingByType::get)
-                        .filter(ofType -> ofType != null)
-                        .mapToLong(NavigableSet::size)
-                        .sum();
+    /** How many items of all types wait neither for a time nor for other work. */
+    long claimable() {
+        return claimable;
+    }
+
+    /** An empty index if there is no work of this type. */
+    TypeIndex type(String name) {
+        TypeIndex type = byType.get(name);
+        return type == null ? new TypeIndex() : type;
+    }
+
+    Set<String> types() {
+        return byType.keySet();
     }
 
     Optional<WorkItem> overdue(long now) {
@@ -149,6 +177,10 @@ public final class WorkIndex {
 
     Optional<WorkItem> oldestFinished() {
         return finished.isEmpty() ? Optional.empty() : Optional.of(finished.first());
+    }
+
+    Optional<WorkItem> oldestKept() {
+        return kept.isEmpty() ? Optional.empty() : Optional.of(kept.first());
     }
 
     /** What somebody holds; a copy, because whoever reads it changes it. */

@@ -6,26 +6,24 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Command.NewWork;
+import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.Refused;
+import io.ringrift.agent.state.model.WorkHistory;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
 import io.ringrift.agent.state.model.WorkLease;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Queue;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Work: added, claimed, started, and completed or failed. Every piece is in exactly one state, and held by one node at most. */
@@ -36,25 +34,36 @@ public final class WorkQueue {
     private static final int PAGE_BYTES = 1 << 20;
     private static final Set<Status> HELD = Set.of(Status.CLAIMED, Status.RUNNING);
 
+    public final WorkTypes types;
+    public final Cordons cordons;
+
     private final Budget budget;
-    private final NavigableMap<String, WorkItem> items = new TreeMap<>();
-    private final WorkIndex index = new WorkIndex();
+    private final WorkTable table;
+    private final WorkIndex index;
+    private final Dependencies dependencies;
     private long sequence;
 
     public WorkQueue(Budget budget) {
         this.budget = budget;
+        this.table = new WorkTable(budget);
+        this.index = table.index;
+        this.dependencies = new Dependencies(table, budget);
+        this.types = new WorkTypes(index);
+        this.cordons = new Cordons(index);
     }
 
     public Answer add(List<NewWork> wanted, long now) {
         Set<String> ids = new HashSet<>();
         for (NewWork work : wanted) {
             requireDependencies(work, ids);
-            work.id().filter(id -> items.containsKey(id) || !ids.add(id)).ifPresent(id -> {
-                throw new Refused(
-                        Answer.Code.ALREADY_EXISTS,
-                        "There is work " + id + " already; nothing was added.",
-                        Map.of("work_id", id));
-            });
+            work.id()
+                    .filter(id -> table.items().containsKey(id) || !ids.add(id))
+                    .ifPresent(id -> {
+                        throw new Refused(
+                                Answer.Code.ALREADY_EXISTS,
+                                "There is work " + id + " already; nothing was added.",
+                                Map.of("work_id", id));
+                    });
         }
         List<WorkItem> added = new ArrayList<>();
         long next = sequence;
@@ -64,13 +73,14 @@ public final class WorkQueue {
         }
         budget.require(added.stream().mapToLong(WorkItem::size).sum());
         sequence = next;
-        return new Answer.Added(added.stream().map(item -> begin(item, now)).toList());
+        return new Answer.Added(
+                added.stream().map(item -> dependencies.begin(item, now)).toList());
     }
 
     /** @param before the ids of what is added with it, before it */
     private void requireDependencies(NewWork work, Set<String> before) {
         for (String id : work.terms().dependsOn()) {
-            if (!items.containsKey(id) && !before.contains(id)) {
+            if (!table.items().containsKey(id) && !before.contains(id)) {
                 throw new Refused(
                         Answer.Code.NOT_FOUND,
                         "There is no work " + id
@@ -80,56 +90,43 @@ public final class WorkQueue {
         }
     }
 
-    /** What it depends on may have ended before. */
-    private WorkItem begin(WorkItem item, long now) {
-        WorkItem begun = item;
-        for (String id : item.lease().dependsOn()) {
-            WorkItem other = items.get(id);
-            if (other.status().isFinished() && !begun.status().isFinished()) {
-                begun = after(begun, other, now);
-            }
-        }
-        put(begun);
-        return begun;
-    }
-
-    public Answer claim(String node, Set<String> types, int max, long now) {
+    public Answer claim(String node, Set<String> wanted, int max, long now) {
         List<WorkItem> claimed = new ArrayList<>();
         int bytes = 0;
-        while (claimed.size() < max) {
-            Optional<WorkItem> best = index.best(types);
+        while (claimed.size() < max && !cordons.isCordoned(node)) {
+            Optional<WorkItem> best = index.best(wanted, types::isOpen);
             bytes += best.map(item -> item.config().length + item.outcome().length)
                     .orElse(0);
             if (best.isEmpty() || (bytes > PAGE_BYTES && !claimed.isEmpty())) {
                 break;
             }
-            claimed.add(change(best.get(), best.get().claimed(node, now)));
+            claimed.add(table.put(best.get().claimed(node, now)));
         }
         return new Answer.Claimed(claimed);
     }
 
     public Answer start(Command.StartWork by, long now) {
-        WorkItem item = heldBy(by.id(), by.node(), by.attempt(), "started", Set.of(Status.CLAIMED));
-        return new Answer.Work(change(item, item.started(now)));
+        WorkItem item = heldBy(by.id(), by.node(), by.attempt(), "started", Set.of(Status.CLAIMED), now);
+        return new Answer.Work(table.put(item.started(now)));
     }
 
     public Answer complete(Command.CompleteWork by, long now) {
-        WorkItem item = heldBy(by.id(), by.node(), by.attempt(), "completed", Set.of(Status.RUNNING));
+        WorkItem item = heldBy(by.id(), by.node(), by.attempt(), "completed", Set.of(Status.RUNNING), now);
         if (!budget.makesRoom()) {
             budget.require(by.result().length);
         }
-        return new Answer.Work(end(item, item.completed(by.result(), now), now));
+        return new Answer.Work(end(item.completed(by.result(), now), now));
     }
 
     public Answer fail(Command.FailWork by, long now) {
-        WorkItem item = heldBy(by.id(), by.node(), by.attempt(), "failed", HELD);
+        WorkItem item = heldBy(by.id(), by.node(), by.attempt(), "failed", HELD, now);
         if (!budget.makesRoom()) {
             budget.require(by.error().length);
         }
         boolean fits = budget.fits(by.error().length - item.outcome().length);
         WorkItem whole = released(item, by, by.error(), now);
         WorkItem after = fits || whole.status().isFinished() ? whole : released(item, by, TOO_LARGE, now);
-        return new Answer.Work(end(item, after, now));
+        return new Answer.Work(end(after, now));
     }
 
     private static WorkItem released(WorkItem item, Command.FailWork by, byte[] error, long now) {
@@ -142,60 +139,85 @@ public final class WorkQueue {
 
     /** Its claimant lives, and hears whether it is to stop. */
     public Answer heartbeat(Command.HeartbeatWork by, long now) {
-        WorkItem item = heldBy(by.id(), by.node(), by.attempt(), "worked on", HELD);
-        byte[] progress = by.progress().orElse(item.lease().progress());
-        boolean fits = budget.fits(progress.length - item.lease().progress().length);
-        WorkItem beaten =
-                change(item, item.beaten(fits ? progress : item.lease().progress(), now));
+        WorkItem item = heldBy(by.id(), by.node(), by.attempt(), "worked on", HELD, now);
+        WorkItem beaten = table.put(beaten(item, by.progress(), now));
         return new Answer.Beat(
                 beaten.id(), beaten.attempt(), beaten.lease().cancelled(), beaten.deadlineMillis() - now);
     }
 
+    private WorkItem beaten(WorkItem item, Optional<byte[]> reported, long now) {
+        byte[] progress = reported.orElse(item.lease().progress());
+        boolean fits = budget.fits(progress.length - item.lease().progress().length);
+        return item.beaten(fits ? progress : item.lease().progress(), now);
+    }
+
+    /** Its worker was told to stop. */
+    public Answer interrupt(Command.InterruptWork by, long now) {
+        WorkItem item = heldBy(by.id(), by.node(), OptionalInt.of(by.attempt()), "given back", HELD, now);
+        return new Answer.Work(interrupt(beaten(item, by.progress(), now), false, now));
+    }
+
+    private WorkItem interrupt(WorkItem item, boolean resumable, long now) {
+        return item.lease().history().interruptions() < WorkHistory.MAX_INTERRUPTIONS
+                ? end(item.interrupted(resumable, now), now)
+                : release(item, "interrupted more than " + WorkHistory.MAX_INTERRUPTIONS + " times", now);
+    }
+
+    public Answer retry(String id, long now) {
+        return dependencies.retry(id, now);
+    }
+
     /** Ends what nobody holds; else its claimant is told with its next heartbeat. Once more changes nothing. */
     public Answer cancel(String id, long now) {
-        WorkItem item = present(id);
+        WorkItem item = table.present(id);
         if (item.status() == Status.COMPLETED || item.status() == Status.FAILED) {
-            throw wrongState(item, "cancelled");
+            throw WorkErrors.wrongState(item, "cancelled");
         }
-        return new Answer.Work(item.lease().cancelled() ? item : end(item, item.cancelled(now), now));
+        return new Answer.Work(item.lease().cancelled() ? item : end(item.cancelled(now), now));
     }
 
     /** Nobody took the answer to the claim: it goes back at once, and the claim does not count. */
     public Answer giveBack(Command.ReturnWork by, long now) {
-        WorkItem item = heldBy(by.id(), by.node(), OptionalInt.of(by.attempt()), "given back", Set.of(Status.CLAIMED));
-        return new Answer.Work(end(item, item.untaken(now), now));
+        WorkItem item =
+                heldBy(by.id(), by.node(), OptionalInt.of(by.attempt()), "given back", Set.of(Status.CLAIMED), now);
+        return new Answer.Work(end(item.untaken(now), now));
     }
 
     /** @throws Refused where somebody holds it */
     public Answer delete(String id, long now) {
-        WorkItem item = present(id);
+        WorkItem item = table.present(id);
         if (item.status().isHeld()) {
-            throw wrongState(item, "deleted before it has ended");
+            throw WorkErrors.wrongState(item, "deleted before it has ended");
         }
         if (!item.status().isFinished()) {
-            settle(item.failed(quoted("deleted"), now), now);
+            dependencies.settle(item.failed(WorkErrors.quoted("deleted"), now), now);
         }
         remove(item);
         return new Answer.Work(item);
     }
 
     public Optional<WorkItem> find(String id) {
-        return Optional.ofNullable(items.get(id));
+        return table.find(id);
     }
 
     public Optional<WorkItem> oldestFinished() {
         return index.oldestFinished();
     }
 
+    /** The oldest of the results that are kept for dependants. */
+    public Optional<WorkItem> oldestKept() {
+        return index.oldestKept();
+    }
+
     public Answer get(String id) {
-        return new Answer.Work(present(id));
+        return new Answer.Work(table.present(id));
     }
 
     public Answer list(Command.ListWork by) {
         List<WorkItem> page = new ArrayList<>();
         int bytes = 0;
         NavigableMap<String, WorkItem> from =
-                by.after().map(id -> items.tailMap(id, false)).orElse(items);
+                by.after().map(id -> table.items().tailMap(id, false)).orElse(table.items());
         for (WorkItem item : from.values()) {
             if (by.status().filter(wanted -> wanted != item.status()).isPresent()
                     || by.type().filter(wanted -> !wanted.equals(item.type())).isPresent()
@@ -227,17 +249,18 @@ public final class WorkQueue {
     }
 
     /** How much there is to be claimed of these types; none: of any type. */
-    public long pending(Set<String> types) {
-        return index.pending(types);
+    public long pending(Set<String> wanted) {
+        return types.offered(wanted);
     }
 
     /** Ends claims that are overdue, lets begin what was to wait until now, and forgets what ended long ago. */
     public void advance(long now) {
+        cordons.advance(now);
         for (Optional<WorkItem> due = index.overdue(now); due.isPresent(); due = index.overdue(now)) {
             release(due.get(), overdue(due.get()), now);
         }
         for (Optional<WorkItem> due = index.due(now); due.isPresent(); due = index.due(now)) {
-            change(due.get(), due.get().with(due.get().lease().notBefore(0)));
+            table.put(due.get().with(due.get().lease().notBefore(0)));
         }
         for (Optional<WorkItem> old = index.forgettable(now); old.isPresent(); old = index.forgettable(now)) {
             remove(old.get());
@@ -255,18 +278,55 @@ public final class WorkQueue {
     public void renew(long now) {
         for (WorkItem item : index.held()) {
             if (item.lease().heartbeatMillis() > 0) {
-                change(item, item.beaten(item.lease().progress(), now));
+                table.put(item.beaten(item.lease().progress(), now));
             }
         }
     }
 
-    /** What these nodes hold goes back. */
-    public void release(Set<String> nodes, long now) {
+    /** Takes back what the nodes that are gone can no longer do. */
+    public void release(Command.NodesGone gone, long now) {
+        cordons.clear(gone.left());
         for (WorkItem item : index.held()) {
-            item.claimant()
-                    .filter(nodes::contains)
-                    .ifPresent(node -> release(item, "the node " + node + " is gone", now));
+            String node = item.claimant().orElse("");
+            if (gone.left().contains(node)) {
+                interrupt(item, true, now);
+            } else if (isLost(item, gone)) {
+                release(item, lost(node), now);
+            }
         }
+    }
+
+    /** Whether {@link #release} would change anything. */
+    public boolean isAffectedBy(Command.NodesGone gone) {
+        return gone.left().stream().anyMatch(cordons::isCordoned)
+                || index.held().stream().anyMatch(item -> isLost(item, gone));
+    }
+
+    private static boolean isLost(WorkItem item, Command.NodesGone gone) {
+        String node = item.claimant().orElse("");
+        return gone.nodes().contains(node)
+                && !(item.lease().heartbeatMillis() > 0 && gone.restarting().contains(node));
+    }
+
+    private static String lost(String node) {
+        return "the node " + node + " is gone";
+    }
+
+    /** The command that fails the present attempt of held work because its node is gone. */
+    public static Command failLost(WorkItem item) {
+        String node = item.claimant().orElseThrow();
+        return new Command.FailWork(
+                item.id(),
+                node,
+                OptionalInt.of(item.attempt()),
+                WorkErrors.quoted(lost(node)),
+                true,
+                OptionalLong.empty());
+    }
+
+    /** The work that is claimed or running. */
+    public List<WorkItem> held() {
+        return index.held();
     }
 
     /** Who holds work. */
@@ -280,33 +340,27 @@ public final class WorkQueue {
         return index.nextDeadline();
     }
 
-    /** Whether a snapshot of the first version can hold all of it. */
-    public boolean isPlain() {
-        return items.values().stream().allMatch(WorkItem::isPlain);
+    /** The lowest version of a snapshot that can hold all work items. */
+    public int version() {
+        return Formats.of(table.items().values(), WorkItem::version);
     }
 
-    public void write(Encoder out, boolean plain) throws IOException {
-        out.number(sequence).many(items.values(), (to, item) -> {
-            if (plain) {
-                item.write(to);
-            } else {
-                item.writeWhole(to);
-            }
-        });
+    public void write(Encoder out, int version) throws IOException {
+        out.number(sequence).many(table.items().values(), (to, item) -> item.write(to, version));
     }
 
-    public TableReader rows(boolean plain) {
-        return new TableReader(
-                in -> sequence = in.number(), in -> put(plain ? WorkItem.read(in) : WorkItem.readWhole(in)));
+    public TableReader rows(int version) {
+        return new TableReader(in -> sequence = in.number(), in -> table.put(WorkItem.read(in, version)));
     }
 
     /** After a restore: no number comes a second time. */
     public void continueFrom(WorkQueue before) {
+        cordons.continueFrom(before.cordons);
         sequence = Math.max(sequence, before.sequence);
     }
 
     public int size() {
-        return items.size();
+        return table.items().size();
     }
 
     private static WorkItem item(NewWork work, long number, String id, long now) {
@@ -333,92 +387,43 @@ public final class WorkQueue {
             return work.id().get();
         }
         String id = "work-" + number;
-        while (items.containsKey(id) || taken.contains(id)) {
+        while (table.items().containsKey(id) || taken.contains(id)) {
             id += "-1";
         }
         return id;
     }
 
-    private void release(WorkItem item, String why, long now) {
-        end(item, item.released(quoted(why), now), now);
+    private WorkItem release(WorkItem item, String why, long now) {
+        return end(item.released(WorkErrors.quoted(why), now), now);
     }
 
-    /** As a JSON text; ids may have any character in them. */
-    private static byte[] quoted(String why) {
-        StringBuilder json = new StringBuilder("\"");
-        for (char c : why.toCharArray()) {
-            boolean plain = c >= ' ' && c != '"' && c != '\\';
-            json.append(plain ? String.valueOf(c) : String.format("\\u%04x", (int) c));
-        }
-        return json.append('"').toString().getBytes(StandardCharsets.UTF_8);
-    }
-
-    /** Changes what may have ended with that; then what depends on it goes on, or fails. */
-    private WorkItem end(WorkItem before, WorkItem after, long now) {
-        change(before, after);
-        if (after.status().isFinished()) {
-            settle(after, now);
-        }
-        return after;
-    }
-
-    private void settle(WorkItem first, long now) {
-        Queue<WorkItem> ended = new ArrayDeque<>(List.of(first));
-        while (!ended.isEmpty()) {
-            WorkItem one = ended.remove();
-            for (String id : index.dependents(one.id())) {
-                WorkItem next = after(items.get(id), one, now);
-                change(items.get(id), next);
-                if (next.status().isFinished()) {
-                    ended.add(next);
-                }
-            }
-        }
-    }
-
-    /** What becomes of {@code item} when {@code ended}, which it depends on, has ended. */
-    private static WorkItem after(WorkItem item, WorkItem ended, long now) {
-        if (ended.status() == Status.COMPLETED) {
-            List<String> left = item.lease().dependsOn().stream()
-                    .filter(id -> !id.equals(ended.id()))
-                    .toList();
-            return item.with(item.lease().dependingOn(left));
-        }
-        String what = ended.status().name().toLowerCase(Locale.ROOT);
-        return item.failed(quoted("depends on work " + ended.id() + ", which is " + what), now);
-    }
-
-    private WorkItem change(WorkItem before, WorkItem after) {
-        index.remove(before);
-        budget.remove(before.size(), before.status().isFinished());
-        put(after);
-        return after;
-    }
-
-    private void put(WorkItem item) {
-        items.put(item.id(), item);
-        index.add(item);
-        budget.add(item.size(), item.status().isFinished());
-    }
-
-    /** Forgets a piece of work. */
-    public void remove(WorkItem item) {
-        index.remove(item);
-        items.remove(item.id());
-        budget.remove(item.size(), item.status().isFinished());
-    }
-
-    private WorkItem present(String id) {
-        WorkItem item = items.get(id);
-        if (item == null) {
-            throw new Refused(Answer.Code.NOT_FOUND, "There is no work " + id + ".");
+    /** Stores what may have ended with that; then what depends on it goes on, or fails. */
+    private WorkItem end(WorkItem item, long now) {
+        table.put(item);
+        if (item.status().isFinished()) {
+            dependencies.settle(item, now);
         }
         return item;
     }
 
-    private WorkItem heldBy(String id, String node, OptionalInt attempt, String what, Set<Status> from) {
-        WorkItem item = present(id);
-        String status = item.status().name().toLowerCase(Locale.ROOT);
+    /** Forgets a piece of work. */
+    public void remove(WorkItem item) {
+        table.remove(item);
+    }
+
+    /** Work that was interrupted when its node left is held again if its worker turns out to be alive. */
+    private WorkItem reportedBy(String id, String node, OptionalInt attempt, long now) {
+        WorkItem item = table.present(id);
+        boolean resumes = item.isResumableBy(node)
+                && attempt.orElse(item.attempt()) == item.attempt()
+                && !cordons.isCordoned(node)
+                && types.isOpen(item.type());
+        return resumes ? item.resumed(now) : item;
+    }
+
+    private WorkItem heldBy(String id, String node, OptionalInt attempt, String what, Set<Status> from, long now) {
+        WorkItem item = reportedBy(id, node, attempt, now);
+        String status = WorkErrors.status(item);
         if (attempt.isPresent() && (attempt.getAsInt() != item.attempt() || item.status() == Status.PENDING)) {
             throw new Refused(
                     Answer.Code.STALE_ATTEMPT,
@@ -435,16 +440,8 @@ public final class WorkQueue {
                     Map.of("work_id", id, "claimant", holder, "status", status));
         }
         if (!from.contains(item.status())) {
-            throw wrongState(item, what);
+            throw WorkErrors.wrongState(item, what);
         }
         return item;
-    }
-
-    private static Refused wrongState(WorkItem item, String what) {
-        String status = item.status().name().toLowerCase(Locale.ROOT);
-        return new Refused(
-                Answer.Code.WRONG_STATE,
-                "Work " + item.id() + " is " + status + ", so it cannot be " + what + ".",
-                Map.of("work_id", item.id(), "status", status));
     }
 }

@@ -1,0 +1,88 @@
+package io.ringrift.agent.gateway;
+
+import io.ringrift.agent.state.StateLog;
+import io.ringrift.agent.state.forward.StateLogException;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.StateRequest;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Stands before the leader's log. It answers overviews without the log, and delays a request for a free lock until
+ * those who have waited longer have had their turn. On one event loop only.
+ */
+final class Admission {
+    /** The longest delay. It is well below the timeout of a forwarded request. */
+    private static final Duration LONGEST_DELAY = Duration.ofMillis(750);
+
+    private static final long LOOK_AGAIN_MILLIS = 5;
+
+    private final Vertx vertx;
+    private final Supplier<Duration> clock;
+    private final StateLog log;
+    private final Intake intake;
+    private final Waiters waiters;
+
+    Admission(Vertx vertx, Supplier<Duration> clock, StateLog log, Intake intake, Waiters waiters) {
+        this.vertx = vertx;
+        this.clock = clock;
+        this.log = log;
+        this.intake = intake;
+        this.waiters = waiters;
+    }
+
+    /** Returns the encoded answer; fails with {@link StateLogException}. */
+    Future<byte[]> submit(byte[] encoded) {
+        // Most requests need not be decoded here.
+        if (StateRequest.kind(encoded) < EntryKinds.CORDONS && !waiters.hasLockQueue()) {
+            return intake.submit(encoded);
+        }
+        StateRequest request;
+        try {
+            request = StateRequest.decode(encoded);
+        } catch (IOException unreadable) {
+            // The log refuses it in the words that the sender expects.
+            return intake.submit(encoded);
+        }
+        return switch (request.command()) {
+            case Command.Overview overview -> read(overview, request.epoch());
+            case Command.AcquireLock acquire ->
+                awaitTurn(acquire, clock.get().plus(LONGEST_DELAY))
+                        .compose(turn -> intake.submit(encoded))
+                        .onSuccess(answer -> noteGrant(acquire, answer));
+            default -> intake.submit(encoded);
+        };
+    }
+
+    private Future<byte[]> read(Command.Overview overview, OptionalLong epoch) {
+        try {
+            if (!log.mayAct()) {
+                throw new StateLogException(
+                        StateLogException.Kind.NOT_LEADER, "This node does not act as Raft's leader.");
+            }
+            long now = log.nowMillis();
+            return Future.succeededFuture(
+                    log.readLocal(state -> state.read(overview, epoch, now)).encode());
+        } catch (StateLogException notLeader) {
+            return Future.failedFuture(notLeader);
+        }
+    }
+
+    private Future<Void> awaitTurn(Command.AcquireLock acquire, Duration latest) {
+        return waiters.wouldOvertake(acquire) && clock.get().compareTo(latest) < 0
+                ? vertx.timer(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS).compose(over -> awaitTurn(acquire, latest))
+                : Future.succeededFuture();
+    }
+
+    private void noteGrant(Command.AcquireLock acquire, byte[] answer) {
+        if (!Receiver.isNothing(answer)) {
+            waiters.granted(acquire);
+        }
+    }
+}

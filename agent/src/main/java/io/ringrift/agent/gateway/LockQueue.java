@@ -1,0 +1,170 @@
+package io.ringrift.agent.gateway;
+
+import io.ringrift.agent.state.model.Command;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The order in which those who wait get each lock. A place belongs to an owner, not to a request, so it lasts from one
+ * long poll to the next. Only the leader has it, and nothing of it is in the log. Pure.
+ *
+ * @param <T> a request that waits
+ */
+final class LockQueue<T> {
+    /** How long a free lock is kept for the one who was told to ask for it. */
+    static final Duration TO_ASK = Duration.ofSeconds(1);
+
+    /** How long a free lock is kept for those whose wait has just ended, since they may ask again. */
+    static final Duration TO_RETURN = Duration.ofMillis(250);
+
+    /** How long a place is remembered without a request. */
+    static final Duration REMEMBERED = Duration.ofSeconds(10);
+
+    private final Map<String, Line> lines = new HashMap<>();
+    private final int maxPlaces;
+    private int size;
+
+    private record Owner(String owner, Optional<String> holder) {
+        static Owner of(Command.AcquireLock request) {
+            return new Owner(request.owner(), request.holder());
+        }
+    }
+
+    private final class Place {
+        private final List<T> requests = new ArrayList<>();
+        private Duration emptySince = Duration.ZERO;
+        private boolean called;
+    }
+
+    private final class Line {
+        private final Map<Owner, Place> places = new LinkedHashMap<>();
+        private Optional<Duration> freeSince = Optional.empty();
+
+        Optional<Map.Entry<Owner, Place>> first(Duration now) {
+            return places.entrySet().stream()
+                    .filter(each -> counts(each.getValue(), now))
+                    .findFirst();
+        }
+
+        private boolean counts(Place place, Duration now) {
+            if (!place.requests.isEmpty()) {
+                return true;
+            }
+            // The bound on the free time stops a stream of short waits from keeping the lock free for ever.
+            return place.called
+                    ? isWithin(TO_ASK, place.emptySince, now)
+                    : isWithin(TO_RETURN, place.emptySince, now) && isWithin(TO_RETURN, freeSince.orElse(now), now);
+        }
+    }
+
+    /** Beyond {@code maxPlaces} it forgets the places that have no request. */
+    LockQueue(int maxPlaces) {
+        this.maxPlaces = maxPlaces;
+    }
+
+    void add(Command.AcquireLock request, T who) {
+        Line line = lines.computeIfAbsent(request.name(), name -> new Line());
+        line.places
+                .computeIfAbsent(Owner.of(request), owner -> new Place())
+                .requests
+                .add(who);
+        size++;
+    }
+
+    /** Whether nobody who waits comes before the sender of this request. */
+    boolean isTurnOf(Command.AcquireLock request, Duration now) {
+        return Optional.ofNullable(lines.get(request.name()))
+                .flatMap(line -> line.first(now))
+                .map(first -> first.getKey().equals(Owner.of(request)))
+                .orElse(true);
+    }
+
+    /** The sender has the lock, so it gives up its place. Returns its other requests, which may now ask too. */
+    List<T> granted(Command.AcquireLock request) {
+        Line line = lines.get(request.name());
+        if (line == null) {
+            return List.of();
+        }
+        line.freeSince = Optional.empty();
+        Place place = line.places.remove(Owner.of(request));
+        List<T> others = place == null ? List.of() : place.requests;
+        size -= others.size();
+        return others;
+    }
+
+    /**
+     * Takes out the requests whose turn it is.
+     *
+     * @param isFree whether nobody holds a lock
+     * @param gone whether nobody waits for the answer to a request any more
+     */
+    List<T> call(Predicate<String> isFree, Predicate<T> gone, Duration now) {
+        List<T> called = new ArrayList<>();
+        lines.forEach((lock, line) -> {
+            if (!isFree.test(lock)) {
+                line.freeSince = Optional.empty();
+                return;
+            }
+            line.freeSince = Optional.of(line.freeSince.orElse(now));
+            line.first(now)
+                    .map(Map.Entry::getValue)
+                    .filter(place -> !place.requests.isEmpty())
+                    .ifPresent(place -> {
+                        boolean willAsk = !place.requests.stream().allMatch(gone);
+                        take(place, all -> true, called, now);
+                        place.called = willAsk;
+                    });
+        });
+        return called;
+    }
+
+    /** Whether a lock was free at the last {@link #call}, which then has to be repeated as time passes. */
+    boolean hasFreeLock() {
+        return lines.values().stream().anyMatch(line -> line.freeSince.isPresent());
+    }
+
+    /** Takes out the requests that wait no longer, and forgets the places that nobody has returned to. */
+    List<T> remove(Predicate<T> over, Duration now) {
+        List<T> removed = new ArrayList<>();
+        boolean crowded =
+                lines.values().stream().mapToInt(line -> line.places.size()).sum() > maxPlaces;
+        for (Line line : lines.values()) {
+            line.places.values().forEach(place -> take(place, over, removed, now));
+            line.places
+                    .values()
+                    .removeIf(place ->
+                            place.requests.isEmpty() && (crowded || !isWithin(REMEMBERED, place.emptySince, now)));
+        }
+        lines.values().removeIf(line -> line.places.isEmpty());
+        return removed;
+    }
+
+    private void take(Place place, Predicate<T> which, List<T> into, Duration now) {
+        int before = place.requests.size();
+        if (place.requests.removeIf(request -> which.test(request) && into.add(request))) {
+            size -= before - place.requests.size();
+            place.emptySince = now;
+            place.called = false;
+        }
+    }
+
+    /** The number of requests that wait. */
+    int size() {
+        return size;
+    }
+
+    /** Whether nobody has a place. */
+    boolean isEmpty() {
+        return lines.isEmpty();
+    }
+
+    private static boolean isWithin(Duration span, Duration since, Duration now) {
+        return now.minus(since).compareTo(span) < 0;
+    }
+}

@@ -1,0 +1,36 @@
+package io.ringrift.agent.state.model;
+
+import java.util.Collection;
+import java.util.function.ToIntFunction;
+
+/**
+ * The versions in which snapshots, backups and answers are encoded. Each is written in the lowest version that can hold
+ * it, so that older agents can read whatever uses nothing new.
+ */
+public final class Formats {
+    /** Every agent reads this version. */
+    public static final int PLAIN = 1;
+
+    /** Adds what came with {@link EntryKinds#LEASES}. */
+    public static final int LEASES = 2;
+
+    /** Adds what came with {@link EntryKinds#CORDONS}. */
+    public static final int CORDONS = 3;
+
+    public static final int NEWEST = CORDONS;
+
+    private Formats() {}
+
+    /** The highest version that an agent reads, given the highest kind of entry that it reads. */
+    public static int readBy(int entryKind) {
+        if (entryKind >= EntryKinds.CORDONS) {
+            return CORDONS;
+        }
+        return entryKind >= EntryKinds.LEASES ? LEASES : PLAIN;
+    }
+
+    /** The lowest version that can hold all of these values. */
+    public static <T> int of(Collection<T> values, ToIntFunction<T> version) {
+        return values.stream().mapToInt(version).max().orElse(PLAIN);
+    }
+}

@@ -1,0 +1,123 @@
+package io.ringrift.agent.state.work;
+
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Budget;
+import io.ringrift.agent.state.model.Refused;
+import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.model.WorkItem.Status;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+
+/** Passes the end of a work item, and its retry, on to the work that depends on it. */
+final class Dependencies {
+    /** The answer to a retry names this many items at most. */
+    private static final int MAX_NAMED = 1_000;
+
+    private final WorkTable table;
+    private final Budget budget;
+
+    Dependencies(WorkTable table, Budget budget) {
+        this.table = table;
+        this.budget = budget;
+    }
+
+    /** Stores a new item. What it depends on may have ended already. */
+    WorkItem begin(WorkItem item, long now) {
+        WorkItem begun = item;
+        for (String id : item.lease().dependsOn()) {
+            WorkItem other = table.present(id);
+            if (other.status().isFinished() && !begun.status().isFinished()) {
+                begun = after(begun, other, now);
+            }
+        }
+        return table.put(begun);
+    }
+
+    /** Lets the dependants of an item that has ended go on, or fails them and theirs. */
+    void settle(WorkItem first, long now) {
+        Queue<WorkItem> ended = new ArrayDeque<>(List.of(first));
+        while (!ended.isEmpty()) {
+            WorkItem one = ended.remove();
+            for (String id : table.index.dependents(one.id())) {
+                WorkItem next = table.put(after(table.present(id), one, now));
+                if (next.status().isFinished()) {
+                    ended.add(next);
+                }
+            }
+        }
+    }
+
+    private static WorkItem after(WorkItem item, WorkItem ended, long now) {
+        if (ended.status() == Status.COMPLETED) {
+            List<String> left = item.lease().dependsOn().stream()
+                    .filter(id -> !id.equals(ended.id()))
+                    .toList();
+            return item.with(item.lease().dependingOn(left));
+        }
+        return item.failed(
+                WorkErrors.quoted("depends on work " + ended.id() + ", which is " + WorkErrors.status(ended)), now);
+    }
+
+    /** Makes a failed or cancelled item pending again, and with it all failed dependants that can run then. */
+    Answer retry(String id, long now) {
+        WorkItem first = table.present(id);
+        if (!hasEndedBadly(first)) {
+            throw WorkErrors.wrongState(first, "retried: only failed or cancelled work can");
+        }
+        Map<String, WorkItem> retried = new LinkedHashMap<>();
+        obstacle(first, retried.keySet()).ifPresent(other -> {
+            throw blocked(first, other);
+        });
+        retried.put(id, retried(first, now));
+        Queue<String> next = new ArrayDeque<>(List.of(id));
+        while (!next.isEmpty()) {
+            for (String dependent : table.index.failedDependents(next.remove())) {
+                WorkItem item = table.present(dependent);
+                if (!retried.containsKey(dependent)
+                        && obstacle(item, retried.keySet()).isEmpty()) {
+                    retried.put(dependent, retried(item, now));
+                    next.add(dependent);
+                }
+            }
+        }
+        budget.require(retried.values().stream().mapToLong(WorkItem::size).sum());
+        retried.values().forEach(table::put);
+        return new Answer.Retried(
+                retried.get(id), retried.keySet().stream().limit(MAX_NAMED).toList(), retried.size());
+    }
+
+    private WorkItem retried(WorkItem item, long now) {
+        // A failed item was not told of the work that has been completed since.
+        List<String> left = item.lease().dependsOn().stream()
+                .filter(id -> table.present(id).status() != Status.COMPLETED)
+                .toList();
+        return item.retried(left, now);
+    }
+
+    /** The id of work that the item would wait for in vain. */
+    private Optional<String> obstacle(WorkItem item, Set<String> retried) {
+        return item.lease().dependsOn().stream()
+                .filter(id -> !retried.contains(id)
+                        && table.find(id).map(Dependencies::hasEndedBadly).orElse(true))
+                .findFirst();
+    }
+
+    private Refused blocked(WorkItem item, String other) {
+        String why = table.find(other)
+                .map(found -> WorkErrors.status(found) + ". Retry that work")
+                .orElse("deleted or forgotten. Add that work again");
+        return new Refused(
+                Answer.Code.WRONG_STATE,
+                "Work " + item.id() + " depends on work " + other + ", which is " + why + " first.",
+                Map.of("work_id", item.id(), "status", WorkErrors.status(item), "depends_on", other));
+    }
+
+    private static boolean hasEndedBadly(WorkItem item) {
+        return item.status() == Status.FAILED || item.status() == Status.CANCELLED;
+    }
+}

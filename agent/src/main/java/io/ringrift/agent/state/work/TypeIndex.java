@@ -1,0 +1,74 @@
+package io.ringrift.agent.state.work;
+
+import io.ringrift.agent.state.model.TypeCounts;
+import io.ringrift.agent.state.model.TypeRule;
+import io.ringrift.agent.state.model.WorkItem;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Counts and orders the work of one type. */
+final class TypeIndex {
+    private final NavigableSet<WorkItem> claimable = new TreeSet<>(WorkIndex.BY_URGENCY);
+    private final NavigableSet<WorkItem> claimableByAge = new TreeSet<>(WorkIndex.BY_CHANGE);
+    private final Map<WorkItem.Status, Long> counts = new EnumMap<>(WorkItem.Status.class);
+    private long size;
+
+    void add(WorkItem item) {
+        size++;
+        counts.merge(item.status(), 1L, Long::sum);
+        if (isClaimable(item)) {
+            claimable.add(item);
+            claimableByAge.add(item);
+        }
+    }
+
+    void remove(WorkItem item) {
+        size--;
+        counts.merge(item.status(), -1L, Long::sum);
+        if (isClaimable(item)) {
+            claimable.remove(item);
+            claimableByAge.remove(item);
+        }
+    }
+
+    static boolean isClaimable(WorkItem item) {
+        return item.status() == WorkItem.Status.PENDING && item.isReady();
+    }
+
+    boolean isEmpty() {
+        return size == 0;
+    }
+
+    /** The item of this type that is claimed next. */
+    Optional<WorkItem> best() {
+        return claimable.isEmpty() ? Optional.empty() : Optional.of(claimable.first());
+    }
+
+    long claimable() {
+        return claimable.size();
+    }
+
+    long held() {
+        return count(WorkItem.Status.CLAIMED) + count(WorkItem.Status.RUNNING);
+    }
+
+    long unfinished() {
+        return count(WorkItem.Status.PENDING) + held();
+    }
+
+    TypeCounts counts(TypeRule rule, long now) {
+        long oldest = claimable.isEmpty()
+                ? 0
+                : Math.max(0, now - claimableByAge.first().changedMillis());
+        return new TypeCounts(
+                rule, Stream.of(WorkItem.Status.values()).map(this::count).toList(), claimable(), oldest);
+    }
+
+    private long count(WorkItem.Status status) {
+        return counts.getOrDefault(status, 0L);
+    }
+}

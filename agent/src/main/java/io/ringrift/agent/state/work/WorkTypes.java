@@ -1,0 +1,117 @@
+package io.ringrift.agent.state.work;
+
+import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.codec.TableReader;
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Refused;
+import io.ringrift.agent.state.model.TypeCounts;
+import io.ringrift.agent.state.model.TypeRule;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The limits and pauses of work types, and the counts by type. */
+public final class WorkTypes {
+    /** The most types that can have a rule, and the most that one answer counts. */
+    public static final int MAX_TYPES = 1_000;
+
+    private final WorkIndex index;
+    private final Map<String, TypeRule> rules = new TreeMap<>();
+
+    WorkTypes(WorkIndex index) {
+        this.index = index;
+    }
+
+    public Answer limit(String type, OptionalLong limit, long now) {
+        return set(new TypeRule(type, limit, rule(type).paused()), now);
+    }
+
+    public Answer pause(String type, boolean paused, long now) {
+        return set(new TypeRule(type, rule(type).limit(), paused), now);
+    }
+
+    private Answer set(TypeRule rule, long now) {
+        if (rule.equals(TypeRule.none(rule.type()))) {
+            rules.remove(rule.type());
+        } else if (rules.size() < MAX_TYPES || rules.containsKey(rule.type())) {
+            rules.put(rule.type(), rule);
+        } else {
+            throw new Refused(
+                    Answer.Code.LIMIT_EXCEEDED,
+                    MAX_TYPES + " work types have a limit or are paused, which is the most. Remove one first"
+                            + " (DELETE /work-types/TYPE/limit, DELETE /work-types/TYPE/pause).");
+        }
+        return new Answer.Type(counts(rule.type(), now));
+    }
+
+    /** Counts these types or, if none is named, those with the most unfinished work. */
+    public Answer count(Set<String> named, long now) {
+        List<TypeCounts> all = named.isEmpty()
+                ? all(now)
+                : named.stream().map(type -> counts(type, now)).toList();
+        int shown = Math.min(all.size(), MAX_TYPES);
+        return new Answer.Types(all.subList(0, shown), all.size() - shown, index.counts());
+    }
+
+    /** Every type that has work or a rule, those with the most unfinished work first. */
+    public List<TypeCounts> all(long now) {
+        Set<String> types = new HashSet<>(index.types());
+        types.addAll(rules.keySet());
+        return types.stream()
+                .sorted(Comparator.comparingLong(
+                                (String type) -> -index.type(type).unfinished())
+                        .thenComparing(Comparator.naturalOrder()))
+                .map(type -> counts(type, now))
+                .toList();
+    }
+
+    /** Whether one more item of this type may be claimed. */
+    boolean isOpen(String type) {
+        TypeRule rule = rules.get(type);
+        return rule == null || rule.allows(index.type(type).held()) > 0;
+    }
+
+    /** How many items claims of these types would get; with no type named, claims of any type. */
+    long offered(Set<String> types) {
+        if (!types.isEmpty()) {
+            return types.stream().mapToLong(this::offered).sum();
+        }
+        long withheld = rules.keySet().stream()
+                .mapToLong(type -> index.type(type).claimable() - offered(type))
+                .sum();
+        return index.claimable() - withheld;
+    }
+
+    private long offered(String name) {
+        TypeIndex type = index.type(name);
+        return Math.min(type.claimable(), rule(name).allows(type.held()));
+    }
+
+    private TypeCounts counts(String type, long now) {
+        return index.type(type).counts(rule(type), now);
+    }
+
+    private TypeRule rule(String type) {
+        return rules.getOrDefault(type, TypeRule.none(type));
+    }
+
+    public boolean hasRules() {
+        return !rules.isEmpty();
+    }
+
+    public void write(Encoder out) throws IOException {
+        out.many(rules.values(), (to, rule) -> rule.write(to));
+    }
+
+    public TableReader rows() {
+        return new TableReader(in -> {}, in -> {
+            TypeRule rule = TypeRule.read(in);
+            rules.put(rule.type(), rule);
+        });
+    }
+}
