@@ -13,6 +13,7 @@ import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
@@ -173,6 +174,17 @@ public final class PeerTransport {
     public Future<Download> download(Address to, Ask ask, Duration timeout) {
         return send(to, ask, timeout, response -> Future.succeededFuture(new Download(response, () -> finished(to))))
                 .onFailure(failed -> finished(to));
+    }
+
+    /** Asks, and gives the connection that answered. It stays open for a minute after its last use. */
+    public Future<HttpConnection> connection(Address to, Ask ask, Duration timeout) {
+        return send(
+                        to,
+                        ask,
+                        timeout,
+                        response ->
+                                body(response).map(body -> response.request().connection()))
+                .onComplete(done -> finished(to));
     }
 
     /** Whoever calls it says when the request is finished. */

@@ -55,6 +55,10 @@ class SwimIT {
         AgentProcess leader = cluster.agent(first.getString("leader"));
         List<AgentProcess> others = others(leader);
 
+        // Watchers move their connections once in a ping interval, and try again after two seconds.
+        await().during(Duration.ofSeconds(3))
+                .until(() -> state(others.getFirst(), leader.nodeId()).equals("ALIVE"));
+
         long killed = System.nanoTime();
         leader.kill();
 
@@ -73,6 +77,12 @@ class SwimIT {
                                 .getJsonArray("steps")
                                 .encode())
                         .contains("suspected", "failed"));
+        assertThat(others)
+                .as("its watchers did not wait for a ping to be missed")
+                .anySatisfy(agent -> assertThat(agent.get("/members/" + leader.nodeId() + "/why")
+                                .orElseThrow()
+                                .encode())
+                        .contains("lost its connection and was refused"));
         JsonObject second = cluster.awaitLeader(others);
         assertThat(second.getLong("epoch")).isGreaterThan(first.getLong("epoch"));
 

@@ -13,6 +13,7 @@ final class Membership {
     private final LocalMember self;
     private final MemberTable table;
     private final SuspicionBook suspicions;
+    private final Watchers watchers;
     private final Dissemination dissemination;
     private final SelfDefence defence;
     private final LocalHealth health;
@@ -25,6 +26,7 @@ final class Membership {
             LocalMember self,
             MemberTable table,
             SuspicionBook suspicions,
+            Watchers watchers,
             Dissemination dissemination,
             SelfDefence defence,
             LocalHealth health,
@@ -35,6 +37,7 @@ final class Membership {
         this.self = self;
         this.table = table;
         this.suspicions = suspicions;
+        this.watchers = watchers;
         this.dissemination = dissemination;
         this.defence = defence;
         this.health = health;
@@ -51,6 +54,7 @@ final class Membership {
             case Update.Suspect suspect -> suspect(suspect, source);
             case Update.Failed failed -> failed(failed, source);
             case Update.Left left -> left(left);
+            case Update.Refused refused -> watchers.reported(refused, source);
         }
     }
 

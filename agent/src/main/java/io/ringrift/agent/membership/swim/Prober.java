@@ -33,6 +33,7 @@ final class Prober {
     private final Outbox outbox;
     private final Membership membership;
     private final Witnesses witnesses;
+    private final Watchers watchers;
     private final LocalHealth health;
     private final RoundTrips roundTrips;
     private final WhyBook why;
@@ -73,6 +74,9 @@ final class Prober {
 
         private Optional<Sweep> sweep = Optional.empty();
 
+        /** It began because the idle connection to the target broke. */
+        private boolean connectionBroke;
+
         /** Members that could have been asked to relay, however few were. */
         private int othersToAsk;
         /** When they were asked, and its REST API was. */
@@ -102,6 +106,7 @@ final class Prober {
             Outbox outbox,
             Membership membership,
             Witnesses witnesses,
+            Watchers watchers,
             LocalHealth health,
             RoundTrips roundTrips,
             WhyBook why,
@@ -114,6 +119,7 @@ final class Prober {
         this.outbox = outbox;
         this.membership = membership;
         this.witnesses = witnesses;
+        this.watchers = watchers;
         this.health = health;
         this.roundTrips = roundTrips;
         this.why = why;
@@ -142,10 +148,23 @@ final class Prober {
         tcpOnly.keySet().removeIf(instance -> table.find(instance) < 0);
     }
 
+    void connectionBroke(long instance) {
+        int at = table.find(instance);
+        boolean underWay =
+                open.values().stream().anyMatch(probe -> probe.connectionBroke && probe.target.instance() == instance);
+        if (!stopped && at >= 0 && table.isLive(at) && !underWay) {
+            Probe probe = ping(Stream.EXTRA, table.record(at));
+            probe.connectionBroke = true;
+            timers.cancel(probe.next);
+            probe.next = timers.in(settings.get().brokenConnectionStep(), () -> directMissed(probe));
+        }
+    }
+
     private void begin(Stream stream) {
         if (stopped) {
             return;
         }
+        watchers.update();
         Optional<MemberRecord> target = choose(stream);
         if (target.isEmpty()) {
             timers.in(settings.get().interval(), () -> begin(stream));
@@ -280,7 +299,8 @@ final class Prober {
             }
             case REFUSED -> {
                 probe.refused = true;
-                probe.tcp = "connection refused";
+                probe.tcp =
+                        probe.connectionBroke ? "connection refused after the idle one broke" : "connection refused";
                 hurry(probe);
             }
             case SILENT -> probe.tcp = "no answer over TCP";
@@ -290,7 +310,9 @@ final class Prober {
     /** Its host answered, so this node's ears are good: the verdict need not wait for the patience of a node in doubt of them. */
     private void hurry(Probe probe) {
         long verdict = settings.get().verdict();
-        long at = Math.max(probe.startedAt + verdict, probe.askedAt + verdict * 6 / 10);
+        long at = probe.connectionBroke
+                ? probe.askedAt + settings.get().brokenConnectionStep()
+                : Math.max(probe.startedAt + verdict, probe.askedAt + verdict * 6 / 10);
         if (at < probe.startedAt + verdict * health.multiplier()) {
             timers.cancel(probe.next);
             probe.next = timers.in(at - timers.now(), () -> verdict(probe));
@@ -354,6 +376,9 @@ final class Prober {
         boolean accused = membership.accuse(probe.target, probe.refused, evidence, took);
         if (accused) {
             witnesses.ask(probe.target);
+        }
+        if (accused && probe.connectionBroke && probe.refused) {
+            watchers.saw(probe.target);
         }
         if (accused && probe.stream == Stream.RING && probe.target.isPoolMember()) {
             sweep(probe.target.instance(), FIRST_SWEEP);

@@ -84,6 +84,14 @@ final class SuspicionBook {
         }
     }
 
+    /** Ends the window now, unless so many are suspected that it is held. */
+    void closeEarly(long instance) {
+        of(instance).filter(suspicion -> !suspicion.held()).ifPresent(suspicion -> {
+            timers.cancel(suspicion.expiry());
+            expire(suspicion);
+        });
+    }
+
     /** Ends a suspicion without a verdict. Returns how long it was open, in nanoseconds. */
     long cancel(long instance) {
         Suspicion suspicion = open.remove(instance);

@@ -58,8 +58,9 @@ public final class Swim {
         dissemination = new Dissemination(this::settings, timers, table, outbox, queue, random);
         defence =
                 new SelfDefence(this::settings, timers, this.self, table, outbox, dissemination, health, why, counters);
+        Watchers watchers = new Watchers(this::settings, timers, table, this.self, outbox, suspicions, why);
         membership = new Membership(
-                timers, this.self, table, suspicions, dissemination, defence, health, outbox, why, counters);
+                timers, this.self, table, suspicions, watchers, dissemination, defence, health, outbox, why, counters);
         Witnesses witnesses = new Witnesses(this::settings, timers, table, this.self, outbox, suspicions, why, numbers);
         prober = new Prober(
                 this::settings,
@@ -69,6 +70,7 @@ public final class Swim {
                 outbox,
                 membership,
                 witnesses,
+                watchers,
                 health,
                 roundTrips,
                 why,
@@ -125,6 +127,11 @@ public final class Swim {
     /** What a {@link SwimEffect.TcpProbe} came to. */
     public List<SwimEffect> tcpProbeResult(Duration now, long probe, TcpOutcome outcome) {
         return step(now, () -> prober.tcpResult(probe, outcome));
+    }
+
+    /** A connection that {@link SwimEffect.Watch} asked for has ended, for whatever reason. */
+    public List<SwimEffect> connectionBroke(Duration now, long instance) {
+        return step(now, () -> prober.connectionBroke(instance));
     }
 
     /** Another member's request of the full-state exchange came in over HTTP. */

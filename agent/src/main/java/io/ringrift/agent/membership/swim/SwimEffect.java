@@ -3,6 +3,7 @@ package io.ringrift.agent.membership.swim;
 import io.ringrift.agent.config.Token;
 import io.ringrift.agent.membership.Member;
 import java.time.Duration;
+import java.util.List;
 
 /** What the shell must do, in the order given. Doing one late is harmless; leaving one out loses what its text says. */
 public sealed interface SwimEffect {
@@ -27,6 +28,12 @@ public sealed interface SwimEffect {
      * report {@link Swim#syncFailed}. Bodies are at most {@link Wire#MAX_SYNC} bytes.
      */
     record Sync(long exchange, String nodeId, Endpoint http, byte[] body) implements SwimEffect {}
+
+    /**
+     * Keep an idle TCP connection to the REST API of each of these members and to no other, and report to
+     * {@link Swim#connectionBroke} when one ends.
+     */
+    record Watch(List<MemberRecord> members) implements SwimEffect {}
 
     /** Tell whoever listens that a member changed. */
     record MemberChanged(Change change, Member member, String reason) implements SwimEffect {}

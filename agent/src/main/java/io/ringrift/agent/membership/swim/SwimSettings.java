@@ -69,6 +69,11 @@ public record SwimSettings(
         return confirmedWindow() / 3;
     }
 
+    /** After a broken connection, how long the ping is awaited, and then the relays if the host refuses [50 ms]. */
+    long brokenConnectionStep() {
+        return verdict() / 10;
+    }
+
     /** The window of a suspicion that nobody confirmed [4.5 s]. */
     long unconfirmedWindow() {
         return failureTimeout.toNanos() - verdict();

@@ -31,4 +31,7 @@ sealed interface Update {
 
     /** It said goodbye; made by the member itself and final for this instance. */
     record Left(long instance, long incarnation) implements Update {}
+
+    /** The sender's connection to it broke, it missed a ping, and its host refuses both ports. Never passed on. */
+    record Refused(long instance, long incarnation) implements Update {}
 }

@@ -36,6 +36,10 @@ final class UpdateCodec {
                 accusation(content, left);
                 yield Wire.LEFT;
             }
+            case Update.Refused refused -> {
+                accusation(content, refused);
+                yield Wire.REFUSED;
+            }
         };
         byte[] bytes = content.toBytes();
         WireWriter out = new WireWriter(LARGEST + 2);
@@ -68,6 +72,7 @@ final class UpdateCodec {
             case Wire.SUSPECT -> Optional.of(readSuspect(in));
             case Wire.FAILED -> Optional.of(new Update.Failed(in.u64(), incarnation(in), in.u64()));
             case Wire.LEFT -> Optional.of(new Update.Left(in.u64(), incarnation(in)));
+            case Wire.REFUSED -> Optional.of(new Update.Refused(in.u64(), incarnation(in)));
             default -> Optional.empty();
         };
     }

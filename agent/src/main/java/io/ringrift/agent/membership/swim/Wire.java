@@ -49,6 +49,7 @@ public final class Wire {
     static final int SUSPECT = 2;
     static final int FAILED = 3;
     static final int LEFT = 4;
+    static final int REFUSED = 5;
 
     private Wire() {}
 }

@@ -27,9 +27,20 @@ class BadConfigurationTest {
         return arguments(assignments, List.of(sentences));
     }
 
+    @Test
+    void aPoolMemberNeedsPeersThatDoNotNameIt() {
+        oneMistakeIsToldWithItsKeyItsValueAndWhatIsAllowed(
+                "RINGRIFT_POOL=gpu",
+                List.of("RINGRIFT_PEERS: is not set, and RINGRIFT_POOL=gpu needs the members to join"));
+        oneMistakeIsToldWithItsKeyItsValueAndWhatIsAllowed(
+                "RINGRIFT_POOL=gpu RINGRIFT_NODE_ID=a RINGRIFT_PEERS=a=x,b=y",
+                List.of("RINGRIFT_PEERS=a=x,b=y: names this node"));
+    }
+
     static Stream<Arguments> badConfigurations() {
         return Stream.of(
                 bad("RINGRIFT_NODE_ID=Node_1", "RINGRIFT_NODE_ID=Node_1: is not a DNS label; allowed: a DNS label"),
+                bad("RINGRIFT_POOL=GPU", "RINGRIFT_POOL=GPU: is not a DNS label"),
                 bad("RINGRIFT_NODE_ID=-a", "RINGRIFT_NODE_ID=-a: is not a DNS label"),
                 bad("RINGRIFT_NODE_ID=" + "a".repeat(64), "RINGRIFT_NODE_ID=aaa"),
                 bad(

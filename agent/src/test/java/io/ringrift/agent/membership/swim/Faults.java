@@ -29,6 +29,7 @@ final class Faults {
             "take-over",
             "UDP blocked",
             "misled seeds",
+            "reset connections",
             "new keys");
     private static final long LONGEST = 20 * SECOND;
 
@@ -86,6 +87,7 @@ final class Faults {
             case 10 -> takeOver(victim, length);
             case 11 -> blockUdp(victim, length);
             case 12 -> misleadSeeds(victim);
+            case 13 -> own.forEach(SimNode::resetConnections);
             default -> rekey();
         }
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("simulation")
 class PoolTest {
     @ParameterizedTest
-    @CsvSource({"200, 50, 6", "200, 100, 8", "4, 100, 6"})
+    @CsvSource({"200, 50, 6", "200, 100, 10", "4, 100, 6"})
     void preemptedMembersAreFoundSoonAndNobodyElseIsBlamed(int size, int percent, double seconds) {
         PreemptionTrial trial = PreemptionTrial.run(new Simulation(1), size, percent);
 

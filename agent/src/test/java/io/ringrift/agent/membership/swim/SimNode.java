@@ -40,6 +40,7 @@ final class SimNode {
     private final Deque<Incoming> held = new ArrayDeque<>();
     private final Set<Long> taken = new HashSet<>();
     private Optional<String> pool = Optional.empty();
+    private List<MemberRecord> watched = List.of();
     private Endpoint address;
     private Swim core;
     private Envelope envelope;
@@ -79,6 +80,7 @@ final class SimNode {
 
     void boot(long wallMillis) {
         boots++;
+        watched = List.of();
         startedAt = simulation.now();
         clockOffset = 0;
         frozen = false;
@@ -121,6 +123,20 @@ final class SimNode {
     void kill() {
         up = false;
         refuses = true;
+        resetConnections();
+    }
+
+    /** Ends the idle connections of all who watch this process and can be reached. */
+    void resetConnections() {
+        long instance = core.self().instance();
+        for (SimNode watcher : simulation.nodes) {
+            if (watcher.watched.stream().anyMatch(member -> member.instance() == instance)
+                    && !simulation.cut.test(this, watcher)) {
+                simulation.in(
+                        simulation.latency(),
+                        () -> watcher.input(() -> watcher.core.connectionBroke(watcher.localTime(), instance)));
+            }
+        }
     }
 
     void leave() {
@@ -249,6 +265,7 @@ final class SimNode {
             case SwimEffect.SendPacket send -> transmit(send);
             case SwimEffect.TcpProbe probe -> probe(probe);
             case SwimEffect.Sync sync -> sync(sync);
+            case SwimEffect.Watch watch -> watched = watch.members();
             case SwimEffect.MemberChanged changed -> simulation.changed(this, changed);
             case SwimEffect.Isolated _,
                     SwimEffect.PartitionSuspected _,

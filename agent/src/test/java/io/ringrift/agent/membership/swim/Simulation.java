@@ -45,6 +45,9 @@ final class Simulation {
     BiPredicate<SimNode, SimNode> cut = (from, to) -> false;
     /** The same for datagrams alone; TCP still gets through. */
     BiPredicate<SimNode, SimNode> udpCut = (from, to) -> false;
+    /** From, to: whether a firewall rejects new connections and the datagram that checks the refusal. */
+    BiPredicate<SimNode, SimNode> rejects = (from, to) -> false;
+
     /** The command that runs this very scenario again; empty where a test made it by hand. */
     String command = "";
     /** Who reads every fault and every change of a view, if anybody. */
@@ -200,6 +203,9 @@ final class Simulation {
     /** A connection over TCP: who answers at an address, or why nobody does. */
     TcpOutcome connect(SimNode from, Endpoint http, long instance) {
         SimNode target = at(http);
+        if (target != null && rejects.test(from, target)) {
+            return TcpOutcome.REFUSED;
+        }
         if (target == null || cut.test(from, target) || cut.test(target, from) || target.frozen() || target.blocked()) {
             return TcpOutcome.SILENT;
         }

@@ -46,6 +46,7 @@ final class SwimRun {
     private final SwimSocket socket;
     private final Envelope envelope;
     private final SwimTcp tcp;
+    private final WatchConnections connections;
     private final Supplier<Duration> clock;
     private final SwimCounters counters;
     private final Hearing hearing;
@@ -95,6 +96,7 @@ final class SwimRun {
         hearing = parts.hearing;
         log = parts.log;
         changed = parts.changed;
+        connections = new WatchConnections(vertx, tcp, instance -> input(now -> core.connectionBroke(now, instance)));
         counted = core.status();
         schedule();
     }
@@ -141,6 +143,7 @@ final class SwimRun {
 
     Future<Void> close() {
         closed = true;
+        connections.watch(List.of());
         vertx.cancelTimer(timer);
         return socket.close();
     }
@@ -240,6 +243,7 @@ final class SwimRun {
             }
             case SwimEffect.TcpProbe probe -> probe(probe);
             case SwimEffect.Sync sync -> sync(sync);
+            case SwimEffect.Watch watch -> connections.watch(watch.members());
             case SwimEffect.MemberChanged _ -> dirty = true;
             case SwimEffect.Isolated(boolean now) -> isolated = now;
             case SwimEffect.PartitionSuspected(int suspected, int members) ->

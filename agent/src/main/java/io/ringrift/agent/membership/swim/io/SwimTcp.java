@@ -11,6 +11,7 @@ import io.ringrift.agent.peers.PeerTransport.Ask;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -63,8 +64,13 @@ public final class SwimTcp {
                         : Future.failedFuture(sync.nodeId() + " answered with status " + answer.status()));
     }
 
-    private Future<Answer> run(Supplier<Future<Answer>> request) {
-        Promise<Answer> answer = Promise.promise();
+    /** An open connection to a member, by a request that agents of every version answer. */
+    Future<HttpConnection> connect(Endpoint http) {
+        return run(() -> transport.connection(address(http), Ask.get(INSTANCE), SYNC_TIMEOUT));
+    }
+
+    private <T> Future<T> run(Supplier<Future<T>> request) {
+        Promise<T> answer = Promise.promise();
         context.runOnContext(here -> request.get().onComplete(answer));
         return answer.future();
     }
