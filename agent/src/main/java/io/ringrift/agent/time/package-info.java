@@ -1,0 +1,2 @@
+/** The operations on durations that Java lacks. Pure. */
+package io.ringrift.agent.time;
