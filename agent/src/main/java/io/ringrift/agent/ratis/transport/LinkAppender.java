@@ -3,10 +3,12 @@ package io.ringrift.agent.ratis.transport;
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.raft.DiskStall;
 import io.ringrift.agent.raft.PeerId;
+import io.ringrift.agent.ratis.log.EntryBatch;
 import io.ringrift.agent.security.CertificateTrouble;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -15,9 +17,11 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.Timestamp;
@@ -46,6 +50,7 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     private final DiskStall ownDisk = new DiskStall();
     private final PeerRpc rpc;
     private final int heartbeatMillis;
+    private final long batchBytes;
     private final SnapshotSender snapshots;
     private final ThriftyReplication.Follower thrift;
 
@@ -80,6 +85,9 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
         super(server, state, follower);
         this.rpc = rpc;
         this.heartbeatMillis = server.properties().minRpcTimeoutMs() / 2;
+        this.batchBytes = RaftServerConfigKeys.Log.Appender.bufferByteLimit(
+                        server.getRaftServer().getProperties())
+                .getSize();
         this.snapshots = new SnapshotSender(rpc, this);
         String peer = follower.getId().toString();
         this.thrift =
@@ -274,6 +282,26 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
             last = new Heartbeat(message, counted ? -1 : next, committed, System.nanoTime());
         }
         return last.message;
+    }
+
+    /** As Ratis does it, but with {@link EntryBatch}. Returns null if there is nothing to send. */
+    @Override
+    public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat) throws RaftLogIOException {
+        long millis = getHeartbeatWaitTimeMs();
+        if (heartbeat || millis <= 0) {
+            return super.newAppendEntriesRequest(callId, true);
+        }
+        FollowerInfo follower = getFollower();
+        long next = follower.getNextIndex();
+        TermIndex previous = getPrevious(next);
+        if (previous == null && next > RaftLog.LEAST_VALID_LOG_INDEX && next != follower.getSnapshotIndex() + 1) {
+            return null;
+        }
+        List<LogEntryProto> entries =
+                EntryBatch.read(getRaftLog(), next, batchBytes, () -> getHeartbeatWaitTimeMs() > millis / 2);
+        return entries.isEmpty()
+                ? null
+                : getLeaderState().newAppendEntriesRequestProto(follower, entries, previous, callId);
     }
 
     /** Whether entries went. Any thread may try. */

@@ -1,6 +1,8 @@
 package io.ringrift.agent.ratis.transport;
 
 import io.ringrift.agent.raft.DiskStall;
+import io.ringrift.agent.ratis.log.LogBeforeSnapshot;
+import io.ringrift.agent.ratis.log.StoredEntries;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -19,7 +21,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -30,6 +31,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
@@ -52,7 +54,6 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites {
     private final Pulse pulse = new Pulse();
     private final ThriftyReplication thriftyReplication = new ThriftyReplication();
     private final LeaderSilence leader;
-    private final StoredEntries stored = new StoredEntries();
     private final DiskStall entries = new DiskStall();
     private final DiskStall questions = new DiskStall();
     private final AtomicLong taken = new AtomicLong();
@@ -216,7 +217,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites {
     @Override
     public boolean isStalled(RaftLog log) {
         long now = System.nanoTime();
-        return entries.look(stored.index(log), log.getNextIndex() - 1, now) || questions.look(taken.get(), due, now);
+        return entries.look(log.getFlushIndex(), log.getNextIndex() - 1, now) || questions.look(taken.get(), due, now);
     }
 
     private CompletableFuture<? extends MessageLite> take(Frame question) throws IOException {
@@ -250,23 +251,21 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites {
 
     private CompletableFuture<AppendEntriesReplyProto> store(AppendEntriesRequestProto request) throws IOException {
         CompletableFuture<AppendEntriesReplyProto> reply = follow(request);
-        RaftLog log = log(request.getServerRequest());
-        return reply.thenCompose(said -> stored.whenStored(said, log));
+        RaftLog log = division(request.getServerRequest()).getRaftLog();
+        return reply.thenCompose(said -> StoredEntries.whenStored(said, log));
     }
 
-    private RaftLog log(RaftRpcRequestProto asked) throws IOException {
-        return server.getDivision(ProtoUtils.toRaftGroupId(asked.getRaftGroupId()))
-                .getRaftLog();
+    private RaftServer.Division division(RaftRpcRequestProto asked) throws IOException {
+        return server.getDivision(ProtoUtils.toRaftGroupId(asked.getRaftGroupId()));
     }
 
     private InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
         heard(request.getServerRequest(), request.getLeaderTerm());
-        InstallSnapshotReplyProto reply = server.installSnapshot(request);
-        if (reply.getResult() == InstallSnapshotResult.SUCCESS
-                && request.getSnapshotChunk().getDone()) {
-            stored.snapshotInstalled(log(request.getServerRequest()));
+        if (request.hasSnapshotChunk()) {
+            TermIndex last = TermIndex.valueOf(request.getSnapshotChunk().getTermIndex());
+            LogBeforeSnapshot.reconcile(division(request.getServerRequest()), last);
         }
-        return reply;
+        return server.installSnapshot(request);
     }
 
     private void heard(RaftRpcRequestProto from, long term) {

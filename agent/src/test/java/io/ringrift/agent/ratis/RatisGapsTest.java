@@ -1,0 +1,179 @@
+package io.ringrift.agent.ratis;
+
+import static io.ringrift.agent.ratis.LoneFollower.BEFORE;
+import static io.ringrift.agent.ratis.LoneFollower.NOW;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ringrift.agent.state.ReplicatedState;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.MD5FileUtil;
+import org.apache.ratis.util.Timestamp;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Rare cases that Ratis 3.3.0 gets wrong by itself. Each begins with ten uncommitted entries of term 1. */
+class RatisGapsTest {
+    private static final int ENTRIES = 10;
+    private static final long SNAPSHOT = 5;
+
+    @TempDir
+    private Path root;
+
+    private LoneFollower follower;
+    private RaftServerRpc leader;
+    private RaftLog log;
+
+    @BeforeEach
+    void start() throws Exception {
+        follower = new LoneFollower(root);
+        leader = follower.peer(NOW).newRaftServerRpc(follower.server);
+        for (int index = 0; index < ENTRIES; index++) {
+            follower.server
+                    .appendEntriesAsync(LoneFollower.append(BEFORE, 1, index, 1))
+                    .get(30, TimeUnit.SECONDS);
+        }
+        log = follower.division().getRaftLog();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        leader.close();
+        follower.close();
+    }
+
+    @Test
+    void aLogThatGoesOnBehindTheLeadersSnapshotCanStillBeWritten() throws IOException {
+        install(1);
+
+        append(LoneFollower.append(NOW, 3, ENTRIES, 1), ENTRIES);
+
+        assertThat(log.getTermIndex(ENTRIES - 1).getTerm())
+                .as("what it had acknowledged stays")
+                .isEqualTo(1);
+    }
+
+    @Test
+    void aLogThatContradictsTheLeadersSnapshotKeepsNoEntryThatItCouldPassOn() throws IOException {
+        install(2);
+
+        append(LoneFollower.append(NOW, 3, SNAPSHOT + 1, 2), SNAPSHOT + 1);
+
+        for (long index = 0; index <= SNAPSHOT; index++) {
+            assertThat(log.getTermIndex(index)).as("entry %d", index).isNull();
+        }
+    }
+
+    @Test
+    void aLeaderGoesOnSendingAfterAnEntryWasPurgedInTheMiddleOfABatch() throws IOException {
+        AtomicBoolean purged = new AtomicBoolean(true);
+        RaftLog purging = proxy(RaftLog.class, (self, method, arguments) -> {
+            boolean readsThird =
+                    Set.of("get", "getEntryWithData").contains(method.getName()) && arguments[0].equals(2L);
+            if (readsThird && purged.getAndSet(false)) {
+                throw new RaftLogIOException("purged");
+            }
+            return method.invoke(log, arguments);
+        });
+        LogAppender appender = appenderOf(purging);
+
+        assertThatThrownBy(() -> appender.newAppendEntriesRequest(1, false)).isInstanceOf(RaftLogIOException.class);
+
+        assertThat(appender.newAppendEntriesRequest(2, false).getEntriesList())
+                .extracting(LogEntryProto::getIndex)
+                .startsWith(0L, 1L, 2L, 3L);
+    }
+
+    /** Sends this log to a newcomer that has nothing, and that was just sent a heartbeat. */
+    @SuppressWarnings("unchecked")
+    private LogAppender appenderOf(RaftLog sent) throws IOException {
+        RaftServer.Division real = follower.division();
+        RaftServer.Division division = proxy(
+                RaftServer.Division.class,
+                (self, method, arguments) ->
+                        method.getName().equals("getRaftLog") ? sent : method.invoke(real, arguments));
+        LeaderState state = proxy(
+                LeaderState.class,
+                (self, method, arguments) -> AppendEntriesRequestProto.newBuilder()
+                        .addAllEntries((List<LogEntryProto>) arguments[1])
+                        .build());
+        FollowerInfo newcomer = proxy(FollowerInfo.class, (self, method, arguments) -> switch (method.getName()) {
+            case "getName" -> NOW;
+            case "getId" -> RaftPeerId.valueOf(NOW);
+            case "getLastRpcSendTime" -> Timestamp.currentTime();
+            default -> 0L;
+        });
+        return follower.peer(BEFORE).newLogAppender(division, state, newcomer);
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    /** As the leader of term 3 does, which tries again after every failure. */
+    private void install(long term) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        new ReplicatedState().snapshot().writeTo(bytes::write);
+        byte[] content = bytes.toByteArray();
+        InstallSnapshotRequestProto request = InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(LoneFollower.from(NOW))
+                .setLeaderTerm(3)
+                .setSnapshotChunk(SnapshotChunkProto.newBuilder()
+                        .setRequestId(UUID.randomUUID().toString())
+                        .setTermIndex(TermIndexProto.newBuilder().setTerm(term).setIndex(SNAPSHOT))
+                        .setTotalSize(content.length)
+                        .setDone(true)
+                        .addFileChunks(FileChunkProto.newBuilder()
+                                .setFilename("sm/snapshot." + term + "_" + SNAPSHOT)
+                                .setTotalSize(content.length)
+                                .setFileDigest(
+                                        ByteString.copyFrom(MD5FileUtil.newMD5().digest(content)))
+                                .setData(ByteString.copyFrom(content))
+                                .setDone(true)))
+                .build();
+        await().atMost(RealPeers.PATIENCE)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> leader.installSnapshot(request).getServerReply().getSuccess());
+    }
+
+    /** The follower has to store the entry, and to apply everything up to it. */
+    private void append(AppendEntriesRequestProto entry, long index) throws IOException {
+        AppendEntriesRequestProto committed =
+                entry.toBuilder().setLeaderCommit(index).build();
+        RaftServer.Division division = follower.division();
+        await().atMost(RealPeers.PATIENCE)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .failFast("the peer has closed", () -> !division.getInfo().isAlive())
+                .until(() -> leader.appendEntries(committed).getResult() == AppendResult.SUCCESS);
+        await().atMost(RealPeers.PATIENCE).until(() -> division.getInfo().getLastAppliedIndex() == index);
+        assertThat(log.getFlushIndex()).isEqualTo(index);
+    }
+}
