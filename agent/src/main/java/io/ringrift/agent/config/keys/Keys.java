@@ -22,17 +22,17 @@ public final class Keys {
             "RINGRIFT_CONFIG_DIR",
             Values.DIRECTORY,
             "none",
-            "Directory with one file a key, named like the key; wins over the environment and is watched. Taken from the environment only.");
+            "A watched directory with one file for each key. Set it in the environment.");
     public static final Key<Long> CONFIG_GENERATION = Key.live(
             "RINGRIFT_CONFIG_GENERATION",
             Values.GENERATION,
             "none",
-            "Number of this configuration; a lower one than the running one is refused.");
+            "The number of this configuration. It may not decrease.");
     public static final Key<String> NODE_ID = Key.fixed(
             "RINGRIFT_NODE_ID",
             Values.NODE_ID,
             "the host name's first label",
-            "Who this node is; unique in the cluster.");
+            "The node's name, unique in the cluster.");
     public static final Key<String> POOL = Key.fixed(
             "RINGRIFT_POOL",
             Values.NODE_ID,
@@ -42,17 +42,17 @@ public final class Keys {
             "RINGRIFT_CLUSTER_NAME",
             Values.NAME_OF_CLUSTER,
             "ringrift",
-            "Part of every message; a stranger's messages are dropped and counted.");
+            "Messages with another cluster's name are dropped.");
     public static final Key<List<Peer>> PEERS = Key.live(
             "RINGRIFT_PEERS",
             Lists.PEERS,
             "none",
-            "The other nodes, or DNS names that resolve to them. The port is the peer's HTTP port, this node's own where it is left out. This node may be listed too.");
+            "The other nodes, or DNS names that resolve to them. The HTTP port defaults to this node's. This node may be listed too.");
     public static final Key<String> BIND_ADDR = Key.fixed(
             "RINGRIFT_BIND_ADDR",
             Values.HOST,
             "0.0.0.0",
-            "The address that all three ports are opened on; 0.0.0.0 and :: both mean every one there is, IPv4 and IPv6.");
+            "The listen address. Both 0.0.0.0 and :: mean all IPv4 and IPv6 addresses.");
     public static final Key<String> ADVERTISE_HOST = Key.fixed(
             "RINGRIFT_ADVERTISE_HOST", Values.REACHABLE_HOST, "detected", "Where other nodes reach this one.");
     public static final Key<Integer> P2P_PORT = Key.fixed(
@@ -61,12 +61,9 @@ public final class Keys {
             "RINGRIFT_SWIM_ENABLED",
             Values.BOOLEAN,
             "false; true in mode swim or hybrid",
-            "Whether SWIM runs. With mode http it runs in shadow: it reports and decides nothing.");
-    public static final Key<MembershipMode> MEMBERSHIP_MODE = Key.live(
-            "RINGRIFT_MEMBERSHIP_MODE",
-            Values.oneOf(MembershipMode.class),
-            "http",
-            "Who is asked whether a member lives.");
+            "Whether SWIM runs. In mode http it only reports.");
+    public static final Key<MembershipMode> MEMBERSHIP_MODE =
+            Key.live("RINGRIFT_MEMBERSHIP_MODE", Values.oneOf(MembershipMode.class), "http", "The failure detector.");
     public static final Key<Integer> SWIM_PORT = Key.fixed(
                     "RINGRIFT_SWIM_PORT", Values.PORT, "7947", "UDP port of SWIM.")
             .alias("RINGRIFT_SWIM_BIND_PORT");
@@ -74,7 +71,7 @@ public final class Keys {
             "RINGRIFT_SWIM_PROFILE",
             Values.oneOf(SwimProfile.class),
             "default",
-            "Failure, suspicion and ping time at once; a key set by hand wins over it. " + profiles());
+            "Defaults for failure timeout, suspicion timeout and ping interval. " + profiles());
     public static final Key<Duration> SWIM_FAILURE_TIMEOUT = Key.live(
             "RINGRIFT_SWIM_FAILURE_TIMEOUT",
             Values.DURATION_TYPE,
@@ -98,9 +95,12 @@ public final class Keys {
             "RINGRIFT_RAFT_ENABLED",
             Values.BOOLEAN,
             "false; true in mode raft or hybrid",
-            "Whether Raft runs. With mode bully it runs in shadow: it reports and decides nothing.");
-    public static final Key<ConsensusMode> CONSENSUS_MODE =
-            Key.live("RINGRIFT_CONSENSUS_MODE", Values.oneOf(ConsensusMode.class), "bully", "Who decides leadership.");
+            "Whether Raft runs. In mode bully it only reports.");
+    public static final Key<ConsensusMode> CONSENSUS_MODE = Key.live(
+            "RINGRIFT_CONSENSUS_MODE",
+            Values.oneOf(ConsensusMode.class),
+            "bully",
+            "The protocol that elects the leader.");
     public static final Key<Integer> RAFT_PORT = Key.fixed(
                     "RINGRIFT_RAFT_PORT", Values.PORT, "4321", "TCP port of Raft.")
             .alias("RINGRIFT_RAFT_BIND_PORT");
@@ -108,28 +108,28 @@ public final class Keys {
                     "RAFT_VOTERS",
                     Lists.NODE_IDS,
                     "none",
-                    "The nodes that vote, each a peer or this node. An odd number, 3 or 5, is advised. Needed where Raft is enabled.")
+                    "Raft's voters, usually 3 or 5. Required if Raft is enabled.")
             .alias("RINGRIFT_RAFT_VOTERS");
     public static final Key<RaftProfile> RAFT_PROFILE = Key.live(
             "RINGRIFT_RAFT_PROFILE",
             Values.oneOf(RaftProfile.class),
             "default",
-            "Raft's election times: default 75-150 ms, and up to 1 s while voters hear each other late; fixed: steady 150-300 ms, throttled 500-1000 ms.");
+            "Election timeouts: default 75-150 ms (adaptive, up to 1 s), steady 150-300 ms, throttled 500-1000 ms.");
     public static final Key<Long> RAFT_RECOVERY_GENERATION = Key.live(
             "RINGRIFT_RAFT_RECOVERY_GENERATION",
             Values.GENERATION,
             "0",
-            "Raised by hand after a majority of the voters' disks was lost: Raft's group is founded anew, from the newest log that is left. Never lowered.");
+            "Raise it to recover from the loss of most voters' disks. Never lower it.");
     public static final Key<String> RAFT_STATE_GROUP = Key.live(
             "RINGRIFT_RAFT_STATE_GROUP",
             Values.GROUP,
             "none",
-            "The Raft group that is known to hold replicated state, as `/raft/status` shows it; the operator sets it. Where every voter's disk is new all the same, they say that the state is lost, and wait for 10 seconds before they found another group.");
+            "The Raft group known to hold state, from `/raft/status`. It lets voters detect the loss of all disks.");
     public static final Key<LostState> RAFT_STATE_LOST = Key.live(
             "RINGRIFT_RAFT_STATE_LOST",
             Values.LOST_STATE,
             "none",
-            "The group whose state was lost, and since when that is known; the operator sets it until the loss is acknowledged. Shown in `/raft/status`.");
+            "The group whose state was lost, and when. The operator sets it until the loss is acknowledged.");
     public static final Key<Duration> HTTP_POLL_INTERVAL = Key.live(
             "RINGRIFT_HTTP_POLL_INTERVAL",
             Values.DURATION_TYPE,
@@ -161,28 +161,28 @@ public final class Keys {
                     "RINGRIFT_CLUSTER_AUTH_TOKEN",
                     Values.AUTH_TOKEN,
                     "none",
-                    "The cluster's credential. Without one, requests that change anything are taken from loopback only.")
+                    "The bearer token. Without it, changes are accepted only from loopback.")
             .shown(Key.Shown.NEVER);
     public static final Key<Path> AUTH_TOKEN_FILE = Key.fixed(
                     "RINGRIFT_CLUSTER_AUTH_TOKEN_FILE",
                     Values.FILE,
                     "none",
-                    "File that holds the credential instead; its content is watched. Both set must agree.")
+                    "A watched file with the token. If both are set, they must agree.")
             .shown(Key.Shown.ABSOLUTE_PATH_ONLY);
     public static final Key<Path> GOSSIP_KEYS_FILE = Key.fixed(
             "RINGRIFT_GOSSIP_KEYS_FILE",
             Values.FILE,
             "none: gossip is not sealed",
-            "One base64 key of 32 bytes a line; the first seals, all open. Its content is watched.");
+            "A watched file with one base64 key of 32 bytes on each line. The first encrypts.");
     public static final Key<Path> TLS_DIR = Key.fixed(
             "RINGRIFT_TLS_DIR",
             Values.DIRECTORY,
             "none: plain HTTP",
-            "Directory with tls.crt, tls.key and ca.crt. Their content is watched.");
+            "A watched directory with tls.crt, tls.key and ca.crt.");
     public static final Key<LogFormat> LOG_FORMAT =
-            Key.live("RINGRIFT_LOG_FORMAT", Values.oneOf(LogFormat.class), "text", "The shape of log lines.");
+            Key.live("RINGRIFT_LOG_FORMAT", Values.oneOf(LogFormat.class), "text", "The log format.");
     public static final Key<System.Logger.Level> LOG_LEVEL =
-            Key.live("RINGRIFT_LOG_LEVEL", Values.LOG_LEVEL, "INFO", "The least level that is logged.");
+            Key.live("RINGRIFT_LOG_LEVEL", Values.LOG_LEVEL, "INFO", "The lowest level that is logged.");
 
     public static final List<Key<?>> ALL = List.of(
             CONFIG_DIR,
