@@ -40,7 +40,7 @@ final class Lane {
     private final Duration wait;
     private final Runnable idle;
     private final Queue<Waiting> queue = new ArrayDeque<>();
-    private int underWay;
+    private final List<List<Waiting>> sent = new ArrayList<>();
 
     private record Waiting(Item item, Promise<byte[]> answer) {}
 
@@ -64,8 +64,29 @@ final class Lane {
         return answer.future();
     }
 
+    /** Fails all requests that need the leader, because another agent leads now. Stale reads need none. */
+    void abandon() {
+        List<Waiting> unanswered =
+                sent.stream().flatMap(List::stream).filter(Lane::needsLeader).toList();
+        List<Waiting> unsent = queue.stream().filter(Lane::needsLeader).toList();
+        queue.removeIf(Lane::needsLeader);
+        String why = to + " does not lead any more.";
+        unanswered.forEach(waiting -> tell(waiting, new Outcome.Failed(Kind.OUTCOME_UNKNOWN, why)));
+        unsent.forEach(waiting -> tell(waiting, new Outcome.Failed(Kind.NOT_LEADER, why)));
+    }
+
+    private static boolean needsLeader(Waiting waiting) {
+        return waiting.item.how() != StateBatch.How.STALE;
+    }
+
+    private static void tell(Waiting waiting, Outcome outcome) {
+        if (!waiting.answer.future().isComplete()) {
+            Intake.tell(waiting.answer, outcome);
+        }
+    }
+
     private void pump() {
-        while (underWay < maxUnderWay && !queue.isEmpty()) {
+        while (sent.size() < maxUnderWay && !queue.isEmpty()) {
             List<Waiting> batch = new ArrayList<>();
             int bytes = 0;
             while (!queue.isEmpty()
@@ -79,7 +100,7 @@ final class Lane {
     }
 
     private void post(List<Waiting> batch) {
-        underWay++;
+        sent.add(batch);
         byte[] message = StateBatch.encode(new StateBatch.Asked(
                 wait.toMillis(), batch.stream().map(Waiting::item).toList()));
         transport
@@ -87,13 +108,13 @@ final class Lane {
                 .map(answer -> outcomes(answer, batch.size()))
                 .otherwise(failure -> same(failed(failure), batch.size()))
                 .onSuccess(outcomes -> {
-                    underWay--;
+                    sent.remove(batch);
                     // First the next message, which waits for nobody, then the answers of this one.
                     pump();
                     for (int i = 0; i < batch.size(); i++) {
-                        Intake.tell(batch.get(i).answer, outcomes.get(i));
+                        tell(batch.get(i), outcomes.get(i));
                     }
-                    if (underWay == 0) {
+                    if (sent.isEmpty()) {
                         idle.run();
                     }
                 });

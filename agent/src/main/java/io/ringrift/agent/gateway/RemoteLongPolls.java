@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -67,15 +68,26 @@ final class RemoteLongPolls {
     /** {@link LongPollResult.Open} where the leader did not answer, or leads no more. Fails with {@link EarlierVersion}. */
     Future<LongPollResult> await(Address to, StateRequest request, Duration until, Future<Void> gone) {
         if (!to.equals(leader)) {
-            List<Waiter> before = waiting;
-            waiting = new ArrayList<>();
             leader = to;
-            tell(before, new LongPollResult.Open());
+            releaseAll();
         }
         Waiter waiter = new Waiter(request.encode(), until, Promise.promise(), gone);
         waiting.add(waiter);
         schedule();
         return waiter.told.future();
+    }
+
+    /** Has all who wait at a former leader look for the present one. */
+    void abandonIf(Predicate<Address> formerLeader) {
+        if (!waiting.isEmpty() && formerLeader.test(leader)) {
+            releaseAll();
+        }
+    }
+
+    private void releaseAll() {
+        List<Waiter> before = waiting;
+        waiting = new ArrayList<>();
+        tell(before, new LongPollResult.Open());
     }
 
     private void schedule() {

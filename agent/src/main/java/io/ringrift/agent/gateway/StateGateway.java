@@ -36,7 +36,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Brings requests on the replicated state to whoever leads: into the log here, or to another agent, which hands it on to nobody. While the
@@ -67,6 +69,8 @@ public final class StateGateway implements StateApi {
     private final LeaderWaitTimeout leaderWaitTimeout;
     private final Waiters waiters;
     private final LongPollRequests patient;
+    private final RemoteLongPolls remoteLongPolls;
+    private final LeaderChangeWatcher leaderChanges;
     private final UndeliveredClaims untaken;
     private final Intake intake;
     private final Admission admission;
@@ -100,13 +104,15 @@ public final class StateGateway implements StateApi {
         this.startupGrace = new StartupGrace(view.get().nodeId());
         this.leaderWaitTimeout = new LeaderWaitTimeout(view, clock);
         this.waiters = new Waiters(vertx, log, clock);
+        this.remoteLongPolls = new RemoteLongPolls(vertx, transport, clock, instance);
+        this.leaderChanges = new LeaderChangeWatcher(vertx, this::leaveFormerLeaders);
         this.patient = new LongPollRequests(
                 vertx,
                 clock,
                 this::course,
                 leaderWaitTimeout::now,
                 waiters,
-                new RemoteLongPolls(vertx, transport, clock, instance),
+                remoteLongPolls,
                 (how, request) -> round(how, request, waitingAttempts));
         this.untaken = new UndeliveredClaims(vertx, clock, request -> deliver(How.COMMITTED, request.encode()));
         this.intake = new Intake(vertx, log);
@@ -227,7 +233,23 @@ public final class StateGateway implements StateApi {
     }
 
     private Course course() {
+        leaderChanges.start();
         return Course.of(view.get(), log.mayAct());
+    }
+
+    /** Each request has a key, so it is applied once even if the former leader has applied it already. */
+    private void leaveFormerLeaders() {
+        Course now = course();
+        if (now instanceof Course.Here || now instanceof Course.There) {
+            Predicate<Address> former = address -> !now.equals(new Course.There(address));
+            Stream.of(lanes, waitingLanes)
+                    .flatMap(of -> of.entrySet().stream())
+                    .filter(lane -> former.test(lane.getKey()))
+                    .map(Map.Entry::getValue)
+                    .toList()
+                    .forEach(Lane::abandon);
+            remoteLongPolls.abandonIf(former);
+        }
     }
 
     private void attempt(Delivery delivery) {
@@ -435,6 +457,7 @@ public final class StateGateway implements StateApi {
     public void note(AgentEvent event) {
         startupGrace.note(event);
         news.note(event);
+        leaderChanges.note(event);
         patient.news().note(event);
     }
 }
