@@ -9,10 +9,12 @@ import java.util.TreeSet;
 /** How often what was done, and how it went. Thread-safe. */
 final class Counts {
     private static final int SURPRISES = 20;
+    private static final Set<String> WRITES = Set.of("put", "add", "start", "complete", "release");
 
     private final Map<String, Map<String, Integer>> operations = new TreeMap<>();
     private final Map<String, Integer> faults = new TreeMap<>();
     private final Set<String> surprises = new TreeSet<>();
+    private int writes;
 
     synchronized void count(String kind, Outcome outcome) {
         String how = switch (outcome) {
@@ -21,6 +23,9 @@ final class Counts {
             case Outcome.Unknown _ -> "unknown";
         };
         operations.computeIfAbsent(kind, key -> new TreeMap<>()).merge(how, 1, Integer::sum);
+        if (WRITES.contains(kind) && outcome instanceof Outcome.Answered answer && answer.status() < 300) {
+            writes++;
+        }
     }
 
     synchronized void fault(String kind) {
@@ -38,10 +43,13 @@ final class Counts {
         return Set.copyOf(surprises);
     }
 
-    synchronized int answered() {
-        return operations.values().stream()
-                .mapToInt(how -> how.getOrDefault("ok", 0))
-                .sum();
+    /** Writes that changed the state and were acknowledged. Refused ones do not count. */
+    synchronized int writes() {
+        return writes;
+    }
+
+    synchronized int faults() {
+        return faults.values().stream().mapToInt(Integer::intValue).sum();
     }
 
     @Override

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HistoryIT {
     private static final String SECONDS = System.getProperty("ringrift.history.seconds", "30");
     private static final String SEED =
-            System.getProperty("ringrift.history.seed", Long.toString(System.nanoTime() % 1_000_000));
+            System.getProperty("ringrift.history.seed", System.getProperty("ringrift.seed", "0"));
 
     @TempDir
     private Path directory;

@@ -23,6 +23,12 @@ final class HistoryRun {
     /** After the last operation on a chapter's keys it is looked at as a whole, whatever happens meanwhile. */
     private static final int BEHIND = 2;
 
+    /** A history with fewer writes or faults proves nothing. It goes on until it has them, for at most OVERTIME. */
+    private static final int MIN_WRITES = 100;
+
+    private static final int MIN_FAULTS = 4;
+    private static final Duration OVERTIME = Duration.ofMinutes(2);
+
     private final long seed;
     private final Duration length;
     private final List<Path> versions;
@@ -150,7 +156,15 @@ final class HistoryRun {
     }
 
     private boolean goesOn() {
-        return rounds > 0 ? !replaced : System.nanoTime() - start < length.toNanos();
+        if (rounds > 0) {
+            return !replaced;
+        }
+        long overtime = System.nanoTime() - start - length.toNanos();
+        return overtime < 0 || (overtime < OVERTIME.toNanos() && !isEventful());
+    }
+
+    private boolean isEventful() {
+        return counts.writes() >= MIN_WRITES && counts.faults() >= MIN_FAULTS;
     }
 
     /** As the operator does: whoever comes back is told again. */
@@ -218,7 +232,10 @@ final class HistoryRun {
                 (System.nanoTime() - start) / 1e9, operations, checked, observers.answers(), violations.size());
         counts.surprises().forEach(surprise -> System.out.println("unexpected answer: " + surprise));
         violations.forEach(System.out::println);
-        boolean good = violations.isEmpty() && counts.surprises().isEmpty() && counts.answered() > 0;
+        System.out.printf(
+                "%d acknowledged writes and %d faults; a pass needs %d and %d%n",
+                counts.writes(), counts.faults(), MIN_WRITES, MIN_FAULTS);
+        boolean good = violations.isEmpty() && counts.surprises().isEmpty() && isEventful();
         if (!good) {
             System.out.println("seed " + seed + ", the agents' logs: " + root);
         }
