@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -174,6 +175,7 @@ class JavaClientIT {
         assertThat(other.locks().get("shard")).isEmpty();
     }
 
+    @Tag("long")
     @Test
     void aWorkerNoticesNothingOfALeaderThatIsKilled() throws Exception {
         AgentProcess leader = cluster.agent(cluster.awaitLeader().getString("leader"));

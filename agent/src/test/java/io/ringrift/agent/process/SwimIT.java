@@ -15,9 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +96,7 @@ class SwimIT {
                         .hasSize(2));
     }
 
+    @Tag("long")
     @Test
     void aPauseOfHalfTheFailureTimeoutIsNoDeath() throws InterruptedException {
         AgentProcess paused = cluster.agents().get(1);
@@ -116,15 +119,20 @@ class SwimIT {
         JsonObject leader = cluster.awaitLeader();
         // A leader sends heartbeats over HTTP; the others have nothing to say there.
         List<AgentProcess> followers = others(cluster.agent(leader.getString("leader")));
-        await().atMost(AgentCluster.PATIENCE).untilAsserted(() -> {
-            List<Double> before = sent(followers);
-            await().pollDelay(Duration.ofSeconds(3)).until(() -> true);
-            assertThat(sent(followers))
-                    .as("requests sent in three poll intervals")
-                    .isEqualTo(before);
-        });
+        // The requests of an election or a restart just before may still be under way.
+        AtomicReference<List<Double>> settled = new AtomicReference<>();
+        await("one poll interval without a request")
+                .atMost(AgentCluster.PATIENCE)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> sent(followers), now -> now.equals(settled.getAndSet(now)));
+
+        await("no request in five poll intervals")
+                .during(Duration.ofSeconds(5))
+                .atMost(Duration.ofSeconds(15))
+                .untilAsserted(() -> assertThat(sent(followers)).isEqualTo(settled.get()));
     }
 
+    @Tag("long")
     @Test
     void garbageOfTwoThousandPacketsASecondKillsNobodyAndIsCounted() {
         bombard(Duration.ofSeconds(3));

@@ -23,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -109,6 +110,7 @@ class WorkIT {
     }
 
     /** It asks again as soon as it is answered, and each time is written to the log. */
+    @Tag("long")
     @Test
     void anAgentOfTheFirstVersionThatWaitsUnderAnAnsweredKeyIsAnsweredWhenItsTimeIsOver() {
         StateClient leader = new StateClient(cluster.agent(cluster.awaitLeader().getString("leader")));
@@ -226,19 +228,20 @@ class WorkIT {
     @Test
     void aWorkerThatDiesLosesItsWorkThoughItsNodeLives() throws Exception {
         StateClient client = new StateClient(cluster.agent("n-3"));
-        client.post("/work", "{\"work_id\": \"w\", \"work_type\": \"t\", \"heartbeat_seconds\": 2}")
+        client.post("/work", "{\"work_id\": \"w\", \"work_type\": \"t\", \"heartbeat_seconds\": 8}")
                 .expect(201);
         client.post("/work/claim", "{\"node_id\": \"n-3\"}").expect(200);
         client.post("/work/w/start", "{\"node_id\": \"n-3\", \"attempt\": 1}").expect(200);
-        for (int i = 0; i < 8; i++) {
-            TimeUnit.MILLISECONDS.sleep(500);
-            client.post("/work/w/heartbeat", "{\"node_id\": \"n-3\", \"attempt\": 1, \"progress\": " + i + "}")
-                    .expect(200);
-        }
+        // This pause tells a lease that runs from the heartbeat from one that runs from the start.
+        TimeUnit.SECONDS.sleep(2);
+        long beat = System.nanoTime();
+        client.post("/work/w/heartbeat", "{\"node_id\": \"n-3\", \"attempt\": 1, \"progress\": 7}")
+                .expect(200);
         JsonObject second = client.post("/work/claim", "{\"node_id\": \"n-3\", \"wait_seconds\": 30}")
                 .expect(200)
                 .getJsonArray("items")
                 .getJsonObject(0);
+        assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beat)).isGreaterThan(7_500);
         assertThat(second.getInteger("attempt")).isEqualTo(2);
         assertThat(second.getInteger("progress")).isEqualTo(7);
         assertThat(client.post("/work/w/heartbeat", "{\"node_id\": \"n-3\", \"attempt\": 1}")
