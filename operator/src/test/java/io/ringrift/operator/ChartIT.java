@@ -7,35 +7,63 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringrift.operator.testing.KubeApi;
 import io.ringrift.operator.testing.KubeApi.Said;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The chart and the samples as people and GitOps tools apply them, on a real API server. */
+/** The chart and the samples as people and GitOps tools apply them, on the oldest and the newest API server. */
+@ParameterizedClass
+@ValueSource(strings = {"oldest", "newest"})
 class ChartIT {
     private static final String CHART =
             Path.of("../helm/ringrift").toAbsolutePath().normalize().toString();
     private static final String SAMPLES =
             Path.of("../samples").toAbsolutePath().normalize().toString();
 
-    private static KubeApi api;
+    private KubeApi api;
+
+    @Parameter
+    String version;
 
     @TempDir
     private Path directory;
 
-    @BeforeAll
-    static void start() {
-        api = KubeApi.start();
+    @BeforeEach
+    void start() {
+        api = KubeApi.start(version);
     }
 
-    @AfterAll
-    static void stop() {
+    @AfterEach
+    void stop() {
         api.close();
+    }
+
+    @Test
+    void theReleasesInstallFileAndEverySampleAreAcceptedWithoutAWarning() throws Exception {
+        Process release = new ProcessBuilder("../hack/release", "chart")
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(release.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(release.waitFor()).as(output).isZero();
+
+        applyStrictly("../dist/install.yaml");
+        api.awaitServed();
+        applyStrictly(SAMPLES);
+    }
+
+    private void applyStrictly(String path) {
+        Said said =
+                api.run("kubectl", "apply", "--server-side", "--validate=strict", "--warnings-as-errors", "-f", path);
+        assertThat(said.status()).as(said.output()).isZero();
     }
 
     @Test
@@ -43,7 +71,9 @@ class ChartIT {
         String home = api.newNamespace();
         String team = api.newNamespace();
         String namespace = "--namespace=" + home;
-        String values = "--set=networkPolicy.enabled=true,watch.namespaces={" + team;
+        String values =
+                "--set=networkPolicy.enabled=true,podDisruptionBudget.enabled=true,metrics.dashboard.enabled=true,"
+                        + "watch.namespaces={" + team;
 
         assertThat(helm("install", namespace, values + ",gone}")).contains("Of these gone does not exist now");
         assertThat(helm("upgrade", namespace, "--reuse-values")).contains("REVISION: 2");
@@ -89,7 +119,7 @@ class ChartIT {
         return stored.isMissingNode() ? Stream.of(path + ": " + wanted) : Stream.empty();
     }
 
-    private static String helm(String verb, String... options) {
+    private String helm(String verb, String... options) {
         String[] arguments = new String[options.length + 3];
         arguments[0] = verb;
         arguments[1] = "ringrift";

@@ -332,11 +332,7 @@ public final class RulesCorpus {
                         "a recovery before the first",
                         "{stage: 0, consensus: {recoveryGeneration: -1}}",
                         "should be greater than or equal to 0"),
-                new Bad(
-                        "a name too long",
-                        LONG_NAME + "n",
-                        "{stage: 0}",
-                        "metadata.name: Too long: may not be more than 48 bytes"),
+                new Bad("a name too long", LONG_NAME + "n", "{stage: 0}", "metadata.name: Too long: may not be"),
                 new Bad("a name with a dot", "de.mo", "{stage: 0}", "metadata.name must begin with a letter"),
                 new Bad(
                         "a name that begins with a digit",

@@ -41,6 +41,7 @@ public final class KubeApi implements AutoCloseable {
 
     private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
 
+    private final Path bin;
     private final Path directory;
     private final int port;
     private final List<Process> processes = new ArrayList<>();
@@ -48,23 +49,34 @@ public final class KubeApi implements AutoCloseable {
     private List<String> apiServer = List.of();
     private Process serving;
 
-    private KubeApi(Path directory, int port) {
+    private KubeApi(Path bin, Path directory, int port) {
+        this.bin = bin;
         this.directory = directory;
         this.port = port;
         this.client = newClient(ADMIN_TOKEN);
     }
 
     /**
-     * Starts both programs and waits until they serve.
+     * Starts both programs and waits until they serve. RINGRIFT_KUBE_VERSION chooses their version.
      *
      * @throws IllegalStateException if the programs are not there, saying how to get them
      */
     public static KubeApi start() {
-        Path programs = programs();
+        return start(System.getenv().getOrDefault("RINGRIFT_KUBE_VERSION", "newest"));
+    }
+
+    /** Starts a version of Kubernetes, such as "1.29", "oldest" or "newest". */
+    public static KubeApi start(String version) {
+        Path programs = version.equals("newest")
+                ? programs()
+                : Path.of(
+                        output(List.of("env", "RINGRIFT_KUBE_VERSION=" + version, PROJECT + "/e2e/kube/kube", "server"))
+                                .strip());
         try {
             Path directory = Files.createTempDirectory("ringrift-kube-api");
             int etcdPort = FreePorts.take();
-            KubeApi api = new KubeApi(directory, FreePorts.take());
+            KubeApi api = new KubeApi(
+                    programs.resolve("kube-apiserver").toRealPath().getParent(), directory, FreePorts.take());
             Runtime.getRuntime().addShutdownHook(new Thread(api::kill));
             api.startEtcd(programs.resolve("etcd"), etcdPort);
             api.startApiServer(programs.resolve("kube-apiserver"), etcdPort);
@@ -87,7 +99,7 @@ public final class KubeApi implements AutoCloseable {
                     """.formatted(url(), ADMIN_TOKEN));
             launch(
                     "kube-controller-manager",
-                    home().resolve("bin/kube-controller-manager").toString(),
+                    bin.resolve("kube-controller-manager").toString(),
                     "--kubeconfig=" + access,
                     "--controllers=" + String.join(",", controllers),
                     "--leader-elect=false",
