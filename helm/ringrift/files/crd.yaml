@@ -3840,6 +3840,29 @@ spec:
                         type: "array"
                     type: "object"
                 type: "object"
+              work:
+                description: "How pods that hold work items are treated by rolls,\
+                  \ scale-ins and node autoscalers."
+                properties:
+                  finishWithin:
+                    description: "How long a roll or a scale-in waits for the work\
+                      \ of a pod, from when it stops giving the pod new work. At most\
+                      \ 720h. Unset: running work is interrupted. Lowering the stage\
+                      \ never waits."
+                    maxLength: 24
+                    type: "string"
+                    x-kubernetes-validations:
+                    - message: "finishWithin must be a time of at most 720h, such\
+                        \ as 90s, 30m or 12h"
+                      rule: "self.matches('^([0-9]{1,6}(\\\\.[0-9]{1,3})?(ms|s|m|h)){1,4}$')\
+                        \ && duration(self) <= duration('720h')"
+                  protect:
+                    default: false
+                    description: "Annotate a pod that has held a work item for 10\
+                      \ seconds, so that Karpenter and the cluster autoscaler leave\
+                      \ its node alone. Your own values of these annotations win."
+                    type: "boolean"
+                type: "object"
               workloadRef:
                 description: "An existing workload in this namespace, instead of template.\
                   \ It gets the agent once its annotation ringrift.io/inject names\
@@ -3883,6 +3906,9 @@ spec:
             - message: "set storage or workloadRef, not both: the claims of a StatefulSet\
                 \ that exists cannot be changed"
               rule: "!(has(self.storage) && has(self.workloadRef))"
+            - message: "set work.finishWithin or workloadRef, not both: the owner\
+                \ of that workload replaces and removes its pods"
+              rule: "!(has(self.workloadRef) && has(self.work) && has(self.work.finishWithin))"
           status:
             description: "The observed state, and the next step of the operator."
             properties:
@@ -4183,6 +4209,44 @@ spec:
                     description: "The current stage, followed by -> and spec.stage\
                       \ while they differ."
                     type: "string"
+                type: "object"
+              work:
+                description: "The pods that finish their work before a roll or a scale-in\
+                  \ takes them."
+                properties:
+                  draining:
+                    description: "Pods that get no new work because they are about\
+                      \ to go."
+                    items:
+                      properties:
+                        deadline:
+                          description: "When it may go even if it still holds work."
+                          type: "string"
+                        held:
+                          description: "Number of work items that it holds."
+                          type: "integer"
+                        pod:
+                          description: "The pod's name."
+                          type: "string"
+                        reason:
+                          description: "Why it goes: Replacement or ScaleIn."
+                          type: "string"
+                        since:
+                          description: "Since when it gets no new work; spec.work.finishWithin\
+                            \ counts from here."
+                          type: "string"
+                        uid:
+                          description: "The pod's uid."
+                          type: "string"
+                        work:
+                          description: "The id of the work item that it has held longest."
+                          type: "string"
+                      type: "object"
+                    type: "array"
+                  members:
+                    description: "Number of members that are kept: more than spec.replicas\
+                      \ while a scale-in waits for work."
+                    type: "integer"
                 type: "object"
             type: "object"
           metadata:

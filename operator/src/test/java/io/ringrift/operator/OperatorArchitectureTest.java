@@ -32,6 +32,7 @@ class OperatorArchitectureTest {
         "io.ringrift.operator.status",
         "io.ringrift.operator.storage",
         "io.ringrift.operator.validation",
+        "io.ringrift.operator.work",
         "io.ringrift.operator.workload"
     };
 

@@ -24,7 +24,8 @@ final class RunningOperator implements AutoCloseable {
     private final KubernetesClient client;
     private final Operator operator;
 
-    private RunningOperator(KubeApi api, String agentImage, Duration period, String... namespaces) {
+    private RunningOperator(
+            KubeApi api, String agentImage, Duration period, InstantSource clock, String... namespaces) {
         this.client = api.newClient();
         this.operator = new Operator(
                 configuration -> configuration.withKubernetesClient(client).checkingCRDAndValidateLocalModel(false));
@@ -33,26 +34,30 @@ final class RunningOperator implements AutoCloseable {
                 client,
                 agents,
                 new ClusterMetrics(agents::figures),
-                new Hooks(vertx, Set.of("localhost"), InstantSource.system()),
+                new Hooks(vertx, Set.of("localhost"), clock),
                 agentImage,
                 () -> Platform.PLAIN,
-                new FormerClusters(client, namespaces[0], "former-clusters", InstantSource.system()),
-                InstantSource.system());
+                new FormerClusters(client, namespaces[0], "former-clusters", clock),
+                clock);
         operator.register(reconciler, override -> override.settingNamespaces(namespaces));
         operator.start();
     }
 
     static RunningOperator in(KubeApi api, String... namespaces) {
-        return new RunningOperator(api, AGENT_IMAGE, OFTEN, namespaces);
+        return new RunningOperator(api, AGENT_IMAGE, OFTEN, InstantSource.system(), namespaces);
     }
 
     /** One that looks at its agents so rarely that what it knows it was told. */
     static RunningOperator thatRarelyLooks(KubeApi api, String... namespaces) {
-        return new RunningOperator(api, AGENT_IMAGE, Duration.ofMinutes(10), namespaces);
+        return new RunningOperator(api, AGENT_IMAGE, Duration.ofMinutes(10), InstantSource.system(), namespaces);
     }
 
     static RunningOperator withAgent(String image, KubeApi api, String... namespaces) {
-        return new RunningOperator(api, image, OFTEN, namespaces);
+        return new RunningOperator(api, image, OFTEN, InstantSource.system(), namespaces);
+    }
+
+    static RunningOperator withClock(InstantSource clock, KubeApi api, String... namespaces) {
+        return new RunningOperator(api, AGENT_IMAGE, OFTEN, clock, namespaces);
     }
 
     @Override

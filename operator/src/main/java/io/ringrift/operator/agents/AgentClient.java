@@ -96,6 +96,12 @@ final class AgentClient {
         return order(endpoint, token, "/drain", Optional.empty());
     }
 
+    /** Any request; the caller judges the answer's status. */
+    Future<Answer> request(
+            AgentEndpoint endpoint, HttpMethod method, String path, String token, Optional<Buffer> body) {
+        return send(to(endpoint, method, path), Optional.of(token), body);
+    }
+
     private Future<Void> order(AgentEndpoint endpoint, String token, String path, Optional<Buffer> body) {
         RequestOptions options = to(endpoint, HttpMethod.POST, path);
         return send(options, Optional.of(token), body)
@@ -197,5 +203,5 @@ final class AgentClient {
         return answer.future();
     }
 
-    private record Answer(int status, String body) {}
+    record Answer(int status, String body) {}
 }

@@ -9,12 +9,14 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.observation.AgentFigures;
 import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.observation.RaftStanding;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -175,6 +177,15 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
     /** Has an agent whose pod is on its way out hand leadership over. Fails with an {@link AgentException}. */
     public CompletionStage<Void> drain(ResourceID cluster, AgentEndpoint leaving) {
         return onLoop(cluster, sync -> sync.drain(leaving));
+    }
+
+    /**
+     * Reads a cluster's work queue, and makes the operator's cordons these. Fails if the cluster is not followed.
+     *
+     * @param cordons the uid of each pod to cordon, by its name
+     */
+    public CompletionStage<QueueObservation> syncQueue(ResourceID cluster, Map<String, String> cordons, Instant now) {
+        return onLoop(cluster, sync -> sync.syncQueue(cordons, now));
     }
 
     private <T> CompletionStage<T> onLoop(ResourceID cluster, Function<ClusterSync, Future<T>> request) {

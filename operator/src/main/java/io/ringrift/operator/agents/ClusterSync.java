@@ -6,9 +6,11 @@ import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.AgentReply.Reported;
 import io.ringrift.operator.observation.AgentReply.Silent;
 import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.observation.RaftStanding;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -197,6 +199,18 @@ final class ClusterSync {
         return document == null
                 ? Future.failedFuture(new AgentException("is not known yet"))
                 : client.drain(leaving, document.token());
+    }
+
+    /** Reads the work queue and keeps these cordons, through the leader if it answers, or else through any agent. */
+    Future<QueueObservation> syncQueue(Map<String, String> cordons, Instant now) {
+        return endpoints.values().stream()
+                .filter(endpoint ->
+                        replies.get(endpoint.member()) instanceof Reported && wanted.containsKey(endpoint.member()))
+                .min(Comparator.comparing((AgentEndpoint endpoint) -> !isLeader(endpoint.member()))
+                        .thenComparing(AgentEndpoint::member))
+                .map(agent ->
+                        new QueueSync(client, agent, wanted.get(agent.member()).token(), cordons, endpoints, now).run())
+                .orElseGet(() -> Future.succeededFuture(new QueueObservation.Unreadable("no agent answers")));
     }
 
     void close() {

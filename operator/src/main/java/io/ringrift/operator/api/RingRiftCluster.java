@@ -86,11 +86,16 @@ public class RingRiftCluster extends CustomResource<RingRiftClusterSpec, RingRif
 
     /**
      * All members in the order of their ordinals. Where the cluster is made smaller, a voter of a running Raft group is a member until
-     * the group has let it go: else its majority could go with the pods.
+     * the group has let it go: else its majority could go with the pods. A member also stays until its work allows it to go.
      */
     public List<String> memberNames() {
-        int count = Math.max(getSpec().replicas(), raftRuns() ? 1 + highestVoter() : 0);
+        int count = Math.max(getSpec().replicas(), raftRuns() ? Math.max(1 + highestVoter(), keptForWork()) : 0);
         return IntStream.range(0, count).mapToObj(this::memberName).toList();
+    }
+
+    private int keptForWork() {
+        WorkStatus work = knownStatus().work();
+        return work == null || work.members() == null ? 0 : work.members();
     }
 
     private boolean raftRuns() {

@@ -1,6 +1,7 @@
 package io.ringrift.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Max;
@@ -27,12 +28,14 @@ import io.fabric8.kubernetes.model.annotation.SpecReplicas;
  * @param ports never null
  * @param disruptionBudget whether the operator makes a PodDisruptionBudget, never null
  * @param awaitReadiness false: a pod counts as ready once its agent is and all its containers have started; never null
+ * @param work null: the defaults
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @ValidationRule(value = Rules.VOTERS_AT_MOST_REPLICAS, message = Rules.VOTERS_AT_MOST_REPLICAS_MESSAGE)
 @ValidationRule(value = Rules.RAFT_NEEDS_VOTERS, message = Rules.RAFT_NEEDS_VOTERS_MESSAGE)
 @ValidationRule(value = Rules.TEMPLATE_OR_REFERENCE, message = Rules.TEMPLATE_OR_REFERENCE_MESSAGE)
 @ValidationRule(value = Rules.REFERENCE_WITHOUT_STORAGE, message = Rules.REFERENCE_WITHOUT_STORAGE_MESSAGE)
+@ValidationRule(value = Rules.REFERENCE_WITHOUT_FINISH, message = Rules.REFERENCE_WITHOUT_FINISH_MESSAGE)
 public record RingRiftClusterSpec(
         @JsonPropertyDescription(
                 "The desired stage. 0: HTTP polling and Bully. 1: SWIM with HTTP polling as fallback. 2:"
@@ -102,7 +105,12 @@ public record RingRiftClusterSpec(
                         + " only while they lead. The status and pod replacement then count a pod as ready once its"
                         + " agent is ready and all its containers have started.")
         @Default("true")
-        Boolean awaitReadiness) {
+        Boolean awaitReadiness,
+
+        @JsonPropertyDescription("How pods that hold work items are treated by rolls, scale-ins and node autoscalers.")
+        // Left out if it is unset, so that the digest of a resource without it stays what it was.
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        WorkSpec work) {
     public RingRiftClusterSpec {
         stage = stage == null ? 0 : stage;
         replicas = replicas == null ? 3 : replicas;
@@ -131,7 +139,13 @@ public record RingRiftClusterSpec(
                 security,
                 ports,
                 disruptionBudget,
-                awaitReadiness);
+                awaitReadiness,
+                work);
+    }
+
+    /** The settings for work items, with defaults if the resource has none. */
+    public WorkSpec knownWork() {
+        return work == null ? WorkSpec.UNSET : work;
     }
 
     /**

@@ -44,6 +44,9 @@ public record RingRiftClusterStatus(
         @JsonPropertyDescription("A record of the replicated state, used to detect the loss of all disks.")
         ReplicatedStateStatus replicatedState,
 
+        @JsonPropertyDescription("The pods that finish their work before a roll or a scale-in takes them.")
+        WorkStatus work,
+
         @StatusReplicas @JsonPropertyDescription("Number of pods that exist.")
         Integer replicas,
 
@@ -77,5 +80,5 @@ public record RingRiftClusterStatus(
 
     /** What is known of a cluster that was never looked at. */
     public static final RingRiftClusterStatus UNKNOWN = new RingRiftClusterStatus(
-            null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+            null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 }

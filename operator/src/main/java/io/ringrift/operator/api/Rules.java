@@ -13,6 +13,9 @@ final class Rules {
             "self.matches('" + Durations.ROLLOUT_PATTERN + "') && duration(self) <= duration('720h')";
     static final String SOAK_MESSAGE = "soak must be a time of at most 720h, such as 0s, 30m or 24h";
 
+    static final String FINISH_WITHIN = SOAK;
+    static final String FINISH_WITHIN_MESSAGE = "finishWithin must be a time of at most 720h, such as 90s, 30m or 12h";
+
     static final String VERIFY =
             "self.matches('" + Durations.ROLLOUT_PATTERN + "') && duration(self) <= duration('24h')";
     static final String VERIFY_MESSAGE = "verify must be a time of at most 24h, such as 0s, 30s or 5m";
@@ -75,6 +78,11 @@ final class Rules {
     static final String REFERENCE_WITHOUT_STORAGE = "!(has(self.storage) && has(self.workloadRef))";
     static final String REFERENCE_WITHOUT_STORAGE_MESSAGE =
             "set storage or workloadRef, not both: the claims of a StatefulSet that exists cannot be changed";
+
+    static final String REFERENCE_WITHOUT_FINISH =
+            "!(has(self.workloadRef) && has(self.work) && has(self.work.finishWithin))";
+    static final String REFERENCE_WITHOUT_FINISH_MESSAGE =
+            "set work.finishWithin or workloadRef, not both: the owner of that workload replaces and removes its pods";
 
     /** Follows a field's path in quotes. Only the operator knows whether anything rests on that field yet. */
     private static final String IS_CORRECTABLE =

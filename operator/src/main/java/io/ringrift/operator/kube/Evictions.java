@@ -30,8 +30,17 @@ public final class Evictions {
      * @throws KubernetesClientException if the API server is not well
      */
     public Optional<String> evict(ResourceID cluster, String pod, String uid, Runnable evicted) {
+        return request(cluster, pod, uid, false, evicted);
+    }
+
+    /** Returns why the pod would not be evicted now, as a clause; empty if it would. */
+    public Optional<String> dryRun(ResourceID cluster, String pod, String uid) {
+        return request(cluster, pod, uid, true, () -> {});
+    }
+
+    private Optional<String> request(ResourceID cluster, String pod, String uid, boolean dryRun, Runnable evicted) {
         String namespace = cluster.getNamespace().orElseThrow();
-        String path = "/api/v1/namespaces/" + namespace + "/pods/" + pod + "/eviction";
+        String path = "/api/v1/namespaces/" + namespace + "/pods/" + pod + "/eviction" + (dryRun ? "?dryRun=All" : "");
         var key = new ObjectKey(namespace, "Eviction", cluster.getName());
         try {
             Optional<String> answered = requests.call(key, () -> {

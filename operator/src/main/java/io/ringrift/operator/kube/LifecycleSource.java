@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Sees clusters come and go without being asked to reconcile them, and does on one thread of its own what that takes. It is an event source because
- * the SDK tells nobody else; it raises no events.
+ * the SDK tells nobody else.
  */
 public abstract class LifecycleSource extends AbstractEventSource<RingRiftCluster, RingRiftCluster>
         implements ResourceEventAware<RingRiftCluster> {

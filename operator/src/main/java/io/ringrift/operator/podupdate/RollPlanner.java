@@ -17,6 +17,8 @@ import java.util.stream.Stream;
  * where the others alone could not elect: with Raft a majority without it has to have caught up, for a pod takes an emptyDir
  * with it, and what was acknowledged has to lie on a majority.
  *
+ * <p>If there is a work queue, its {@link WorkGate} comes before that order: idle pods go before busy ones.
+ *
  * <p>Pods that never worked protect nothing and wait for nobody: they all go at once. They may need each other to become ready, so that one
  * by one none ever would.
  */
@@ -45,8 +47,11 @@ public final class RollPlanner {
         if (!worthless.isEmpty() && !view.paused()) {
             return new RollStep.Evict(worthless, OUTDATED);
         }
-        Optional<RollPod> next =
-                view.outdated().stream().filter(pod -> !pod.leaving()).min(order(view));
+        Optional<RollPod> next = view.outdated().stream()
+                .filter(pod -> !pod.leaving())
+                .min(Comparator.comparing(view::holdsOnlyCopy)
+                        .thenComparing(pod -> view.work().of(pod.name()).rank())
+                        .thenComparing(order(view)));
         return view.held()
                 .map(RollPlanner::waitFor)
                 .or(() -> unsettled(view, now))
@@ -56,7 +61,7 @@ public final class RollPlanner {
     /** A voter that could run where no other does goes as carefully as one with an old template, and only while all else rests. */
     private static RollStep moved(RollView view, Instant now) {
         Optional<RollPod> pod = view.misplaced().map(MisplacedVoter::member).map(view.pods()::get);
-        boolean rests = view.held().isEmpty() && unsettled(view, now).isEmpty();
+        boolean rests = view.held().isEmpty() && isSettled(view, now);
         return pod.filter(found -> rests)
                 .map(found ->
                         makeWay(view, found, view.misplaced().orElseThrow().why(), now))
@@ -70,11 +75,18 @@ public final class RollPlanner {
         return view.outdated().stream()
                 .filter(pod -> !pod.leaving())
                 .filter(pod -> pod.neverBegan() || nothingEverWorked && nothingAtStake)
+                .filter(pod -> !view.work().of(pod.name()).mayHoldAwaitedWork())
                 .sorted(Comparator.comparing(RollPod::name))
                 .toList();
     }
 
-    private static Comparator<RollPod> order(RollView view) {
+    /** Whether every pod that has gone has come back for good. */
+    public static boolean isSettled(RollView view, Instant now) {
+        return unsettled(view, now).isEmpty();
+    }
+
+    /** The order in which pods go if work makes no difference. */
+    public static Comparator<RollPod> order(RollView view) {
         return Comparator.comparing(
                 RollPod::name,
                 order(
@@ -130,8 +142,10 @@ public final class RollPlanner {
     }
 
     private static RollStep makeWay(RollView view, RollPod pod, String why, Instant now) {
+        Optional<RollStep> awaited =
+                view.work().of(pod.name()).waitsFor().map(reason -> new RollStep.AwaitWork(pod, reason));
         if (!view.electors().contains(pod.name())) {
-            return new RollStep.Evict(List.of(pod), why);
+            return awaited.orElseGet(() -> new RollStep.Evict(List.of(pod), why));
         }
         if (view.raft() && view.standings().isEmpty()) {
             return new RollStep.AskVoters();
@@ -139,6 +153,9 @@ public final class RollPlanner {
         Optional<String> danger = view.raft() ? dangerToRaft(view, pod) : dangerToBully(view, pod);
         if (danger.isPresent()) {
             return new RollStep.Wait(danger.get(), Optional.of(MIN_READY));
+        }
+        if (awaited.isPresent()) {
+            return awaited.get();
         }
         boolean leads = view.leader().filter(pod.name()::equals).isPresent();
         return view.raft() && leads && view.electors().size() > 1
@@ -174,8 +191,7 @@ public final class RollPlanner {
         List<String> lacking =
                 others(view, pod).filter(elector -> !works(view, elector)).toList();
         if (lacking.isEmpty()) {
-            boolean onlyCopy = view.electors().size() == 1 && !view.durable();
-            return onlyCopy
+            return view.holdsOnlyCopy(pod)
                     ? Optional.of(pod.name() + " is the only voter and its log lies in an emptyDir, so that evicting it"
                             + " would lose the state: have three voters, or delete the pod by hand")
                     : Optional.empty();

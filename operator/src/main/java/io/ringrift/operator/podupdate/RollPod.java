@@ -55,7 +55,7 @@ public record RollPod(
     }
 
     /** Nothing is left of it: neither its containers nor its agent. */
-    boolean down() {
+    public boolean down() {
         return readySince.isEmpty() && !answers;
     }
 

@@ -9,20 +9,33 @@ import java.util.Optional;
  * @param total number of members
  * @param underWay a pod is there that was made from another template
  * @param doing what is waited for or was done last, as the end of a sentence
+ * @param scaleIn what a scale-in waits for, likewise
  */
-public record RollProgress(int updated, int total, boolean underWay, Optional<String> doing) {
+public record RollProgress(int updated, int total, boolean underWay, Optional<String> doing, Optional<String> scaleIn) {
+
+    /** Of a roll without a scale-in. */
+    public RollProgress(int updated, int total, boolean underWay, Optional<String> doing) {
+        this(updated, total, underWay, doing, Optional.empty());
+    }
 
     /** Of a workload whose pods are somebody else's to roll. */
     public static final RollProgress NONE = new RollProgress(0, 0, false, Optional.empty());
 
     /** The same, with what is done about it. */
     public RollProgress doing(String what) {
-        return new RollProgress(updated, total, underWay, Optional.of(what));
+        return new RollProgress(updated, total, underWay, Optional.of(what), scaleIn);
+    }
+
+    /** The same, with what a scale-in waits for. */
+    public RollProgress scalingIn(Optional<String> waitsFor) {
+        return new RollProgress(updated, total, underWay, doing, waitsFor);
     }
 
     /** How many pods run what, in a sentence that stays the same while nothing changes. */
     public String sentence() {
-        return "Rolling pods: " + updated + " of " + total + " run the new template"
+        String rolling = "Rolling pods: " + updated + " of " + total + " run the new template"
                 + doing.map(what -> "; " + what).orElse("") + ".";
+        return scaleIn.map(what -> (underWay ? rolling + " " : "") + "Scaling in: " + what + ".")
+                .orElse(rolling);
     }
 }

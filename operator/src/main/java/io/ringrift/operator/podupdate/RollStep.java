@@ -18,6 +18,13 @@ public sealed interface RollStep {
      */
     record Wait(String reason, Optional<Duration> recheck) implements RollStep {}
 
+    /**
+     * Nothing but its work keeps that pod.
+     *
+     * @param reason as the end of a sentence
+     */
+    record AwaitWork(RollPod pod, String reason) implements RollStep {}
+
     /** Ask the voters for their {@link Standings} first, then decide again. */
     record AskVoters() implements RollStep {}
 

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  *     from the old one again
  * @param stranded members whose pod does not come, or does not end, for reasons that are not the template's: no roll waits for them
  * @param misplaced a voter that could run where no other does; empty: none is known to
+ * @param work which pod is the best to go for the work queue, and whether it may
  */
 @RecordBuilder
 public record RollView(
@@ -49,7 +50,8 @@ public record RollView(
         boolean paused,
         boolean templateKnown,
         Set<String> stranded,
-        Optional<MisplacedVoter> misplaced)
+        Optional<MisplacedVoter> misplaced,
+        WorkGate work)
         implements RollViewBuilder.With {
     public RollView {
         members = List.copyOf(members);
@@ -99,7 +101,8 @@ public record RollView(
                 false,
                 workload.filter(RollView::isObserved).isPresent(),
                 seen.stranded(),
-                Optional.empty());
+                Optional.empty(),
+                WorkGate.OPEN);
     }
 
     public static boolean isObserved(StatefulSet workload) {
@@ -116,6 +119,11 @@ public record RollView(
     /** The pod of the member that leads. */
     public Optional<RollPod> leaderPod() {
         return leader.map(pods::get);
+    }
+
+    /** Whether the replicated state would be lost with that pod, so that it is never evicted. */
+    public boolean holdsOnlyCopy(RollPod pod) {
+        return raft && !durable && electors.equals(Set.of(pod.name()));
     }
 
     List<RollPod> outdated() {

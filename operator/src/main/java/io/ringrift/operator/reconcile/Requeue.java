@@ -35,7 +35,7 @@ final class Requeue {
         plan.decision().recheck().ifPresent(due::add);
         SidecarInjector.recheck(observed.workload()).ifPresent(due::add);
         outcome.pods().ifPresent(pods -> {
-            // A member that was kept only for its vote may go now.
+            // A member that was kept only for its vote or its work may go now.
             if (!reported.memberNames().equals(observed.model().members())) {
                 due.add(FOR_NEWER_VERSION);
             }

@@ -41,6 +41,8 @@ import io.ringrift.operator.status.io.StatusWriter;
 import io.ringrift.operator.status.io.StatusWriter.StaleException;
 import io.ringrift.operator.storage.io.StorageCorrector;
 import io.ringrift.operator.validation.SpecValidator;
+import io.ringrift.operator.work.io.QueueWatcher;
+import io.ringrift.operator.work.io.WorkGuard;
 import io.ringrift.operator.workload.io.PodMonitors;
 import io.ringrift.operator.workload.io.PodPatcher;
 import java.time.Duration;
@@ -75,6 +77,7 @@ public final class RingRiftClusterReconciler
     private final FormerClusters formerClusters;
     private final InstantSource clock;
     private final BudgetGuards budgets;
+    private final QueueWatcher queues;
     private final SidecarInjector injector;
     private final StatusRecorder statuses;
     private final PlanRecorder recorder;
@@ -104,6 +107,7 @@ public final class RingRiftClusterReconciler
         var events = new EventRecorder(client, clock, hooks::tell);
         var writer = new StatusWriter(client, ObjectApplier.FIELD_MANAGER, clock);
         this.budgets = new BudgetGuards(client);
+        this.queues = new QueueWatcher(agents, clock);
         this.injector = new SidecarInjector(client, clock);
         this.statuses = new StatusRecorder(writer, events, metrics, formerClusters, clock);
         this.recorder = new PlanRecorder(statuses, formerClusters, injector);
@@ -121,20 +125,16 @@ public final class RingRiftClusterReconciler
                 injector,
                 new StorageCorrector(client, clock),
                 events);
-        var podActor = new PodActor(
-                observer,
-                patcher,
-                new PodRoller(client, agents, clock),
-                new VoterMoves(client, clock),
-                injector,
-                events,
-                clock);
+        var work = new WorkGuard(queues, patcher, clock);
+        var rollActor =
+                new RollActor(observer, work, new PodRoller(client, agents, clock), new VoterMoves(client, clock));
+        var podActor = new PodActor(observer, patcher, rollActor, work, injector, events, clock);
         this.reconciliation = new Reconciliation(
                 observer,
                 recorder,
                 new ClusterActor(leaderActor, hooks, objectActor, podActor),
                 new StatusReporter(observer, statuses, metrics, hooks, client, clock));
-        this.upkeep = new Upkeep(observer, leaderActor, objectActor, statuses, agents, clock);
+        this.upkeep = new Upkeep(observer, leaderActor, objectActor, work, statuses, agents, clock);
     }
 
     @Override
@@ -148,6 +148,7 @@ public final class RingRiftClusterReconciler
         List<EventSource<?, RingRiftCluster>> sources = ClusterSources.informers(context, budgets::saw);
         sources.add(budgets);
         sources.add(agents);
+        sources.add(queues);
         sources.add(formerClusters);
         sources.add(new WorkloadReleases(injector, statuses));
         return sources;

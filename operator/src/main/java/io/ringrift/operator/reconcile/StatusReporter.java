@@ -64,6 +64,7 @@ final class StatusReporter {
                 observed, plan, recorded, outcome.objects(), outcome.pods().get(), context);
         RingRiftClusterStatus status = StatusReport.withNewLeader(
                         StatusReport.of(facts), observer.members(observed.model(), context))
+                .withWork(outcome.pods().get().roll().work().orElse(null))
                 .withCorrectable(CorrectableFields.fields(
                         recorded,
                         plan.assignment().decidingStage(),
@@ -102,7 +103,7 @@ final class StatusReporter {
                 warnings,
                 pods.roll().progress(),
                 observed.workload(),
-                pods.placement(),
+                pods.roll().placement(),
                 observed.now());
     }
 

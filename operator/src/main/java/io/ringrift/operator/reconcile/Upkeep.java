@@ -12,6 +12,7 @@ import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.status.StatusReport;
 import io.ringrift.operator.status.io.StatusRecorder;
 import io.ringrift.operator.status.io.StatusWriter.StaleException;
+import io.ringrift.operator.work.io.WorkGuard;
 import io.ringrift.operator.workload.io.PodPatch;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,13 +23,14 @@ import java.util.Set;
 
 /**
  * Looks after a resource whose spec is refused. Pods and their configuration stay as they are. But a mistake may stand
- * for days while leaders change and nodes are drained, so the leader's label, the disruption budget and the
- * certificates are kept current, and lost state is reported. Thread-safe.
+ * for days while leaders change and nodes are drained, so the leader's label, the disruption budget, the
+ * certificates and the protection of work are kept current, and lost state is reported. Thread-safe.
  */
 final class Upkeep {
     private final ClusterObserver observer;
     private final LeaderActor leader;
     private final ObjectActor objects;
+    private final WorkGuard work;
     private final StatusRecorder statuses;
     private final AgentSync agents;
     private final InstantSource clock;
@@ -37,12 +39,14 @@ final class Upkeep {
             ClusterObserver observer,
             LeaderActor leader,
             ObjectActor objects,
+            WorkGuard work,
             StatusRecorder statuses,
             AgentSync agents,
             InstantSource clock) {
         this.observer = observer;
         this.leader = leader;
         this.objects = objects;
+        this.work = work;
         this.statuses = statuses;
         this.agents = agents;
         this.clock = clock;
@@ -77,13 +81,17 @@ final class Upkeep {
         Optional<Electorate> electorate =
                 complete ? Optional.of(Electorates.of(model, status.stage(), seen, Set.of())) : Optional.empty();
         boolean applied = objects.maintain(refused, model, seen, electorate, now, context);
+        work.release(model, status.stage());
         if (!complete) {
             return Optional.empty();
         }
         boolean labelled = leader.moveLabel(model, seen, StatusReport.leaderless(status, now));
+        boolean annotated = work.protect(model, status.stage(), ClusterObserver.pods(context))
+                .recheck()
+                .isEmpty();
 
         statuses.write(refused, StatusReport.observed(refused, agents.written(refused), seen, now), context);
-        boolean settled = seen.leader().isPresent() && labelled && applied;
+        boolean settled = seen.leader().isPresent() && labelled && annotated && applied;
         return settled ? Optional.empty() : Optional.of(PodPatch.BETWEEN_LEADERS);
     }
 }

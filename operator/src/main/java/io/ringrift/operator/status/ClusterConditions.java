@@ -204,6 +204,8 @@ final class ClusterConditions {
                     PROGRESSING, true, phase.word(), sentence(facts.decision().message()));
         } else if (facts.roll().underWay()) {
             conditions.put(PROGRESSING, true, "RollingPods", facts.roll().sentence());
+        } else if (facts.roll().scaleIn().isPresent()) {
+            conditions.put(PROGRESSING, true, "ScalingIn", facts.roll().sentence());
         } else if (blocked || pending.isEmpty()) {
             conditions.put(PROGRESSING, false, "Settled", "Nothing is under way.");
         } else {
@@ -349,6 +351,8 @@ final class ClusterConditions {
         RollProgress roll = facts.roll();
         if (roll.underWay()) {
             conditions.put(PODS_UPDATED, false, "Rolling", roll.sentence() + adviceForStandbys());
+        } else if (roll.scaleIn().isPresent()) {
+            conditions.put(PODS_UPDATED, false, "ScalingIn", roll.sentence());
         } else if (seen.podCount() == 0) {
             conditions.put(PODS_UPDATED, false, "NoPods", "There are no pods yet.");
         } else {

@@ -46,6 +46,7 @@ public final class StatusReport {
                         facts.decision().assignment().base().voters(),
                         previous.consensus()),
                 previous.replicatedState(),
+                previous.work(),
                 facts.observation().podCount(),
                 facts.observation().readyPods(),
                 selector(facts.cluster()),
@@ -66,6 +67,7 @@ public final class StatusReport {
                 .selector(selector(cluster))
                 // Pods go on meanwhile, and nobody looks at what comes to rest on these.
                 .correctable(List.of())
+                .work(previous.work() == null ? null : previous.work().released())
                 .conditions(ClusterConditions.refused(previous.conditions(), generation, problems, now))
                 .build();
     }
@@ -218,7 +220,8 @@ public final class StatusReport {
         if (facts.decision().phase().isUnderWay()) {
             return facts.decision().phase();
         }
-        boolean settled = ready && !facts.roll().underWay();
+        boolean settled =
+                ready && !facts.roll().underWay() && facts.roll().scaleIn().isEmpty();
         return degraded ? Phase.DEGRADED : settled ? Phase.STABLE : Phase.PENDING;
     }
 

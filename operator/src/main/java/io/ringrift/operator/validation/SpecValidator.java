@@ -67,6 +67,7 @@ public final class SpecValidator {
         consensus(cluster, spec);
         storage(spec);
         rollout(spec.rollout());
+        work(spec);
         ports(spec.ports());
         memory(spec);
         problems.addAll(TemplateValidator.problems(spec.template()));
@@ -196,6 +197,17 @@ public final class SpecValidator {
                 url == null || HOOK.matcher(url).matches(),
                 path
                         + " must be a URL such as https://ci.example.com/gate, without a user's name and without a fragment");
+    }
+
+    private void work(RingRiftClusterSpec spec) {
+        String finishWithin = spec.knownWork().finishWithin();
+        if (finishWithin != null) {
+            time("spec.work.finishWithin", finishWithin, Duration.ZERO, Duration.ofDays(30));
+            require(
+                    spec.workloadRef() == null,
+                    "spec.work.finishWithin and spec.workloadRef are both set: remove finishWithin, because the owner of"
+                            + " that workload replaces and removes its pods");
+        }
     }
 
     private void ports(PortsSpec ports) {

@@ -82,6 +82,9 @@ public final class RulesCorpus {
                 new Good(
                         "no soak",
                         "{stage: 1, rollout: {soak: 0s, verify: 0s, steps: [\"1\", \"10%\", \"7\", \"100%\"], progressDeadline: 1h30m}}"),
+                new Good("work that is waited for", "{stage: 3, work: {finishWithin: 1h30m, protect: true}}"),
+                new Good(
+                        "protected work of somebody else", "{stage: 3, workloadRef: {name: a}, work: {protect: true}}"),
                 new Good("a volume", "{stage: 0, storage: {size: 1Gi}}"),
                 new Good("a volume of a class", "{stage: 0, storage: {size: 1.5Gi, storageClassName: fast}}"),
                 new Good("other ports", "{stage: 0, ports: {http: 80, swim: 81, raft: 82}}"),
@@ -315,6 +318,18 @@ public final class RulesCorpus {
                         "a soak in words",
                         "{stage: 0, rollout: {soak: overnight}}",
                         "soak must be a time of at most 720h"),
+                new Bad(
+                        "work without a limit",
+                        "{stage: 3, work: {finishWithin: forever}}",
+                        "finishWithin must be a time of at most 720h"),
+                new Bad(
+                        "work for years",
+                        "{stage: 3, work: {finishWithin: 9000h}}",
+                        "finishWithin must be a time of at most 720h"),
+                new Bad(
+                        "waiting for pods that somebody else replaces",
+                        "{stage: 3, workloadRef: {name: a}, work: {finishWithin: 1h}}",
+                        "set work.finishWithin or workloadRef, not both"),
                 new Bad("a soak of years", "{stage: 0, rollout: {soak: 9000h}}", "soak must be a time of at most 720h"),
                 new Bad(
                         "a verify beyond its deadline",

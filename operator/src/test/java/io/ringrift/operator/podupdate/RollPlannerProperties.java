@@ -87,7 +87,8 @@ class RollPlannerProperties {
                     false,
                     true,
                     Set.of(),
-                    Optional.empty());
+                    Optional.empty(),
+                    WorkGate.OPEN);
         }
 
         void misfortune() {

@@ -320,7 +320,8 @@ class RollPlannerTest {
                 false,
                 templateKnown,
                 stranded,
-                misplaced);
+                misplaced,
+                WorkGate.OPEN);
     }
 
     private void old(String member) {

@@ -2,6 +2,7 @@ package io.ringrift.operator.testing;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
@@ -31,6 +32,7 @@ public final class FakeAgent implements AutoCloseable {
     private final String nodeId;
     private final String token;
     private final HttpServer server;
+    private volatile FakeQueue queue = new FakeQueue();
     private final Map<String, String> peers = new ConcurrentHashMap<>();
     private final AtomicLong requests = new AtomicLong();
     private final AtomicInteger pushes = new AtomicInteger();
@@ -199,8 +201,19 @@ public final class FakeAgent implements AutoCloseable {
             case "POST /raft/transfer" -> request.body().onSuccess(body -> handOver(request, body));
             case "POST /drain" -> drain(request);
             case "PUT /config" -> request.body().onSuccess(body -> configure(request, body));
-            default -> request.response().setStatusCode(404).end();
+            default -> {
+                if (!request.path().equals("/work") && !request.path().startsWith("/members/")) {
+                    request.response().setStatusCode(404).end();
+                } else if (request.method().equals(HttpMethod.GET) || mayChange(request)) {
+                    request.body().onSuccess(body -> queue.answer(request, body));
+                }
+            }
         }
+    }
+
+    /** From now on it answers for the queue that the whole cluster shares. */
+    void share(FakeQueue shared) {
+        queue = shared;
     }
 
     private void follow(HttpServerResponse stream) {

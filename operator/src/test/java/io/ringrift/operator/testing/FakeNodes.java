@@ -41,6 +41,7 @@ public final class FakeNodes implements AutoCloseable {
     private final String cluster;
     private final Map<String, FakeAgent> agents = new ConcurrentSkipListMap<>();
     private final List<String> replaced = new CopyOnWriteArrayList<>();
+    private final FakeQueue queue = new FakeQueue();
     private Optional<Thread> controller = Optional.empty();
     private volatile boolean closed;
     private volatile boolean newPodsAreReady = true;
@@ -66,6 +67,11 @@ public final class FakeNodes implements AutoCloseable {
     /** That pod's agent. */
     public FakeAgent agent(int ordinal) {
         return agents.get(cluster + "-" + ordinal);
+    }
+
+    /** The work queue that all agents answer for. */
+    public FakeQueue queue() {
+        return queue;
     }
 
     /** All agents. */
@@ -208,6 +214,7 @@ public final class FakeNodes implements AutoCloseable {
             return;
         }
         replaced.add(name);
+        queue.finish(name);
         delete(ordinal);
         start(mounts(workload), ordinal, port);
     }
@@ -239,6 +246,7 @@ public final class FakeNodes implements AutoCloseable {
         agents.put(
                 name,
                 new FakeAgent(VERTX, name, address, port, of(ordinal, mounts.runtime()), mounts.token(), mounts.tls()));
+        agents.get(name).share(queue);
         Pod pod = new PodBuilder()
                 .withNewMetadataLike(workload.getSpec().getTemplate().getMetadata())
                 .withName(name)

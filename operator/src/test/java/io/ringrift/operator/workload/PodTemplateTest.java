@@ -12,7 +12,9 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Clusters;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,6 +95,12 @@ class PodTemplateTest {
                 .isNotEqualTo(TemplateDigest.of(model("")));
         assertThat(TemplateDigest.of(model(WORKLOAD.replace("keep", "changed"))))
                 .isNotEqualTo(digest);
+    }
+
+    @Test
+    void aSpecWithoutWorkSettingsHasTheDigestOfEarlierVersions() {
+        // Otherwise an upgrade of the operator would retry every rollout that has failed.
+        assertThat(Serialization.asJson(Clusters.cluster("stage: 3").getSpec())).doesNotContain("\"work\"");
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutSpec;
 import io.ringrift.operator.api.SwimProfile;
 import io.ringrift.operator.api.SwimSpec;
+import io.ringrift.operator.api.WorkSpec;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Clusters;
 import java.util.List;
@@ -82,7 +83,8 @@ class StageNeverRestartsPropertyTest {
                         shape.security(),
                         shape.ports(),
                         shape.disruptionBudget(),
-                        shape.awaitReadiness()));
+                        shape.awaitReadiness(),
+                        new WorkSpec(soak, stage % 2 == 0)));
     }
 
     private static Arbitrary<MembershipSpec> membership() {

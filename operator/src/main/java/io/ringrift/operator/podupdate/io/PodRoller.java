@@ -40,6 +40,9 @@ public final class PodRoller {
     private static final Duration TRY_AGAIN = Duration.ofSeconds(5);
     private static final Duration LONGEST_ANSWER = Duration.ofSeconds(5);
 
+    /** A slow pod has started by then; cordoned pods should not stand idle behind a broken one for longer. */
+    private static final Duration STALLED_AFTER = Duration.ofMinutes(5);
+
     private final Evictions evictions;
     private final AgentSync agents;
     private final InstantSource clock;
@@ -49,6 +52,12 @@ public final class PodRoller {
 
     /** Members whose pod was ready and made way, as NAMESPACE/NAME, until another one is ready: where that does not come it may be the template's fault. */
     private final AskedPods taken = new AskedPods();
+
+    /** Pods that were evicted, by uid. The cache may not show that yet, while another pod has become the best to go. */
+    private final AskedPods gone = new AskedPods();
+
+    /** Since when something else than work keeps a cluster's roll from evicting a pod, by the cluster's id. */
+    private final AskedPods blocked = new AskedPods();
 
     /** @param client with the right to create evictions of pods */
     public PodRoller(KubernetesClient client, AgentSync agents, InstantSource clock) {
@@ -78,14 +87,50 @@ public final class PodRoller {
                 .withStranded(view.stranded().stream()
                         .filter(member -> taken.when(namespace + "/" + member).isEmpty())
                         .collect(Collectors.toUnmodifiableSet()));
-        return act(cluster, known, RollPlanner.next(known, clock.instant()), news);
+        RollStep step = view.pods().values().stream()
+                .filter(pod -> !pod.leaving() && gone.when(pod.uid()).isPresent())
+                .findFirst()
+                .<RollStep>map(pod -> new RollStep.Wait(pod.name() + " is on its way out", Optional.empty()))
+                .orElseGet(() -> RollPlanner.next(known, clock.instant()));
+        return act(cluster, known, step, news);
+    }
+
+    /** Whether the roll has been unable to evict a pod for minutes, for other reasons than work. */
+    public boolean isStalled(ResourceID cluster) {
+        return blocked.when(cluster.toString())
+                .filter(since -> since.plus(STALLED_AFTER).isBefore(clock.instant()))
+                .isPresent();
+    }
+
+    private Outcome blocked(ResourceID cluster, RollProgress progress, Optional<Duration> recheck) {
+        if (blocked.when(cluster.toString()).isEmpty()) {
+            blocked.remember(cluster.toString(), clock.instant());
+        }
+        return new Outcome(progress, recheck);
+    }
+
+    private Outcome unblocked(ResourceID cluster, RollProgress progress, Optional<Duration> recheck) {
+        blocked.forget(cluster.toString());
+        return new Outcome(progress, recheck);
+    }
+
+    /** A stalled roll has released its cordons, and drains a pod again only if that pod could then be evicted. */
+    private Outcome awaitWork(ResourceID cluster, RollStep.AwaitWork step, RollProgress progress) {
+        if (!isStalled(cluster)) {
+            return unblocked(cluster, progress.doing(step.reason()), Optional.empty());
+        }
+        return evictions
+                .dryRun(cluster, step.pod().name(), step.pod().uid())
+                .map(whyNot -> blocked(cluster, progress.doing(whyNot), Optional.of(TRY_AGAIN)))
+                .orElseGet(() -> unblocked(cluster, progress.doing(step.reason()), Optional.of(Duration.ofSeconds(1))));
     }
 
     private Outcome act(ResourceID cluster, RollView view, RollStep step, Consumer<Transition> news) {
         RollProgress progress = view.progress();
         return switch (step) {
-            case RollStep.Done done -> new Outcome(progress, Optional.empty());
-            case RollStep.Wait wait -> new Outcome(progress.doing(wait.reason()), wait.recheck());
+            case RollStep.Done done -> unblocked(cluster, progress, Optional.empty());
+            case RollStep.Wait wait -> blocked(cluster, progress.doing(wait.reason()), wait.recheck());
+            case RollStep.AwaitWork await -> awaitWork(cluster, await, progress);
             case RollStep.AskVoters ask -> {
                 RollView answered = view.with(standings(cluster, view));
                 yield act(cluster, answered, RollPlanner.next(answered, clock.instant()), news);
@@ -100,15 +145,17 @@ public final class PodRoller {
             case RollStep.Evict evict ->
                 evict.pods().stream()
                         .limit(MOST_AT_ONCE)
-                        .map(pod -> evict(cluster, pod, evict.why(), progress, news))
+                        .map(pod -> evict(cluster, pod, evict.why(), view, news))
                         .toList()
                         .getLast();
         };
     }
 
-    private Outcome evict(
-            ResourceID cluster, RollPod pod, String why, RollProgress progress, Consumer<Transition> news) {
+    private Outcome evict(ResourceID cluster, RollPod pod, String why, RollView view, Consumer<Transition> news) {
+        RollProgress progress = view.progress();
         Runnable evicted = () -> {
+            gone.remember(pod.uid(), clock.instant());
+            view.work().of(pod.name()).interruption().ifPresent(news);
             if (pod.readySince().isPresent()) {
                 taken.remember(cluster.getNamespace().orElseThrow() + "/" + pod.name(), clock.instant());
             }
@@ -122,8 +169,8 @@ public final class PodRoller {
         };
         return evictions
                 .evict(cluster, pod.name(), pod.uid(), evicted)
-                .map(whyNot -> new Outcome(progress.doing(whyNot), Optional.of(TRY_AGAIN)))
-                .orElseGet(() -> new Outcome(progress.doing(pod.name() + " was evicted"), Optional.empty()));
+                .map(whyNot -> blocked(cluster, progress.doing(whyNot), Optional.of(TRY_AGAIN)))
+                .orElseGet(() -> unblocked(cluster, progress.doing(pod.name() + " was evicted"), Optional.empty()));
     }
 
     private Transition handOver(ResourceID cluster, RollStep.HandOver step) {

@@ -31,6 +31,14 @@ public sealed interface PodPatch {
     /** It votes in Raft, or no more. */
     record MarkVoter(PodObservation pod, boolean votes) implements PodPatch {}
 
+    /**
+     * Sets and removes annotations, unless the pod has changed since: a user may have set one of them.
+     *
+     * @param changes by key; empty removes it
+     */
+    record Annotate(PodObservation pod, String resourceVersion, Map<String, Optional<String>> changes)
+            implements PodPatch {}
+
     /** Its kubelet is to look at the mounted configuration now. */
     record Touch(PodObservation pod, long generation) implements PodPatch {}
 

@@ -61,6 +61,11 @@ public final class PodPatcher {
                 metadata.put("labels", new JsonObject().put(Labels.ROLE, Labels.ROLE_LEADER));
             case PodPatch.MarkVoter(PodObservation pod, boolean votes) ->
                 metadata.put("labels", new JsonObject().put(Labels.VOTER, votes ? Labels.IS_VOTER : null));
+            case PodPatch.Annotate annotate -> {
+                JsonObject annotations = new JsonObject();
+                annotate.changes().forEach((key, value) -> annotations.put(key, value.orElse(null)));
+                metadata.put("resourceVersion", annotate.resourceVersion()).put("annotations", annotations);
+            }
             case PodPatch.Touch touch ->
                 metadata.put(
                         "annotations",

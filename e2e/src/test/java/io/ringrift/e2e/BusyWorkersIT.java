@@ -1,0 +1,167 @@
+package io.ringrift.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import io.ringrift.client.NewWork;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Five workers with items of a minute and a single attempt: neither a new template nor a scale-in costs an item. */
+@Tag("long")
+@OnKubernetes
+@Order(4)
+class BusyWorkersIT {
+    private static final int WORKERS = 5;
+
+    /** Three rounds of items, on fewer workers while some are cordoned or replaced. */
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+    /** Gives nothing back when it is told to end, so an item that is interrupted shows. */
+    private static final String PROGRAM = """
+            trap 'exit 0' TERM
+            node='"node_id": "'$HOSTNAME'"'
+            post() {
+              read -r key </proc/sys/kernel/random/uuid
+              until wget -qO- --header "Authorization: Bearer $RINGRIFT_CLUSTER_AUTH_TOKEN" \\
+                  --header "Idempotency-Key: $key" --post-data "$2" "$RINGRIFT_URL$1"; do sleep 1; done
+            }
+            while true; do
+              id=$(post /work/claim "{$node, \\"wait_seconds\\": 2}" | sed -n 's/.*"work_id": *"\\([^"]*\\)".*/\\1/p')
+              [ -n "$id" ] || continue
+              post "/work/$id/start" "{$node}"
+              sleep 60 & wait
+              post "/work/$id/complete" "{$node}"
+            done
+            """;
+
+    private static RingRift cluster;
+
+    @BeforeAll
+    static void apply(Kubernetes kubernetes, Release release) {
+        cluster = RingRift.of(kubernetes, "busy", "busy", spec(WORKERS, "first"));
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> cluster.status().path("stage").asInt() == 4
+                        && cluster.status().path("phase").asText().equals("Stable"));
+        cluster.awaitReadyWith(WORKERS);
+    }
+
+    @AfterAll
+    static void remove() {
+        cluster.close();
+    }
+
+    @Test
+    @Order(1)
+    void aNewTemplateRunsEachItemExactlyOnce() {
+        keepAllBusy("roll", 3 * WORKERS);
+        Set<String> before = uids();
+        await("the autoscalers' annotations")
+                .atMost(Duration.ofSeconds(40))
+                .untilAsserted(() -> assertThat(cluster.pods())
+                        .allSatisfy(pod -> assertThat(pod.getMetadata().getAnnotations())
+                                .containsEntry("karpenter.sh/do-not-disrupt", "true")
+                                .containsEntry("cluster-autoscaler.kubernetes.io/safe-to-evict", "false")));
+
+        cluster.apply(spec(WORKERS, "second")).ok();
+
+        awaitMessage("busy-[0-4] may finish work item roll-[0-9]+ until 20");
+        await("five new pods")
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> Collections.disjoint(uids(), before));
+        cluster.awaitReadyWith(WORKERS);
+        assertEachRanOnce(3 * WORKERS);
+    }
+
+    @Test
+    @Order(2)
+    void aScaleInLetsItsPodsFinish() {
+        keepAllBusy("shrink", WORKERS);
+
+        cluster.apply(spec(3, "second")).ok();
+
+        awaitMessage("Scaling in: busy-4 may finish work item shrink-[0-9]+ until 20");
+        await("three pods")
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> cluster.pods().size() == 3);
+        assertEachRanOnce(4 * WORKERS);
+    }
+
+    /** The slow profiles keep a loaded machine from declaring a member dead, which would cost its item. */
+    private static String spec(int replicas, String version) {
+        return """
+                {stage: 4, replicas: %d, work: {finishWithin: 5m, protect: true},
+                 membership: {profile: low-bandwidth}, consensus: {profile: throttled},
+                 rollout: {soak: 0s, verify: 1s, steps: ["100%%"]}, agent: {resources: {requests: {cpu: 50m}}},
+                 template: {metadata: {labels: {version: %s}}, spec: {
+                   containers: [{name: worker, image: "%s", command: [/bin/sh, -c, %s]}]}}}
+                """.formatted(replicas, version, Release.image("helper"), Serialization.asJson(PROGRAM));
+    }
+
+    private static void keepAllBusy(String prefix, int items) {
+        await("no cordons")
+                .atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() ->
+                        cluster.agent("busy-0", "/members/work").get("nodes").isEmpty());
+        try (var submitter = cluster.worker("busy-0")) {
+            for (int item = 0; item < items; item++) {
+                submitter
+                        .client()
+                        .work()
+                        .submit(NewWork.of("minute").id(prefix + "-" + item).maxAttempts(1));
+            }
+        }
+        await("every worker busy")
+                .atMost(Duration.ofSeconds(30))
+                .ignoreExceptions()
+                .until(() -> stats().path("running").asInt() == WORKERS);
+    }
+
+    private static void awaitMessage(String pattern) {
+        await().atMost(Duration.ofSeconds(50))
+                .untilAsserted(() -> assertThat(
+                                cluster.condition("PodsUpdated").path("message").asText())
+                        .containsPattern(pattern));
+    }
+
+    private static void assertEachRanOnce(int items) {
+        await("the end of all items")
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofSeconds(2))
+                .ignoreExceptions()
+                .until(() -> {
+                    JsonNode stats = stats();
+                    return stats.path("completed").asInt()
+                                    + stats.path("failed").asInt()
+                            == items;
+                });
+        assertThat(cluster.agent("busy-0", "/work").path("items"))
+                .hasSize(items)
+                .allSatisfy(item -> {
+                    assertThat(item.path("status").asText()).as("%s", item).isEqualTo("completed");
+                    // Every claim has a new number, also after an interruption that costs no attempt.
+                    assertThat(item.path("attempt").asInt()).as("%s", item).isOne();
+                });
+    }
+
+    private static JsonNode stats() {
+        return cluster.agent("busy-0", "/work/stats");
+    }
+
+    private static Set<String> uids() {
+        return cluster.pods().stream().map(pod -> pod.getMetadata().getUid()).collect(Collectors.toSet());
+    }
+}

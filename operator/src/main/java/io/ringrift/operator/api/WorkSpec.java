@@ -1,0 +1,41 @@
+package io.ringrift.operator.api;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Size;
+import io.fabric8.generator.annotation.ValidationRule;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * How the operator treats pods that hold work items.
+ *
+ * @param finishWithin null: a roll or a scale-in does not wait for work
+ * @param protect never null
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record WorkSpec(
+        @JsonPropertyDescription(
+                "How long a roll or a scale-in waits for the work of a pod, from when it stops giving the pod new work. At most 720h. Unset: running work is interrupted. Lowering the stage never waits.")
+        @Size(max = 24)
+        @ValidationRule(value = Rules.FINISH_WITHIN, message = Rules.FINISH_WITHIN_MESSAGE)
+        String finishWithin,
+
+        @JsonPropertyDescription(
+                "Annotate a pod that has held a work item for 10 seconds, so that Karpenter and the cluster autoscaler leave its node alone. Your own values of these annotations win.")
+        @Default("false")
+        Boolean protect) {
+    static final WorkSpec UNSET = new WorkSpec(null, null);
+
+    public WorkSpec {
+        protect = protect != null && protect;
+    }
+
+    /** How long a pod that is to go may keep working; empty if it may not. */
+    public Optional<Duration> patience() {
+        return Optional.ofNullable(finishWithin).map(Durations::parse).filter(Duration::isPositive);
+    }
+}

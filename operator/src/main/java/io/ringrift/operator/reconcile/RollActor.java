@@ -1,0 +1,85 @@
+package io.ringrift.operator.reconcile;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.WorkStatus;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Transition;
+import io.ringrift.operator.podupdate.MisplacedVoter;
+import io.ringrift.operator.podupdate.Placement;
+import io.ringrift.operator.podupdate.RollProgress;
+import io.ringrift.operator.podupdate.RollView;
+import io.ringrift.operator.podupdate.io.PodRoller;
+import io.ringrift.operator.podupdate.io.PodRolls;
+import io.ringrift.operator.podupdate.io.VoterMoves;
+import io.ringrift.operator.work.DrainPlan;
+import io.ringrift.operator.work.io.WorkGuard;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Takes the next step of a roll or a scale-in: cordons the pods that are about to go, and evicts one that may. */
+final class RollActor {
+    private final ClusterObserver observer;
+    private final WorkGuard work;
+    private final PodRoller roller;
+    private final VoterMoves voterMoves;
+
+    RollActor(ClusterObserver observer, WorkGuard work, PodRoller roller, VoterMoves voterMoves) {
+        this.observer = observer;
+        this.work = work;
+        this.roller = roller;
+        this.voterMoves = voterMoves;
+    }
+
+    /**
+     * What came of the step.
+     *
+     * @param placement where Raft's voters run; empty if Raft does not decide
+     * @param work what the status has to say of draining pods; empty if the cluster has no queue
+     * @param recheck when the next step may be due
+     */
+    record Result(
+            RollProgress progress,
+            Optional<Placement> placement,
+            Optional<WorkStatus> work,
+            Optional<Duration> recheck) {}
+
+    /** Reads the StatefulSet and its pods again, because the template may have been applied since the observe step. */
+    Result step(Observation observed, Plan plan, Consumer<Transition> news, Context<RingRiftCluster> context) {
+        ClusterModel model = observed.model();
+        Optional<Placement> placement = plan.electorate()
+                .filter(electorate -> !electorate.everybody())
+                .map(electorate -> Placement.of(electorate.electors(), observed.seen()));
+        Optional<MisplacedVoter> misplaced = placement
+                .filter(any -> model.spec().workloadRef() == null)
+                .flatMap(crowded ->
+                        voterMoves.find(model, crowded, observed.seen().leader()));
+        List<Pod> pods = ClusterObserver.pods(context);
+        RollView view = PodRolls.view(
+                        model,
+                        observer.ownWorkload(observed.cluster(), context),
+                        pods,
+                        observed.seen(),
+                        plan.decision())
+                .withMisplaced(misplaced);
+
+        DrainPlan drains = work.drain(model, plan.status().work(), view, pods, roller.isStalled(observed.id()));
+        drains.interruptions().forEach(news);
+        PodRoller.Outcome rolled = roller.roll(observed.id(), view.withWork(drains.gate()), transition -> {
+            news.accept(transition);
+            if (misplaced.isPresent() && transition.reason().equals(PodRoller.EVICTED)) {
+                voterMoves.moved(model, placement.orElseThrow());
+            }
+        });
+        return new Result(
+                rolled.progress().scalingIn(drains.scaleIn()),
+                placement,
+                drains.status(),
+                Stream.concat(rolled.recheck().stream(), drains.recheck().stream())
+                        .min(Duration::compareTo));
+    }
+}

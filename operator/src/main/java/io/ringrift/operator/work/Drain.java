@@ -1,0 +1,124 @@
+package io.ringrift.operator.work;
+
+import io.ringrift.operator.api.DrainingPod;
+import io.ringrift.operator.model.Transition;
+import io.ringrift.operator.observation.HeldWork;
+import io.ringrift.operator.observation.QueueObservation;
+import io.ringrift.operator.podupdate.RollPod;
+import io.ringrift.operator.podupdate.WorkGate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/**
+ * One pod that is being drained: its deadline, and whether it may go.
+ *
+ * @param reason one of the reasons of {@link DrainingPod}
+ * @param since from when {@code finishWithin} counts
+ * @param recorded what the status says of the pod
+ */
+record Drain(DrainView view, RollPod pod, String reason, Instant since, Optional<DrainingPod> recorded) {
+    /** Work that began this much later than its pod's drain did not just slip in ahead of the cordon. */
+    private static final Duration CORDON_DELAY = Duration.ofSeconds(30);
+
+    static Drain of(DrainView view, RollPod pod, String reason, Optional<DrainingPod> recorded) {
+        Instant since = recorded.map(DrainingPod::since).map(Instant::parse).orElseGet(() -> nextSecond(view.now()));
+        // The cordon has expired while no operator ran. Work that the pod took meanwhile gets its full time.
+        Optional<Instant> later = view.queue()
+                .heldBy(pod.name())
+                .map(HeldWork::since)
+                .filter(began -> isCordoned(view, pod) && began.isAfter(since.plus(CORDON_DELAY)));
+        return new Drain(view, pod, reason, later.map(Drain::nextSecond).orElse(since), recorded);
+    }
+
+    private static Instant nextSecond(Instant time) {
+        return time.minusNanos(1).truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
+    }
+
+    private static boolean isCordoned(DrainView view, RollPod pod) {
+        return view.queue() instanceof QueueObservation.Read read
+                && read.cordoned().contains(pod.uid());
+    }
+
+    Optional<Instant> deadline() {
+        return view.finishWithin().map(since::plus);
+    }
+
+    /** Whether it may hold work and has time left for it. */
+    boolean isFinishing() {
+        return view.mayBeBusy(pod) && deadline().filter(view.now()::isBefore).isPresent();
+    }
+
+    /** Whether it may go: its work is done or not waited for, and it cannot have taken more since that was seen. */
+    boolean isOver() {
+        return !isFinishing() && !awaitsCordon();
+    }
+
+    private boolean awaitsCordon() {
+        return switch (view.queue()) {
+            case QueueObservation.Read read -> !read.prepared().contains(pod.uid());
+            case QueueObservation.Pending pending -> !pod.down();
+            case QueueObservation.Unreadable unreadable -> false;
+            case QueueObservation.Off off -> false;
+        };
+    }
+
+    WorkGate.Rank rank() {
+        if (!view.mayBeBusy(pod)) {
+            return WorkGate.Rank.IDLE;
+        }
+        return isFinishing() ? WorkGate.Rank.FINISHING : WorkGate.Rank.INTERRUPTIBLE;
+    }
+
+    /** Why it may not go yet, as the end of a sentence. */
+    Optional<String> waitsFor() {
+        if (isOver()) {
+            return Optional.empty();
+        }
+        if (!isFinishing()) {
+            return Optional.of(pod.name() + " is being cordoned");
+        }
+        String until = " until " + deadline().orElseThrow() + " (spec.work.finishWithin)";
+        if (view.queue() instanceof QueueObservation.Unreadable unreadable) {
+            return Optional.of(pod.name() + " is kept" + until
+                    + ", because the work queue cannot tell whether it is idle: " + unreadable.reason());
+        }
+        String work = work().map(HeldWork::describe).orElse("its work");
+        boolean claims = view.queue() instanceof QueueObservation.Read && !awaitsCordon() && !isCordoned(view, pod);
+        return Optional.of(pod.name() + " may finish " + work + until
+                + (claims ? ", and still gets new work, because not all voters support cordons" : ""));
+    }
+
+    /** The Event for a pod that goes while it holds work. */
+    Optional<Transition> interruption() {
+        String why = deadline()
+                .map(time -> "spec.work.finishWithin ran out at " + time + ".")
+                .orElse("set spec.work.finishWithin to let work finish.");
+        return view.queue()
+                .heldBy(pod.name())
+                .map(work -> new Transition(
+                        true, "WorkInterrupted", pod.name() + " goes while it holds " + work.describe() + ": " + why));
+    }
+
+    DrainingPod status() {
+        Optional<HeldWork> work = work();
+        Integer none = view.queue() instanceof QueueObservation.Read ? 0 : null;
+        return new DrainingPod(
+                pod.name(),
+                pod.uid(),
+                reason,
+                since.toString(),
+                deadline().map(Instant::toString).orElse(null),
+                work.map(HeldWork::oldest).orElse(null),
+                work.map(HeldWork::count).orElse(none));
+    }
+
+    /** An operator that has just started repeats what its predecessor knew. */
+    private Optional<HeldWork> work() {
+        return view.queue() instanceof QueueObservation.Pending
+                ? recorded.filter(known -> known.work() != null && known.held() != null)
+                        .map(known -> new HeldWork(known.held(), known.work(), since))
+                : view.queue().heldBy(pod.name());
+    }
+}

@@ -1,0 +1,108 @@
+package io.ringrift.operator.work.io;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import io.ringrift.operator.api.ConsensusMode;
+import io.ringrift.operator.api.WorkStatus;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Obstacle;
+import io.ringrift.operator.observation.PodObservation;
+import io.ringrift.operator.observation.QueueObservation;
+import io.ringrift.operator.podupdate.RollView;
+import io.ringrift.operator.work.DrainPlan;
+import io.ringrift.operator.work.DrainPlanner;
+import io.ringrift.operator.work.DrainView;
+import io.ringrift.operator.work.WorkProtection;
+import io.ringrift.operator.workload.io.PodPatch;
+import io.ringrift.operator.workload.io.PodPatcher;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Carries out what {@link DrainPlanner} and {@link WorkProtection} decide. Thread-safe. */
+public final class WorkGuard {
+    /** Each patch is a request of some milliseconds; the rest follow with the next reconciliation. */
+    private static final int MOST_PATCHES_AT_ONCE = 50;
+
+    /** A patch is dropped if its pod has changed meanwhile, and no event tells of that. */
+    private static final Duration CHECK_PATCHES = Duration.ofSeconds(2);
+
+    private final QueueWatcher queues;
+    private final PodPatcher patcher;
+    private final InstantSource clock;
+
+    public WorkGuard(QueueWatcher queues, PodPatcher patcher, InstantSource clock) {
+        this.queues = queues;
+        this.patcher = patcher;
+        this.clock = clock;
+    }
+
+    /**
+     * Cordons the pods that are about to go, and releases all others.
+     *
+     * @param recorded what the status says; null if it says nothing
+     * @param pods all that carry the cluster's label
+     * @param stalled the roll has been unable to evict a pod for minutes, for other reasons than work
+     */
+    public DrainPlan drain(ClusterModel model, WorkStatus recorded, RollView roll, List<Pod> pods, boolean stalled) {
+        var view = new DrainView(
+                roll,
+                model.spec().replicas(),
+                pods.stream().map(pod -> pod.getMetadata().getUid()).collect(Collectors.toSet()),
+                model.spec().knownWork().patience(),
+                queues.latest(id(model)),
+                Objects.requireNonNullElse(recorded, new WorkStatus(null, null)),
+                stalled,
+                clock.instant());
+        DrainPlan plan = model.spec().workloadRef() == null ? DrainPlanner.plan(view) : DrainPlan.NONE;
+        follow(model, roll.raft(), plan);
+        return plan;
+    }
+
+    /** Releases all cordons, because no pod is going to be replaced or removed. */
+    public void release(ClusterModel model, int stage) {
+        follow(model, hasQueue(model, stage), DrainPlan.NONE);
+    }
+
+    private void follow(ClusterModel model, boolean hasQueue, DrainPlan plan) {
+        if (plan.watch() || (hasQueue && model.spec().knownWork().protect())) {
+            queues.watch(id(model), plan.cordons(), plan.watch());
+        } else {
+            queues.stopWatching(id(model));
+        }
+    }
+
+    /**
+     * What came of annotating the pods.
+     *
+     * @param obstacle why a pod could not be patched
+     * @param recheck when to look whether the patches have taken effect
+     */
+    public record Protection(Optional<Obstacle> obstacle, Optional<Duration> recheck) {}
+
+    /** Sets and removes the annotations that hold off node autoscalers. */
+    public Protection protect(ClusterModel model, int stage, List<Pod> pods) {
+        QueueObservation queue = hasQueue(model, stage) ? queues.latest(id(model)) : new QueueObservation.Off();
+        List<PodPatch> due =
+                WorkProtection.changes(pods, model.spec().knownWork().protect(), queue, clock.instant()).stream()
+                        .limit(MOST_PATCHES_AT_ONCE)
+                        .<PodPatch>map(change -> new PodPatch.Annotate(
+                                PodObservation.of(change.pod()),
+                                change.pod().getMetadata().getResourceVersion(),
+                                change.annotations()))
+                        .toList();
+        return new Protection(
+                patcher.patch(model.namespace(), due), due.isEmpty() ? Optional.empty() : Optional.of(CHECK_PATCHES));
+    }
+
+    private static boolean hasQueue(ClusterModel model, int stage) {
+        return model.spec().modesAt(stage).consensus() != ConsensusMode.BULLY;
+    }
+
+    private static ResourceID id(ClusterModel model) {
+        return new ResourceID(model.name(), model.namespace());
+    }
+}

@@ -1,0 +1,133 @@
+package io.ringrift.operator.testing;
+
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The work queue that the {@link FakeAgent}s of one cluster share: who holds an item, and who is cordoned. */
+public final class FakeQueue {
+    /** How the agents answer. */
+    public enum Mode {
+        CURRENT,
+        /** They know neither cordons nor {@code /members/work}. */
+        OLDER_AGENTS,
+        NO_QUORUM
+    }
+
+    private final Map<String, Item> held = new TreeMap<>();
+    private final Map<String, Map<String, Integer>> cordons = new TreeMap<>();
+    private Mode mode = Mode.CURRENT;
+    private int cordonRequests;
+
+    private record Item(String id, Instant since) {}
+
+    /** From now on the node holds that item, which it has started a minute ago. */
+    public synchronized void give(String node, String item) {
+        held.put(node, new Item(item, Instant.now().minusSeconds(60)));
+    }
+
+    public synchronized void finish(String node) {
+        held.remove(node);
+    }
+
+    public synchronized void mode(Mode next) {
+        mode = next;
+    }
+
+    /** Sets a cordon as somebody else than the operator would. */
+    public synchronized void cordon(String node, String owner) {
+        cordons.computeIfAbsent(node, any -> new TreeMap<>()).put(owner, null);
+    }
+
+    /** The owners of each cordoned node's cordons. */
+    public synchronized Map<String, Set<String>> cordons() {
+        return cordons.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> Set.copyOf(entry.getValue().keySet())));
+    }
+
+    /** How often a cordon was set or renewed. */
+    public synchronized int cordonRequests() {
+        return cordonRequests;
+    }
+
+    synchronized void answer(HttpServerRequest request, Buffer body) {
+        String[] path = request.path().split("/");
+        if (mode == Mode.NO_QUORUM) {
+            request.response()
+                    .setStatusCode(503)
+                    .end(JsonObject.of("code", "NO_QUORUM").toBuffer());
+        } else if (path[1].equals("work")) {
+            request.response().end(list(request.getParam("status")).toBuffer());
+        } else if (mode == Mode.OLDER_AGENTS) {
+            request.response()
+                    .setStatusCode(404)
+                    .end(JsonObject.of("code", "NOT_FOUND").toBuffer());
+        } else if (path.length == 3) {
+            request.response().end(overview().toBuffer());
+        } else {
+            change(path[2], request, body);
+            request.response().end(node(path[2]).toBuffer());
+        }
+    }
+
+    private void change(String node, HttpServerRequest request, Buffer body) {
+        Map<String, Integer> ofNode = cordons.computeIfAbsent(node, any -> new TreeMap<>());
+        if (request.method().equals(HttpMethod.POST)) {
+            cordonRequests++;
+            ofNode.put(
+                    body.toJsonObject().getString("owner"), body.toJsonObject().getInteger("ttl_seconds"));
+        } else {
+            ofNode.remove(request.getParam("owner"));
+        }
+        cordons.values().removeIf(Map::isEmpty);
+    }
+
+    private JsonObject overview() {
+        List<JsonObject> nodes = Stream.concat(held.keySet().stream(), cordons.keySet().stream())
+                .distinct()
+                .map(this::node)
+                .toList();
+        return JsonObject.of("nodes", new JsonArray(nodes), "unfinished", held.size());
+    }
+
+    private JsonObject node(String node) {
+        JsonArray ofNode = new JsonArray();
+        cordons.getOrDefault(node, Map.of())
+                .forEach((owner, ttl) -> ofNode.add(JsonObject.of("owner", owner, "expires_in_seconds", ttl)));
+        Item item = held.get(node);
+        JsonObject document = JsonObject.of(
+                "node_id", node, "cordons", ofNode, "held", 0, "held_seconds", null, "work", JsonArray.of());
+        return item == null
+                ? document
+                : document.put("held", 1)
+                        .put(
+                                "held_seconds",
+                                Duration.between(item.since(), Instant.now()).toMillis() / 1000.0)
+                        .put("work", JsonArray.of(JsonObject.of("work_id", item.id())));
+    }
+
+    private JsonObject list(String status) {
+        JsonArray items = new JsonArray();
+        if (status.equals("running")) {
+            held.forEach((node, item) -> items.add(JsonObject.of(
+                    "work_id",
+                    item.id(),
+                    "claimed_by",
+                    node,
+                    "changed_at",
+                    item.since().toString())));
+        }
+        return JsonObject.of("items", items, "next", null);
+    }
+}
