@@ -103,6 +103,7 @@ record TrainAgent(Path home, Path work) {
         Training.insist("PUT", agent.resolve("/kv/training"), "{\"value\": 2}", HEADERS);
         peer.destroyForcibly();
         Training.insist("PUT", agent.resolve("/kv/training"), "{\"value\": 3}", HEADERS);
+        Thread.sleep(4000); // SWIM's suspicion of the dead member runs beside a failover, so it is recorded too
     }
 
     /** @param document what runs already: a refusal would record what agents hardly ever say */

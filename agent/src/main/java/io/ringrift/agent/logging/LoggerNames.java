@@ -19,13 +19,11 @@ public final class LoggerNames {
     public static final String RAFT_HOST = "io.ringrift.agent.raft.RaftHost";
     public static final String RAFT_TLS = "io.ringrift.agent.raft.RaftTls";
     public static final String RATIS_PEER = "io.ringrift.agent.raft.RatisPeer";
-    public static final String REHEARSAL = "io.ringrift.agent.raft.Rehearsal";
     public static final String REST_SERVER = "io.ringrift.agent.rest.RestServer";
     public static final String SNAPSHOT_KEEPER = "io.ringrift.agent.raft.SnapshotKeeper";
     public static final String SNAPSHOT_SENDER = "io.ringrift.agent.raft.wire.SnapshotSender";
     public static final String STATE_LIMIT_UPDATER = "io.ringrift.agent.gateway.LimitKeeper";
     public static final String SWIM_LOOP = "io.ringrift.agent.runtime.SwimLoop";
-    public static final String WARM_UP = "io.ringrift.agent.raft.WarmUp";
 
     private LoggerNames() {}
 }

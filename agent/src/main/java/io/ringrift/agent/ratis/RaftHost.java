@@ -42,7 +42,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 
@@ -73,7 +72,7 @@ public final class RaftHost implements RaftPort {
     private final PeerDiskStore disk;
     private final DiskWatch diskWatch;
     private final LeaderDeath death;
-    private final WarmUp warmUp;
+    private final VoterConnections connections = new VoterConnections();
     private final long startNanos = System.nanoTime();
 
     private Optional<PeerPlan> plan = Optional.empty();
@@ -94,21 +93,19 @@ public final class RaftHost implements RaftPort {
     }
 
     public RaftHost(RaftDirectory directory, PeerMaker maker) {
-        this(directory, maker, Optional::empty, () -> {});
+        this(directory, maker, Optional::empty);
     }
 
     /**
      * @param obstacle why no peer can be started now, in a sentence; asked twice a second while there is one
-     * @param rehearsal leads where nobody sees it; blocks
      */
-    RaftHost(RaftDirectory directory, PeerMaker maker, Supplier<Optional<String>> obstacle, Runnable rehearsal) {
+    RaftHost(RaftDirectory directory, PeerMaker maker, Supplier<Optional<String>> obstacle) {
         this.directory = directory;
         this.maker = maker;
         this.obstacle = obstacle;
         this.localLog = new LocalLog(directory.nodeId(), () -> Optional.ofNullable(peer), () -> latest, this::tellSoon);
         this.disk = new PeerDiskStore(directory);
         this.diskWatch = new DiskWatch(directory.root());
-        this.warmUp = new WarmUp(rehearsal);
         this.thread = new ScheduledThreadPoolExecutor(
                 1, run -> Thread.ofPlatform().daemon().name("ringrift-raft").unstarted(run));
         this.death = new LeaderDeath(
@@ -136,8 +133,7 @@ public final class RaftHost implements RaftPort {
                         failed),
                 () -> port.obstacle()
                         .map(why -> "TCP port " + port.number() + " cannot be bound: " + why
-                                + ". It is tried again until it can; RINGRIFT_RAFT_PORT sets another."),
-                () -> Rehearsal.run(directory.rehearsal(), config, RandomGenerator.getDefault()));
+                                + ". It is tried again until it can; RINGRIFT_RAFT_PORT sets another."));
     }
 
     /** The peer that the disk makes this node, where it holds a group's log. Blocks on the disk, and writes nothing. */
@@ -441,7 +437,7 @@ public final class RaftHost implements RaftPort {
         RaftReport now = report();
         supervise(now);
         death.follow(now, addresses);
-        Optional.ofNullable(peer).ifPresent(running -> warmUp.follow(running, now, now()));
+        Optional.ofNullable(peer).ifPresent(running -> connections.follow(running, now, now()));
         tellStall(now);
         latest = now;
         followers.forEach(follower -> follower.accept(now));

@@ -434,11 +434,6 @@ final class RatisPeer implements Peer {
         }
     }
 
-    /** Where it listens, which the system has chosen for a port of 0. */
-    int port() {
-        return server.getServerRpc().getInetSocketAddress().getPort();
-    }
-
     @Override
     public void close() {
         try {

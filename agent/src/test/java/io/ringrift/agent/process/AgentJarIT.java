@@ -34,16 +34,6 @@ class AgentJarIT {
         }
     }
 
-    @Test
-    void everyClassThatAFollowerLoadsAheadIsThere() throws IOException {
-        try (JarFile jar = new JarFile(AgentProcess.jar().toFile())) {
-            assertThat(names(jar, jar.getJarEntry("io/ringrift/agent/ratis/warm-up.txt")))
-                    .hasSizeGreaterThan(10)
-                    .filteredOn(name -> name.startsWith("io.") || name.startsWith("org."))
-                    .allMatch(name -> has(jar, name));
-        }
-    }
-
     /** Netty takes another way then, and looks up by name what it needs for it. */
     @Test
     void startsWhereJavaAllowsNoUnsafe(@TempDir Path directory) throws InterruptedException {

@@ -74,10 +74,7 @@ class TakenPortTest {
     void theHostSaysWhyAndStartsThePeerWhenItIsFree() throws IOException {
         Queue<RaftReport> reports = new ConcurrentLinkedQueue<>();
         RaftHost host = new RaftHost(
-                directory(),
-                (plan, addresses, changed, failed) -> peer(),
-                new TcpPort("127.0.0.1", port)::obstacle,
-                () -> {});
+                directory(), (plan, addresses, changed, failed) -> peer(), new TcpPort("127.0.0.1", port)::obstacle);
         host.follow(reports::add);
         try (ServerSocket thief = new ServerSocket()) {
             thief.bind(new InetSocketAddress("127.0.0.1", port));

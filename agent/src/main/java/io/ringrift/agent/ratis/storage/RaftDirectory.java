@@ -58,11 +58,6 @@ public final class RaftDirectory {
         return nodeId;
     }
 
-    /** Where the lead is rehearsed. */
-    public Path rehearsal() {
-        return root.resolve("rehearsal");
-    }
-
     /** The group's id; the same on every node. */
     public UUID groupId(long incarnation) {
         String name = "ringrift/" + clusterName + "/" + incarnation;
