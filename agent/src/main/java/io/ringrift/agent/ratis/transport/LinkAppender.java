@@ -2,7 +2,6 @@ package io.ringrift.agent.ratis.transport;
 
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.raft.DiskStall;
-import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.ratis.log.EntryBatch;
 import io.ringrift.agent.security.CertificateTrouble;
 import java.io.IOException;
@@ -52,7 +51,6 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     private final int heartbeatMillis;
     private final long batchBytes;
     private final SnapshotSender snapshots;
-    private final ThriftyReplication.Follower thrift;
 
     /** Ratis' own signal is lost if nobody waits at that moment. */
     private final Semaphore signal = new Semaphore(0);
@@ -89,9 +87,6 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
                         server.getRaftServer().getProperties())
                 .getSize();
         this.snapshots = new SnapshotSender(rpc, this);
-        String peer = follower.getId().toString();
-        this.thrift =
-                rpc.thrift().follower(PeerId.parse(peer).map(PeerId::nodeId).orElse(peer));
     }
 
     @Override
@@ -139,8 +134,7 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
         if (turn.get() || !hasAppendEntries()) {
             return;
         }
-        boolean seenTo = thrift.delayNanos(System.nanoTime()) > 0 || sendsAtOnce();
-        if (!seenTo || !looksSoon) {
+        if (!sendsAtOnce() || !looksSoon) {
             signal.release();
         }
     }
@@ -213,7 +207,6 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     @Override
     public void run() throws InterruptedException {
         rpc.pulse().join(this);
-        thrift.join();
         try {
             while (isRunning()) {
                 looksSoon = false;
@@ -224,7 +217,6 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
                 getLeaderState().checkHealth(getFollower());
             }
         } finally {
-            thrift.leave();
             rpc.pulse().leave(this);
         }
     }
@@ -236,14 +228,13 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
         if (getHeartbeatWaitTimeMs() <= 0) {
             sendHeartbeat();
         }
-        long delay = thrift.delayNanos(System.nanoTime());
-        if (whole && delay == 0 && hasAppendEntries()) {
+        if (whole && hasAppendEntries()) {
             sendEntries();
         }
         if (hasNews()) {
             sendHeartbeat();
         }
-        return delay > 0 ? Math.min(waitMillis(), Math.ceilDiv(delay, 1_000_000)) : waitMillis();
+        return waitMillis();
     }
 
     // ---- entries and heartbeats
@@ -315,7 +306,6 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
             if (request != null && request.getEntriesCount() > 0) {
                 entriesUnderWay = true;
                 Timestamp sent = sending(false);
-                thrift.sent(sentNanos);
                 rpc.append(lean(request)).whenComplete((reply, failure) -> settle(request, sent, reply, failure));
                 went = true;
             }
@@ -375,13 +365,6 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
             log.log(Level.ERROR, "[Raft] Unexpected, of an answer from " + getFollowerId(), defect);
         }
         if (request.getEntriesCount() > 0) {
-            if (failure == null
-                    && reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
-                    && !request.getInitializing()) {
-                thrift.stored(request.getEntriesCount(), System.nanoTime());
-            } else {
-                thrift.missed();
-            }
             endTurn();
         }
         if (failure == null) {

@@ -52,7 +52,6 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites {
     private final PeerPort port;
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
     private final Pulse pulse = new Pulse();
-    private final ThriftyReplication thriftyReplication = new ThriftyReplication();
     private final LeaderSilence leader;
     private final DiskStall entries = new DiskStall();
     private final DiskStall questions = new DiskStall();
@@ -142,11 +141,6 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites {
 
     AdaptiveElectionTimeout lateness() {
         return settings.lateness();
-    }
-
-    /** Which followers get entries at once when this peer leads. */
-    ThriftyReplication thrift() {
-        return thriftyReplication;
     }
 
     /** What sends the heartbeats of this peer when it leads. */
