@@ -1,5 +1,7 @@
 package io.ringrift.operator.api;
 
+import java.util.Optional;
+
 /**
  * The four switches of an agent that a stage stands for.
  *
@@ -26,6 +28,15 @@ public record Modes(boolean swimEnabled, MembershipMode membership, boolean raft
             case 4 -> new Modes(true, MembershipMode.SWIM, true, ConsensusMode.RAFT);
             default -> throw new IllegalArgumentException("stage " + stage + " does not exist: stages are 0 to 4");
         };
+    }
+
+    /** The modes that are written so; empty if this operator does not know one of the words. */
+    public static Optional<Modes> parse(boolean swimEnabled, String membership, boolean raftEnabled, String consensus) {
+        MembershipMode membershipMode = Token.find(MembershipMode.values(), membership);
+        ConsensusMode consensusMode = Token.find(ConsensusMode.values(), consensus);
+        return membershipMode == null || consensusMode == null
+                ? Optional.empty()
+                : Optional.of(new Modes(swimEnabled, membershipMode, raftEnabled, consensusMode));
     }
 
     /** The same with the resource's own modes, which win over the stage's, and its shadows, which decide nothing. */

@@ -2,12 +2,16 @@ package io.ringrift.operator.kube;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.model.Digest;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -53,11 +57,40 @@ public final class ObjectApplier {
         if (!(wanted instanceof Secret)) {
             ((ObjectNode) tree.get("metadata")).withObject("/annotations").put(DIGEST_ANNOTATION, digest);
         }
-        if (live.isPresent() && isAsWanted(tree, digest, live.get())) {
+        boolean surplusKeys =
+                live.filter(object -> hasSurplusKeys(wanted, object)).isPresent();
+        if (live.isPresent() && !surplusKeys && isAsWanted(tree, digest, live.get())) {
             return Optional.empty();
         }
         T request = json.convertValue(tree, type(wanted));
-        return Optional.of(() -> apply(request, tree, digest, live.isPresent()));
+        return Optional.of(() -> {
+            if (surplusKeys) {
+                replaceData((ConfigMap) wanted);
+            }
+            return apply(request, tree, digest, live.isPresent());
+        });
+    }
+
+    private static boolean hasSurplusKeys(HasMetadata wanted, HasMetadata live) {
+        return wanted instanceof ConfigMap ours
+                && live instanceof ConfigMap stored
+                && !(ours.getData().keySet().containsAll(stored.getData().keySet())
+                        && stored.getBinaryData().isEmpty());
+    }
+
+    /**
+     * An apply leaves the keys of other field managers, such as a restore's, and agents read all keys as one document.
+     * They go in the same write that brings the new generation: agents refuse other content under the same number.
+     */
+    private void replaceData(ConfigMap wanted) {
+        String patch = json.asJson(List.of(
+                Map.of("op", "add", "path", "/data", "value", wanted.getData()),
+                Map.of("op", "add", "path", "/binaryData", "value", Map.of())));
+        PatchContext options = new PatchContext.Builder()
+                .withPatchType(PatchType.JSON)
+                .withFieldManager(FIELD_MANAGER)
+                .build();
+        client.call(oneTry -> oneTry.resource(wanted).patch(options, patch));
     }
 
     private <T extends HasMetadata> T apply(T request, ObjectNode tree, String digest, boolean exists) {

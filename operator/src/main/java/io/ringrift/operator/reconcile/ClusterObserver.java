@@ -60,7 +60,7 @@ final class ClusterObserver {
 
     Observation observe(RingRiftCluster cluster, Optional<StatefulSet> foreign, Context<RingRiftCluster> context) {
         String image = agentImage(cluster, context);
-        ClusterModel model = ClusterModel.of(cluster, image).on(platform.get()).with(ownWorkload(cluster, context));
+        ClusterModel model = model(cluster, context);
         Supplier<Map<String, Secret>> secrets = objects.secrets(model);
         boolean complete = isComplete(model);
         List<Pod> pods = pods(context);
@@ -79,6 +79,12 @@ final class ClusterObserver {
                 hooks.consent(id(model), model.spec().rollout().knownHooks()),
                 secrets,
                 clock.instant());
+    }
+
+    ClusterModel model(RingRiftCluster cluster, Context<RingRiftCluster> context) {
+        return ClusterModel.of(cluster, agentImage(cluster, context))
+                .on(platform.get())
+                .with(ownWorkload(cluster, context));
     }
 
     /** The members and voters that run, whatever a refused spec asks for. Empty if nothing has run yet. */

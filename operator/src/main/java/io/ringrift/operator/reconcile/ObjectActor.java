@@ -113,6 +113,12 @@ final class ObjectActor {
         return obstacles.isEmpty();
     }
 
+    /** Has the agents polled with the Secrets that are stored, and writes nothing. */
+    void pollOnly(RingRiftCluster cluster, ClusterModel model, ClusterObservation seen, Instant now) {
+        agents.pollOnly(
+                model, seen, secrets(cluster, model, objects.secrets(model).get(), seen, now));
+    }
+
     private ClusterSecrets secrets(
             RingRiftCluster cluster,
             ClusterModel model,

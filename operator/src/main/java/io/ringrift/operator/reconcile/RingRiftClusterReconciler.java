@@ -81,6 +81,7 @@ public final class RingRiftClusterReconciler
     private final SidecarInjector injector;
     private final StatusRecorder statuses;
     private final PlanRecorder recorder;
+    private final Resumer resumer;
     private final Reconciliation reconciliation;
     private final Upkeep upkeep;
     private final ApiErrorLog apiErrorLog = new ApiErrorLog();
@@ -129,6 +130,7 @@ public final class RingRiftClusterReconciler
         var rollActor =
                 new RollActor(observer, work, new PodRoller(client, agents, clock), new VoterMoves(client, clock));
         var podActor = new PodActor(observer, patcher, rollActor, work, injector, events, clock);
+        this.resumer = new Resumer(client, observer, objectActor, statuses, clock);
         this.reconciliation = new Reconciliation(
                 observer,
                 recorder,
@@ -164,7 +166,7 @@ public final class RingRiftClusterReconciler
             RingRiftCluster cluster = ForeignWorkload.sized(stored, foreign);
             List<String> problems = problems(cluster);
             Optional<Duration> next = problems.isEmpty()
-                    ? reconciliation.run(recorder.inherit(cluster, context), foreign, context)
+                    ? reconcileValid(cluster, foreign, context)
                     : upkeep.run(cluster, problems, foreign, context);
             apiErrorLog.over(stored);
             metrics.failing(ResourceID.fromResource(stored), false);
@@ -176,6 +178,17 @@ public final class RingRiftClusterReconciler
         } catch (KubernetesClientException e) {
             return later(stored, Refusals.words(e), context);
         }
+    }
+
+    private Optional<Duration> reconcileValid(
+            RingRiftCluster valid, Optional<StatefulSet> foreign, Context<RingRiftCluster> context)
+            throws StaleException {
+        RingRiftCluster cluster = ForeignWorkload.sized(recorder.inherit(valid, context), foreign);
+        return switch (resumer.resume(cluster, foreign, context)) {
+            case Resumer.Result.Proceed(RingRiftCluster known) -> reconciliation.run(known, foreign, context);
+            case Resumer.Result.Asking() -> Optional.of(Requeue.FOR_ANSWERS);
+            case Resumer.Result.Refused(String problem) -> upkeep.run(cluster, List.of(problem), foreign, context);
+        };
     }
 
     /** The API server is away, or does not let the operator do something: no defect, so it takes a line in the log and no more. */

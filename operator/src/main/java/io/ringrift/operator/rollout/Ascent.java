@@ -1,5 +1,6 @@
 package io.ringrift.operator.rollout;
 
+import io.ringrift.operator.rollout.RolloutState.Direction;
 import io.ringrift.operator.rollout.RolloutState.Move;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,7 +24,7 @@ final class Ascent {
     /** A Raft group is founded within 10 s; its leader takes over from one of Bully's after 10 s, and that one's lease may run for 11 s. */
     private static final Duration SETTLE_CONSENSUS = Duration.ofSeconds(45);
 
-    private static final int FIRST_STAGE_OF_RAFT = 3;
+    static final int FIRST_STAGE_OF_RAFT = 3;
     private static final int PREPARE = 0;
     private static final int PHASES = 2;
 
@@ -68,11 +69,14 @@ final class Ascent {
     }
 
     Duration settle(Move move) {
-        return isTwoPhase(move) ? SETTLE_CONSENSUS : SETTLE;
+        return isTwoPhase(move) || move.direction() == Direction.START ? SETTLE_CONSENSUS : SETTLE;
     }
 
     /** Where the move is, as a sentence begins. */
     String describe(Move move) {
+        if (move.direction() == Direction.START) {
+            return "start at stage " + move.to();
+        }
         String what = changesVoters(move) ? "voters " + String.join(", ", move.voters()) : "stage " + move.to();
         if (isTwoPhase(move)) {
             return what + (move.step() == PREPARE ? ", prepare" : ", commit") + " (step " + (move.step() + 1) + " of "
@@ -83,7 +87,7 @@ final class Ascent {
     }
 
     static boolean changesVoters(Move move) {
-        return move.from() == move.to();
+        return move.from() == move.to() && move.direction() != Direction.START;
     }
 
     private static boolean isTwoPhase(Move move) {

@@ -44,12 +44,14 @@ final class RaftGates {
         if (!unknown.isEmpty()) {
             return Gate.wait(Name.RAFT_AVAILABLE, "no word of Raft yet from " + String.join(", ", unknown));
         }
-        String without = asked.stream()
-                .filter(node -> !peers.get(node).available())
-                .map(node -> node + ": " + peers.get(node).message().replaceFirst("\\.$", ""))
-                .collect(Collectors.joining("; "));
+        List<String> without =
+                asked.stream().filter(node -> !peers.get(node).available()).toList();
         if (!without.isEmpty()) {
-            return Gate.fail(Name.RAFT_AVAILABLE, "Raft is not available on " + without);
+            Map<String, String> reasons = without.stream()
+                    .collect(Collectors.toMap(
+                            node -> node, node -> peers.get(node).message().replaceFirst("\\.$", "")));
+            return Gate.fail(
+                    Name.RAFT_AVAILABLE, "Raft is not available on " + UnreachableMembers.describe(without, reasons));
         }
         Set<String> leaders = asked.stream()
                 .filter(this::votes)

@@ -16,8 +16,10 @@ final class Renumbering {
         this.spec = spec;
     }
 
-    RolloutState follow(RolloutState state) {
-        boolean free = state.voters().isEmpty()
+    /** @param unfounded Raft is switched on, but has no group yet and cannot found one with these voters */
+    RolloutState follow(RolloutState state, boolean unfounded) {
+        boolean free = unfounded
+                || state.voters().isEmpty()
                 || neverWereMembers(state.voters())
                 || !raftRuns(state) && !holdTheLog(state.voters());
         List<String> voters = free ? spec.voters() : state.voters();

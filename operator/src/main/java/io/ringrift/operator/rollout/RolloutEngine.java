@@ -22,6 +22,8 @@ import java.util.Set;
  * <p>Going up is gated: soak, then step by step, each verified. Going down reaches everybody at once. A step that fails goes
  * back to the last good stage and is not tried again until the user changes what it may have depended on.
  *
+ * <p>A new cluster has nothing to protect: it starts at its stage in one step, under the same gates.
+ *
  * <p>Members that cannot be reached hold up nobody: whoever comes back finds its configuration where it is mounted.
  */
 public final class RolloutEngine {
@@ -35,6 +37,7 @@ public final class RolloutEngine {
 
     private final RolloutRequest spec;
     private final Ascent ascent;
+    private final Startup startup;
     private final Collection<NodeReport> reports;
     private final Instant now;
     private final List<Transition> transitions = new ArrayList<>();
@@ -43,6 +46,7 @@ public final class RolloutEngine {
     private RolloutEngine(RolloutRequest spec, Collection<NodeReport> reports, Instant now) {
         this.spec = spec;
         this.ascent = new Ascent(spec);
+        this.startup = new Startup(spec, reports);
         this.reports = reports;
         this.now = now;
     }
@@ -58,7 +62,7 @@ public final class RolloutEngine {
      */
     public static Decision hold(RolloutState state, RolloutRequest spec, Instant now) {
         RolloutEngine engine = new RolloutEngine(spec, List.of(), now);
-        RolloutState current = new Renumbering(spec).follow(state);
+        RolloutState current = new Renumbering(spec).follow(state, false);
         return engine.decision(
                 current,
                 engine.assignment(current),
@@ -69,14 +73,27 @@ public final class RolloutEngine {
     }
 
     private Decision decide(RolloutState before) {
-        RolloutState state = new Renumbering(spec).follow(followPause(forgetFailure(before)));
+        boolean unfounded =
+                before.isStarting() && startup.lacksFounder(before.move().get());
+        RolloutState state = new Renumbering(spec).follow(followPause(forgetFailure(before)), unfounded);
+        if (spec.neverRan() && state.move().isEmpty() && state.stage() == 0 && target(state) > 0) {
+            state = state.withMove(
+                    Optional.of(Move.of(Direction.START, 0, 0, state.generation(), state.voters(), now)));
+        }
         if (spec.directive() == Directive.ABORT) {
             directiveDone = true;
-            if (state.goesUp()) {
+            if (state.goesUp() || state.isStarting()) {
                 state = rollBack(state, "aborted by annotation");
             }
         }
         int target = target(state);
+        if (state.isStarting() && target > 0) {
+            directiveDone |= spec.directive() == Directive.PROMOTE;
+            return start(state, target);
+        }
+        if (state.isStarting() && state.heading() == 0) {
+            state = state.withMove(Optional.empty());
+        }
         if (target < state.heading()) {
             state = goDown(state, target, "spec.stage is " + target);
         } else if (leadsToVotersOfThePast(state)) {
@@ -189,13 +206,7 @@ public final class RolloutEngine {
         if (promoted || !now.isBefore(until)) {
             Optional<Gate> withheld = withheld(seen);
             if (withheld.isPresent()) {
-                return decision(
-                        seen,
-                        assignment,
-                        Phase.SOAKING,
-                        "stage " + next + " waits: " + withheld.get().evidence(),
-                        answers.with(withheld.get()),
-                        Optional.of(WATCHFUL));
+                return waitFor(withheld.get(), next, seen, answers);
             }
             directiveDone |= promoted;
             return climb(goUp(seen, next));
@@ -205,6 +216,11 @@ public final class RolloutEngine {
                         .map(why -> "; the soak began anew: " + why)
                         .orElse("");
         return decision(seen, assignment, Phase.SOAKING, message, answers, Optional.of(Duration.between(now, until)));
+    }
+
+    private Decision waitFor(Gate gate, int stage, RolloutState state, Answers answers) {
+        String message = "stage " + stage + " waits: " + gate.evidence();
+        return decision(state, assignment(state), Phase.SOAKING, message, answers.with(gate), Optional.of(WATCHFUL));
     }
 
     /** What people read needs no fractions. Rounded up, so that it is not said too early. */
@@ -248,6 +264,55 @@ public final class RolloutEngine {
                 : Optional.empty();
     }
 
+    // ---------------------------------------------------------------- the start of a new cluster
+
+    /** Follows every edit of the stage for as long as the start lasts. */
+    private Decision start(RolloutState before, int target) {
+        Optional<Gate> obstacle = target > before.heading()
+                ? startup.premature(target, before.voters()).or(() -> withheld(before))
+                : Optional.empty();
+        RolloutState state = before;
+        if (target != before.heading() && obstacle.isEmpty()) {
+            transitions.add(progress("StageStarted", "starts at stage " + target, 0, target));
+            state = begin(before, Direction.START, target, Optional.empty(), before.voters());
+        }
+        Answers answers = ask(assignment(state));
+        if (state.heading() == 0) {
+            return waitFor(obstacle.orElseThrow(), target, state, answers);
+        }
+        return verifyStart(state, answers, obstacle.map(answers::with).orElse(answers));
+    }
+
+    /** @param shown the answers, and what keeps the cluster from a stage that was raised during the start */
+    private Decision verifyStart(RolloutState state, Answers answers, Answers shown) {
+        Move move = state.move().get();
+        Assignment assignment = assignment(state);
+        Optional<String> missing = startup.missing(move.to(), move.voters());
+        if (missing.isPresent()) {
+            // The step has not begun: its deadline does not run, and the record does not change with each look.
+            RolloutState waiting = state.withMove(Optional.of(move.atStep(0, move.started())));
+            String message = ascent.describe(move) + ": " + missing.get();
+            return decision(waiting, assignment, Phase.PENDING, message, shown, Optional.empty());
+        }
+        Move judged = (move.stepSince().equals(move.started()) ? move.withStepSince(now) : move)
+                .judged(
+                        since(answers.passing(), move.passingSince()),
+                        since(answers.failing() && startup.isComplete(), move.failingSince()));
+        RolloutState seen = state.withMove(Optional.of(judged));
+        if (answers.passing() && elapsed(judged.passingSince().get(), startup.verify())) {
+            return arrive(seen, judged);
+        }
+        if (state.pausedSince().isPresent() && !answers.passing()) {
+            return held(seen, assignment);
+        }
+        Optional<String> failure = failure(judged, answers);
+        if (failure.isPresent()) {
+            return fail(seen, failure.get(), answers);
+        }
+        String message = describe(move, answers, startup.verify());
+        return decision(seen, assignment, Phase.VERIFYING, message, shown, Optional.of(WATCHFUL));
+    }
+
     // ---------------------------------------------------------------- up
 
     private RolloutState goUp(RolloutState state, int to) {
@@ -264,19 +329,11 @@ public final class RolloutEngine {
     private RolloutState begin(
             RolloutState state, Direction direction, int to, Optional<String> reason, List<String> voters) {
         long generation = state.generation() + 1;
-        Move move = new Move(
-                direction,
-                direction == Direction.UP ? state.stage() : state.heading(),
-                to,
-                0,
-                direction == Direction.UP ? state.generation() : generation,
-                generation,
-                now,
-                now,
-                Optional.empty(),
-                Optional.empty(),
-                reason,
-                voters);
+        boolean up = direction == Direction.UP;
+        int from = up || direction == Direction.START ? state.stage() : state.heading();
+        Move move = Move.of(direction, from, to, generation, voters, now)
+                .withBaseGeneration(up ? state.generation() : generation)
+                .withReason(reason);
         return state.withGeneration(generation).withMove(Optional.of(move));
     }
 
@@ -292,9 +349,7 @@ public final class RolloutEngine {
         RolloutState seen = state.withMove(Optional.of(judged));
         Optional<String> failure = failure(judged, answers);
         if (failure.isPresent()) {
-            return spec.automaticRollback()
-                    ? descend(rollBack(seen, failure.get()))
-                    : decision(seen, assignment, Phase.DEGRADED, failure.get(), answers, Optional.empty());
+            return fail(seen, failure.get(), answers);
         }
         if (passing && elapsed(judged.passingSince().get(), spec.verify())) {
             Optional<Gate> withheld = ascent.isLast(judged) ? Optional.empty() : withheld(seen);
@@ -303,15 +358,24 @@ public final class RolloutEngine {
             }
             answers = answers.with(withheld.get());
         }
-        String what = answers.complaint()
-                .orElse("every gate holds; verifying for " + spec.verify().toSeconds() + " s");
         return decision(
                 seen,
                 assignment,
                 passing ? Phase.VERIFYING : Phase.CANARY,
-                ascent.describe(move) + ": " + what,
+                describe(move, answers, spec.verify()),
                 answers,
                 Optional.of(WATCHFUL));
+    }
+
+    private String describe(Move move, Answers answers, Duration verify) {
+        return ascent.describe(move) + ": "
+                + answers.complaint().orElse("every gate holds; verifying for " + verify.toSeconds() + " s");
+    }
+
+    private Decision fail(RolloutState state, String why, Answers answers) {
+        return spec.automaticRollback()
+                ? descend(rollBack(state, why))
+                : decision(state, assignment(state), Phase.DEGRADED, why, answers, Optional.empty());
     }
 
     /** Why the next step may not be taken though everything else speaks for it; what has been taken stands meanwhile. */
@@ -347,6 +411,10 @@ public final class RolloutEngine {
             transitions.add(progress("StepVerified", ascent.describe(move) + " holds", move.from(), move.to()));
             return climb(ascent.nextStep(state, move, now));
         }
+        return arrive(state, move);
+    }
+
+    private Decision arrive(RolloutState state, Move move) {
         boolean voters = Ascent.changesVoters(move);
         transitions.add(new Transition(
                 Kind.SUCCEEDED,

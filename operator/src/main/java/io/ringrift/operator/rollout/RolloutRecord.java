@@ -104,7 +104,8 @@ public final class RolloutRecord {
             return Optional.empty();
         }
         Direction direction = switch (rollout.direction()) {
-            case "Up" -> Direction.UP;
+            // A start has no steps. Every operator has recorded a step with every other move up.
+            case "Up" -> rollout.step() == null ? Direction.START : Direction.UP;
             case "Down" -> Direction.DOWN;
             default -> Direction.ROLLBACK;
         };
@@ -125,7 +126,7 @@ public final class RolloutRecord {
 
     private static String word(Direction direction) {
         return switch (direction) {
-            case UP -> "Up";
+            case UP, START -> "Up";
             case DOWN -> "Down";
             case ROLLBACK -> "Rollback";
         };

@@ -16,6 +16,8 @@ import java.util.Optional;
  * @param ladder the modes of every stage, by stage, the user's own modes applied
  * @param voters node ids that shall vote in Raft
  * @param raftHasRun whether the disks of those who voted hold a log that matters
+ * @param neverRan the cluster has not worked at any stage yet, so there is nothing for a soak to protect
+ * @param foreignWorkload the pods belong to somebody else, who gives them their agents one at a time
  * @param nodes every member in the order in which it is switched
  * @param absent members that cannot be reached, each with the reason as a clause; they find their configuration when they are back
  * @param epoch the highest leader's epoch ever seen; 0 for none
@@ -35,6 +37,8 @@ public record RolloutRequest(
         List<Modes> ladder,
         List<String> voters,
         boolean raftHasRun,
+        boolean neverRan,
+        boolean foreignWorkload,
         List<String> nodes,
         Map<String, String> absent,
         long epoch,

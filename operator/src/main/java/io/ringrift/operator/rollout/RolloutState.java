@@ -72,6 +72,16 @@ public record RolloutState(
         return move.filter(under -> under.direction() == Direction.UP).isPresent();
     }
 
+    /** Whether a new cluster is on the way to its first stage. */
+    boolean isStarting() {
+        return move.filter(under -> under.direction() == Direction.START).isPresent();
+    }
+
+    /** Whether the agents of a new cluster run a stage above 0 that the gates have not confirmed yet. */
+    public boolean isUnconfirmed() {
+        return isStarting() && heading() > 0;
+    }
+
     RolloutState withFailure(RolloutRequest failed, String why) {
         return with().failedGeneration(OptionalLong.of(failed.generation()))
                 .failedWish(Optional.of(failed.wish()))
@@ -136,6 +146,23 @@ public record RolloutState(
             voters = List.copyOf(voters);
         }
 
+        /** A move in which everybody runs the same generation, at its first step. */
+        static Move of(Direction direction, int from, int to, long generation, List<String> voters, Instant now) {
+            return new Move(
+                    direction,
+                    from,
+                    to,
+                    0,
+                    generation,
+                    generation,
+                    now,
+                    now,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    voters);
+        }
+
         /** The time that it was held does not count; what was seen before it does not either. */
         Move resumedAfter(Duration held) {
             return judged(Optional.empty(), Optional.empty()).withStepSince(stepSince.plus(held));
@@ -161,6 +188,8 @@ public record RolloutState(
     /** Which way a move goes and who asked for it. */
     public enum Direction {
         UP,
+        /** A new cluster goes to its stage in one step. It leads to stage 0 while that step has to wait. */
+        START,
         /** The user lowered the stage. */
         DOWN,
         /** A gate failed, or the user aborted. */

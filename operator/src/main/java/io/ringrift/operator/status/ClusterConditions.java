@@ -178,6 +178,9 @@ final class ClusterConditions {
                                     .map(advice -> " " + advice)
                                     .orElse("")));
         }
+        if (facts.decision().state().isUnconfirmed()) {
+            pending.add(new Reason("Starting", sentence(facts.decision().message())));
+        }
     }
 
     private void putSummary() {

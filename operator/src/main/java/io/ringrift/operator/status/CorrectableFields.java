@@ -32,7 +32,7 @@ public final class CorrectableFields {
         // those of somebody else.
         boolean mayAllGo = spec.workloadRef() == null
                 && seen.readyPods() == 0
-                && !spec.modesAt(stage).raftEnabled();
+                && (!spec.modesAt(stage).raftEnabled() || seen.stateIsEmpty());
         List<String> fields = new ArrayList<>();
         if (status.replicatedState() == null && (neverBegan || mayAllGo)) {
             fields.add("ports");

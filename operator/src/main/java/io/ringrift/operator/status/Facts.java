@@ -68,7 +68,9 @@ public record Facts(
         boolean begins =
                 cluster.knownStatus().stage() == null && decision.state().stage() == 0;
         boolean reached = waiting().isEmpty() || decision.phase() == Phase.STABLE;
-        return begins && !reached ? null : Integer.valueOf(decision.state().stage());
+        return begins && (!reached || decision.state().isUnconfirmed())
+                ? null
+                : Integer.valueOf(decision.state().stage());
     }
 
     Optional<String> leader() {

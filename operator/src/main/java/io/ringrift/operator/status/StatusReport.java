@@ -114,7 +114,8 @@ public final class StatusReport {
             Instant now) {
         RingRiftClusterStatus previous = cluster.knownStatus();
         // Whoever resumes takes a stage that was not recorded for 0.
-        Integer stage = previous.stage() == null && decision.state().stage() == 0
+        boolean fellBack = decision.transitions().stream().anyMatch(over -> over.kind() == Decision.Kind.ROLLED_BACK);
+        Integer stage = previous.stage() == null && decision.state().stage() == 0 && !fellBack
                 ? null
                 : Integer.valueOf(decision.state().stage());
         return previous.with()
@@ -203,7 +204,7 @@ public final class StatusReport {
 
     private static String stage(Integer actual, int target) {
         if (actual == null) {
-            return "->" + target;
+            return (target == 0 ? "->" : "0->") + target;
         }
         return actual == target ? actual.toString() : actual + "->" + target;
     }

@@ -55,9 +55,9 @@ public final class Transitions {
         return transitions;
     }
 
-    /** The first stage only: a walk between stages tells of itself. */
+    /** A first stage 0 only: the roll-out reports every other stage itself. */
     private static Optional<Transition> stage(RingRiftClusterStatus before, RingRiftClusterStatus after) {
-        return before.stage() == null && after.stage() != null
+        return before.stage() == null && Integer.valueOf(0).equals(after.stage())
                 ? Optional.of(new Transition(false, "StageReached", "Every agent runs stage " + after.stage() + "."))
                 : Optional.empty();
     }

@@ -53,7 +53,7 @@ public final class StorageOrigin {
     }
 
     /** Whoever restores a backup makes claims that wait for their content. */
-    private static boolean isEmpty(PersistentVolumeClaimSpec claim) {
+    public static boolean isEmpty(PersistentVolumeClaimSpec claim) {
         return !hasVolume(claim)
                 && claim.getDataSource() == null
                 && claim.getDataSourceRef() == null

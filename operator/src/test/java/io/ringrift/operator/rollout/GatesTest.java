@@ -174,6 +174,8 @@ class GatesTest {
                 LADDER,
                 VOTERS,
                 false,
+                false,
+                false,
                 List.of("c", "b", "a"),
                 Map.of(),
                 5,

@@ -65,6 +65,8 @@ class RolloutEngineProperties {
         private final RandomGenerator random;
         private final Map<Long, String> meaning = new HashMap<>();
         private final SimulatedAgents agents = new SimulatedAgents();
+        private final boolean foreignWorkload;
+        private boolean neverRan;
         private boolean calm;
         private Instant now = Instant.parse("2026-01-01T00:00:00Z");
         private Instant passingFrom = Instant.MAX;
@@ -79,6 +81,9 @@ class RolloutEngineProperties {
 
         World(RandomGenerator random, int operators) {
             this.random = random;
+            this.foreignWorkload = random.nextBoolean();
+            this.neverRan = random.nextBoolean();
+            this.target = neverRan ? random.nextInt(5) : 0;
             this.operators = Stream.generate(Operator::new).limit(operators).toList();
         }
 
@@ -144,6 +149,9 @@ class RolloutEngineProperties {
             check(recorded, decision, operator.decidedAt);
             version += recorded.equals(decision.state()) ? 0 : 1;
             recorded = decision.state();
+            neverRan &= recorded.stage() == 0
+                    && recorded.failure().isEmpty()
+                    && recorded.healthySince().isEmpty();
             if (decision.directiveDone()) {
                 directive = Directive.NONE;
                 version++;
@@ -202,7 +210,8 @@ class RolloutEngineProperties {
             boolean decides = NODES.stream()
                     .flatMap(node -> agents.setting(node).stream())
                     .anyMatch(setting -> setting.modes(SimulatedAgents.LADDER).consensus() == ConsensusMode.RAFT);
-            if (decides) {
+            // A start gives out its stage before there is a group.
+            if (decides && recorded.stage() > 0) {
                 assertThat(agents.group()).as("Raft decides without a group").isNotEmpty();
             }
         }
@@ -218,10 +227,16 @@ class RolloutEngineProperties {
                 assertThat(assignment.generationOf(node)).isLessThanOrEqualTo(after.generation());
             }
             checkClimb(before, after, decidedAt);
+            if (before.isStarting() && after.stage() > 0) {
+                assertThat(decidedAt).isAfterOrEqualTo(passingFrom.plusSeconds(10));
+            }
+            if (after.isStarting() && !before.isStarting()) {
+                assertThat(neverRan).as("a running cluster skips its soak").isTrue();
+            }
             boolean passing = decision.gates().stream().allMatch(gate -> gate.verdict() == Verdict.PASS);
             boolean sameStep = climb(before).map(Move::step).equals(climb(after).map(Move::step))
                     && climb(before).map(Move::to).equals(climb(after).map(Move::to));
-            if (!passing || after.pausedSince().isPresent()) {
+            if (!passing || (after.pausedSince().isPresent() && !after.isStarting())) {
                 passingFrom = Instant.MAX;
             } else if (passingFrom.equals(Instant.MAX) || !sameStep) {
                 passingFrom = decidedAt;
@@ -264,6 +279,8 @@ class RolloutEngineProperties {
                     SimulatedAgents.LADDER,
                     voters,
                     false,
+                    neverRan,
+                    foreignWorkload,
                     NODES,
                     Map.of(),
                     agents.epoch,

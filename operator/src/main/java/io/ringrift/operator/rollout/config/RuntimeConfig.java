@@ -14,8 +14,10 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What agents may be told while they run: the one document that the ConfigMap holds and that is pushed to each agent.
@@ -27,6 +29,14 @@ public record RuntimeConfig(long generation, SortedMap<String, String> keys) {
 
     /** The key under which the generation itself is found. */
     public static final String GENERATION = "RINGRIFT_CONFIG_GENERATION";
+
+    private static final String SWIM_ENABLED = "RINGRIFT_SWIM_ENABLED";
+    private static final String MEMBERSHIP_MODE = "RINGRIFT_MEMBERSHIP_MODE";
+    private static final String RAFT_ENABLED = "RINGRIFT_RAFT_ENABLED";
+    private static final String CONSENSUS_MODE = "RINGRIFT_CONSENSUS_MODE";
+    private static final String RECOVERY_GENERATION = "RINGRIFT_RAFT_RECOVERY_GENERATION";
+    private static final String VOTERS = "RAFT_VOTERS";
+    private static final String STATE_GROUP = "RINGRIFT_RAFT_STATE_GROUP";
 
     public RuntimeConfig {
         keys = Collections.unmodifiableSortedMap(new TreeMap<>(keys));
@@ -40,10 +50,10 @@ public record RuntimeConfig(long generation, SortedMap<String, String> keys) {
      */
     public static SortedMap<String, String> keysAt(ClusterModel model, Modes modes, List<String> voters) {
         var keys = new TreeMap<String, String>();
-        keys.put("RINGRIFT_SWIM_ENABLED", Boolean.toString(modes.swimEnabled()));
-        keys.put("RINGRIFT_MEMBERSHIP_MODE", modes.membership().token());
-        keys.put("RINGRIFT_RAFT_ENABLED", Boolean.toString(modes.raftEnabled()));
-        keys.put("RINGRIFT_CONSENSUS_MODE", modes.consensus().token());
+        keys.put(SWIM_ENABLED, Boolean.toString(modes.swimEnabled()));
+        keys.put(MEMBERSHIP_MODE, modes.membership().token());
+        keys.put(RAFT_ENABLED, Boolean.toString(modes.raftEnabled()));
+        keys.put(CONSENSUS_MODE, modes.consensus().token());
         keys.put("RINGRIFT_PEERS", model.peers());
         keys.put("RINGRIFT_LOG_LEVEL", model.spec().agent().logLevel().name());
         membership(keys, model.spec().membership());
@@ -79,6 +89,52 @@ public record RuntimeConfig(long generation, SortedMap<String, String> keys) {
         return Collections.unmodifiableSortedMap(document);
     }
 
+    /** The modes that it sets; empty if they were damaged by hand. */
+    public Optional<Modes> modes() {
+        return Modes.parse(
+                Boolean.parseBoolean(value(SWIM_ENABLED)),
+                value(MEMBERSHIP_MODE),
+                Boolean.parseBoolean(value(RAFT_ENABLED)),
+                value(CONSENSUS_MODE));
+    }
+
+    /** The voters that it names, sorted. */
+    public List<String> voters() {
+        return Stream.of(value(VOTERS).split(","))
+                .map(String::strip)
+                .filter(voter -> !voter.isEmpty())
+                .sorted()
+                .toList();
+    }
+
+    /** 0 if it names none that can be read. */
+    public long recoveryGeneration() {
+        return number(keys.get(RECOVERY_GENERATION));
+    }
+
+    /** The Raft group that is known to hold replicated state. */
+    public Optional<String> stateGroup() {
+        return Optional.of(value(STATE_GROUP)).filter(group -> !group.isEmpty());
+    }
+
+    /** The reverse of {@link #document}. The generation is 0 if it cannot be read. */
+    static RuntimeConfig read(Map<String, String> document) {
+        var keys = new TreeMap<>(document);
+        return new RuntimeConfig(number(keys.remove(GENERATION)), keys);
+    }
+
+    private String value(String key) {
+        return keys.getOrDefault(key, "").strip();
+    }
+
+    static long number(String text) {
+        try {
+            return text == null ? 0 : Long.parseLong(text.strip());
+        } catch (NumberFormatException e) {
+            return 0;
+        }
+    }
+
     private static void membership(Map<String, String> keys, MembershipSpec spec) {
         keys.put("RINGRIFT_HTTP_POLL_INTERVAL", spec.http().pollInterval());
         keys.put("RINGRIFT_HTTP_SUSPECT_AFTER", spec.http().suspectAfter());
@@ -95,13 +151,13 @@ public record RuntimeConfig(long generation, SortedMap<String, String> keys) {
 
     private static void consensus(Map<String, String> keys, ConsensusSpec spec, List<String> voters) {
         keys.put("RINGRIFT_RAFT_PROFILE", spec.profile().token());
-        keys.put("RINGRIFT_RAFT_RECOVERY_GENERATION", spec.recoveryGeneration().toString());
-        keys.put("RAFT_VOTERS", String.join(",", voters));
+        keys.put(RECOVERY_GENERATION, spec.recoveryGeneration().toString());
+        keys.put(VOTERS, String.join(",", voters));
     }
 
     /** Agents of before pass over these keys. Those without a group's id lose a state without a word; {@code StateMemory} notices. */
     private static void state(Map<String, String> keys, ReplicatedStateStatus state) {
-        putIfSet(keys, "RINGRIFT_RAFT_STATE_GROUP", state.group());
+        putIfSet(keys, STATE_GROUP, state.group());
         LostState lost = state.lost();
         if (lost != null && lost.group() != null) {
             keys.put("RINGRIFT_RAFT_STATE_LOST", lost.group() + "@" + lost.since());

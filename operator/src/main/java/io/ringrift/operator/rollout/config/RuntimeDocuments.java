@@ -4,12 +4,14 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.ringrift.operator.model.ClusterModel;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * The configuration of every agent of a cluster while a stage is walked: what most run, and what a few run already. All pods
@@ -39,22 +41,29 @@ public record RuntimeDocuments(RuntimeConfig base, Set<String> switched, Runtime
 
     /** The highest generation in a ConfigMap; 0 where there is none that can be read: it was damaged by hand. */
     public static long highestGeneration(ConfigMap configMap) {
-        if (configMap.getData() == null) {
-            return 0;
-        }
-        return Stream.of(RuntimeConfig.GENERATION, CANARY + RuntimeConfig.GENERATION)
-                .map(configMap.getData()::get)
-                .mapToLong(RuntimeDocuments::number)
-                .max()
-                .orElse(0);
+        Map<String, String> data = Objects.requireNonNullElse(configMap.getData(), Map.of());
+        return Math.max(
+                RuntimeConfig.number(data.get(RuntimeConfig.GENERATION)),
+                RuntimeConfig.number(data.get(CANARY + RuntimeConfig.GENERATION)));
     }
 
-    private static long number(String text) {
-        try {
-            return text == null ? 0 : Long.parseLong(text.strip());
-        } catch (NumberFormatException e) {
-            return 0;
+    /** The documents in a ConfigMap: the base, and that of the canary if there is one. */
+    public static List<RuntimeConfig> read(ConfigMap configMap) {
+        Map<String, String> base = new HashMap<>();
+        Map<String, String> canary = new HashMap<>();
+        Objects.requireNonNullElse(configMap.getData(), Map.<String, String>of())
+                .forEach((key, value) -> {
+                    if (key.startsWith(CANARY)) {
+                        canary.put(key.substring(CANARY.length()), value);
+                    } else {
+                        base.put(key, value);
+                    }
+                });
+        if (canary.remove("nodes") == null) {
+            return List.of(RuntimeConfig.read(base));
         }
+        base.forEach(canary::putIfAbsent);
+        return List.of(RuntimeConfig.read(base), RuntimeConfig.read(canary));
     }
 
     public ConfigMap configMap(ClusterModel model) {

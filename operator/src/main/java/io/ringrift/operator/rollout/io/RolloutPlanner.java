@@ -1,11 +1,10 @@
 package io.ringrift.operator.rollout.io;
 
-import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.api.Durations;
-import io.ringrift.operator.api.MembershipMode;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutSpec;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.observation.AgentReport;
@@ -34,7 +33,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Puts the question to the roll-out's engine in its own words, and its answer into configuration documents. Pure. */
 public final class RolloutPlanner {
@@ -96,7 +94,7 @@ public final class RolloutPlanner {
                         .orElse(0L));
     }
 
-    private static RolloutRequest request(
+    static RolloutRequest request(
             RingRiftCluster cluster, ClusterModel model, ClusterObservation seen, Optional<HookVerdict> consent) {
         RolloutSpec rollout = model.spec().rollout();
         return new RolloutRequest(
@@ -108,6 +106,8 @@ public final class RolloutPlanner {
                 // Named in another order they are the same.
                 model.voters().stream().sorted().toList(),
                 raftHasRun(cluster, model),
+                neverRan(cluster.knownStatus(), seen),
+                model.spec().workloadRef() != null,
                 highestOrdinalFirst(model.members()),
                 seen.absent(),
                 highestEpoch(cluster, seen),
@@ -118,6 +118,14 @@ public final class RolloutPlanner {
                 rollout.automaticRollback(),
                 RolloutAnnotation.of(cluster),
                 consent);
+    }
+
+    /** Nothing was handed out yet, or only stage 0 and too few agents ever came to elect a leader. */
+    private static boolean neverRan(RingRiftClusterStatus status, ClusterObservation seen) {
+        return status.rollout() == null
+                || status.stage() == null
+                        && status.rollout().healthySince() == null
+                        && 2 * seen.reports().size() <= seen.members().size();
     }
 
     /** Who raises the recovery generation has a group founded from whatever is left, or from nothing. */
@@ -157,15 +165,8 @@ public final class RolloutPlanner {
     }
 
     /** Empty where the agent has words for them that this operator does not know. */
-    private static Optional<Modes> modes(AgentModes modes) {
-        Optional<MembershipMode> membership = Stream.of(MembershipMode.values())
-                .filter(mode -> mode.token().equals(modes.membership()))
-                .findFirst();
-        Optional<ConsensusMode> consensus = Stream.of(ConsensusMode.values())
-                .filter(mode -> mode.token().equals(modes.consensus()))
-                .findFirst();
-        return membership.flatMap(
-                by -> consensus.map(from -> new Modes(modes.swimEnabled(), by, modes.raftEnabled(), from)));
+    static Optional<Modes> modes(AgentModes modes) {
+        return Modes.parse(modes.swimEnabled(), modes.membership(), modes.raftEnabled(), modes.consensus());
     }
 
     private static NodeReport.Raft raft(AgentReport.RaftPeer peer) {

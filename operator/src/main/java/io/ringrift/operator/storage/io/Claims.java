@@ -1,18 +1,25 @@
 package io.ringrift.operator.storage.io;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimList;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.Listable;
+import io.ringrift.operator.kube.Pages;
 import io.ringrift.operator.kube.Refusals;
 import io.ringrift.operator.logging.LoggerNames;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.model.Ownership;
+import io.ringrift.operator.storage.StorageOrigin;
 import java.net.HttpURLConnection;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Volume claims of others under the names of a cluster's own: Kubernetes gives a pod whatever claim has the right name. */
@@ -38,16 +45,29 @@ public final class Claims {
         if (!grows || names.isEmpty()) {
             return List.of();
         }
-        return list(model.namespace()).stream()
-                .filter(claim -> names.contains(claim.getMetadata().getName()))
-                .flatMap(claim ->
-                        Ownership.strangerOfClaim(model, claim).map(whose -> Obstacle.taken(claim, whose)).stream())
-                .toList();
+        List<Obstacle> taken = new ArrayList<>();
+        forEach(client.persistentVolumeClaims().inNamespace(model.namespace()), claim -> {
+            if (names.contains(claim.getMetadata().getName())) {
+                Ownership.strangerOfClaim(model, claim).ifPresent(whose -> taken.add(Obstacle.taken(claim, whose)));
+            }
+        });
+        return taken;
     }
 
-    private List<PersistentVolumeClaim> list(String namespace) {
+    /** Whether a member's claim has a volume, or waits for one that is being restored. */
+    public boolean holdData(ClusterModel model) {
+        Set<String> withData = new HashSet<>();
+        forEach(client.persistentVolumeClaims().inNamespace(model.namespace()).withLabels(model.selector()), claim -> {
+            if (!StorageOrigin.isEmpty(claim.getSpec())) {
+                withData.add(claim.getMetadata().getName());
+            }
+        });
+        return model.members().stream().map(ClusterModel::claim).anyMatch(withData::contains);
+    }
+
+    private static void forEach(Listable<PersistentVolumeClaimList> claims, Consumer<PersistentVolumeClaim> reader) {
         try {
-            return client.persistentVolumeClaims().inNamespace(namespace).list().getItems();
+            Pages.forEach(claims, reader);
         } catch (KubernetesClientException e) {
             if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
                 throw e;
@@ -56,7 +76,6 @@ public final class Claims {
                     System.Logger.Level.INFO,
                     "Whether others have claims under the names of new pods is not known: {0}",
                     Refusals.words(e));
-            return List.of();
         }
     }
 }
