@@ -41,6 +41,8 @@ hooks:
   # Hosts that spec.rollout.hooks of a RingRiftCluster may name, such as [ci.example.com]. Empty: none. The operator calls them from its own place in the
   # network, so list only what everybody may call who may write RingRiftClusters.
   hosts: []
+  # CA certificates in PEM that https hooks may chain to, in addition to the public CAs: --set-file hooks.ca=ca.crt
+  ca: ""
 
 crds:
   # The type RingRiftCluster: upgraded with the chart, left in place by `helm uninstall`. It is one for the whole cluster:

@@ -130,6 +130,7 @@ annotations:
       (list "RINGRIFT_CLUSTER_DOMAIN" .Values.clusterDomain)
       (list "RINGRIFT_POD_MONITOR_LABELS" (join "," $labels))
       (list "RINGRIFT_HOOK_HOSTS" (join "," (default (dict) .Values.hooks).hosts))
+      (list "RINGRIFT_HOOK_CA" (default (dict) .Values.hooks).ca)
       (list "RINGRIFT_LEASE_NAME" (include "ringrift.lease" .))
       (list "RINGRIFT_PAGE" (default (dict) .Values.page).access)
       (list "QUARKUS_OPERATOR_SDK_CONTROLLERS_RINGRIFTCLUSTER_NAMESPACES" (join "," .Values.watch.namespaces))

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.ringrift.operator.testing.FreePorts;
 import io.ringrift.operator.testing.KubeApi;
+import io.ringrift.operator.testing.TlsHook;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -95,6 +96,32 @@ class PackagedOperatorIT {
                     .as("SIGTERM ends an operator that leads, log in " + standby.log)
                     .isTrue();
             assertThat(holder(home)).as("and the next need not wait").isEmpty();
+        }
+    }
+
+    /** The image's flags switch Java's default trust store off. */
+    @Test
+    void httpsHooksAreCalledWithAPrivateCa() {
+        String home = api.newNamespace();
+        api.grantChartRights(home, List.of());
+        try (var hook = new TlsHook("localhost")) {
+            Map<String, String> environment = environment(home);
+            environment.put("RINGRIFT_HOOK_HOSTS", "localhost");
+            environment.put("RINGRIFT_HOOK_CA", hook.ca());
+            try (var operator = new PackagedOperator("hooks", FreePorts.take(), environment);
+                    var cluster = new TestCluster(client, api.newNamespace(), "gated")) {
+                awaitReady(operator);
+                cluster.create("{stage: 3, replicas: 3, rollout: {hooks: {gate: '%s', events: '%s'}}}"
+                        .formatted(hook.url("/gate"), hook.url("/events")));
+                cluster.awaitStatus(
+                        "the gate agrees",
+                        status -> status.rollout() != null && status.rollout().to() == 3);
+                await("an Event").atMost(START).until(() -> hook.paths().contains("/events"));
+                assertThat(hook.paths()).contains("/gate");
+                await("the page lists it as kubectl does")
+                        .atMost(START)
+                        .until(() -> operator.body("/status").contains("\"stage\":\"0->3\""));
+            }
         }
     }
 

@@ -12,6 +12,7 @@ import io.ringrift.operator.testing.KubeApi;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.Set;
 
 /** The operator in this JVM: the reconciler as it is shipped, in front of a real API server. */
@@ -34,7 +35,7 @@ final class RunningOperator implements AutoCloseable {
                 client,
                 agents,
                 new ClusterMetrics(agents::figures),
-                new Hooks(vertx, Set.of("localhost"), clock),
+                new Hooks(vertx, Set.of("localhost"), Optional.empty(), clock),
                 agentImage,
                 () -> Platform.PLAIN,
                 new FormerClusters(client, namespaces[0], "former-clusters", clock),

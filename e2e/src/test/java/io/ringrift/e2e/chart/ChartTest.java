@@ -360,13 +360,14 @@ class ChartTest {
     void tellsTheOperatorWhatPodsOfClustersNeedHere() {
         var rendered = Rendered.of("""
                 clusterDomain: k8s.example.com
-                hooks: {hosts: [ci.example.com, chat.example.com]}
+                hooks: {hosts: [ci.example.com, chat.example.com], ca: "-----BEGIN CERTIFICATE-----\\nMIIB\\n"}
                 agent: {imagePullPolicy: Always, imagePullSecrets: [{name: pull}, {name: mirror}]}
                 metrics: {podMonitors: {labels: {release: prometheus, team: a}}}
                 page: {access: none}
                 """);
         assertThat(rendered.env("RINGRIFT_CLUSTER_DOMAIN")).isEqualTo("k8s.example.com");
         assertThat(rendered.env("RINGRIFT_HOOK_HOSTS")).isEqualTo("ci.example.com,chat.example.com");
+        assertThat(rendered.env("RINGRIFT_HOOK_CA")).isEqualTo("-----BEGIN CERTIFICATE-----\nMIIB\n");
         assertThat(rendered.env("RINGRIFT_AGENT_IMAGE_PULL_POLICY")).isEqualTo("Always");
         assertThat(rendered.env("RINGRIFT_AGENT_IMAGE_PULL_SECRETS")).isEqualTo("pull,mirror");
         assertThat(rendered.env("RINGRIFT_POD_MONITOR_LABELS")).isEqualTo("release=prometheus,team=a");

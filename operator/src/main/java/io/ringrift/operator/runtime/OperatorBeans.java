@@ -62,7 +62,7 @@ final class OperatorBeans {
         Set<String> hosts = config.hookHosts().orElse(List.of()).stream()
                 .map(host -> host.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toUnmodifiableSet());
-        return new Hooks(vertx, hosts, Clock.systemUTC());
+        return new Hooks(vertx, hosts, config.hookCa(), Clock.systemUTC());
     }
 
     @Produces

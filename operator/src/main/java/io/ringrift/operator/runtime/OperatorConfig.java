@@ -28,6 +28,9 @@ public interface OperatorConfig {
     /** Hosts that {@code spec.rollout.hooks} may name; unset: none. */
     Optional<List<String>> hookHosts();
 
+    /** CA certificates in PEM that https hooks may chain to, beside the public CAs. */
+    Optional<String> hookCa();
+
     /** The Lease by which several operators agree on the one that works; unset: this one works alone. */
     Optional<String> leaseName();
 

@@ -8,11 +8,15 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.TrustOptions;
 import java.net.URI;
+import java.security.cert.CertificateException;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * One request to a URL that a resource names. Whoever may write resources must not reach through the operator what he cannot reach himself: only hosts that the
@@ -25,11 +29,14 @@ final class HookCalls {
 
     private final HttpClient http;
     private final Set<String> hosts;
+    private final HookTrust trust;
 
     /** @param hosts that may be called, in lower case */
-    HookCalls(Vertx vertx, Set<String> hosts) {
+    HookCalls(Vertx vertx, Set<String> hosts, HookTrust trust) {
+        this.trust = trust;
         this.hosts = Set.copyOf(hosts);
         this.http = vertx.createHttpClient(new HttpClientOptions()
+                .setTrustOptions(TrustOptions.wrap(trust.managers()))
                 .setKeepAlive(false)
                 .setConnectTimeout(TIMEOUT_MILLIS)
                 .setSslHandshakeTimeout(TIMEOUT_MILLIS)
@@ -71,8 +78,19 @@ final class HookCalls {
                         .onComplete(head -> request.reset()))
                 .timeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .map(code -> code / 100 == 2 ? Optional.<String>empty() : Optional.of(host + " answered " + code))
-                .otherwise(failure -> Optional.of(
-                        host + " did not answer (" + failure.getClass().getSimpleName() + ")"));
+                .otherwise(failure -> Optional.of(explain(host, failure)));
+    }
+
+    private String explain(String host, Throwable failure) {
+        boolean untrusted = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(CertificateException.class::isInstance);
+        if (!untrusted) {
+            return host + " did not answer (" + failure.getClass().getSimpleName() + ")";
+        }
+        return "the certificate of " + host + " is not trusted: "
+                + trust.problem()
+                        .orElse(
+                                "it must be valid, name that host, and chain to a public CA or to the chart's hooks.ca");
     }
 
     private static Optional<String> host(String url) {

@@ -29,15 +29,18 @@ public final class Hooks {
     /** What a gate was asked, when, and what it said; {@link HookVerdict#UNASKED} while it has not answered. */
     private record Asked(String url, String question, Instant at, HookVerdict consent) {}
 
-    /** @param hosts that may be called, in lower case */
-    public Hooks(Vertx vertx, Set<String> hosts, InstantSource clock) {
+    /**
+     * @param hosts that may be called, in lower case
+     * @param privateCas certificates in PEM that are trusted beside the public CAs
+     */
+    public Hooks(Vertx vertx, Set<String> hosts, Optional<String> privateCas, InstantSource clock) {
         this.calls = new Supplier<>() {
             private HookCalls made;
 
             // Most operators never call anybody.
             @Override
             public synchronized HookCalls get() {
-                made = made == null ? new HookCalls(vertx, hosts) : made;
+                made = made == null ? new HookCalls(vertx, hosts, HookTrust.load(privateCas)) : made;
                 return made;
             }
         };

@@ -9,6 +9,7 @@ import io.ringrift.operator.api.HooksSpec;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.rollout.HookVerdict;
+import io.ringrift.operator.testing.TlsHook;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonObject;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +50,7 @@ class HooksTest {
             .toCompletableFuture()
             .join();
     private Instant now = Instant.parse("2026-01-01T12:00:00Z");
-    private final Hooks hooks = new Hooks(vertx, Set.of("localhost"), () -> now);
+    private Hooks hooks = new Hooks(vertx, Set.of("localhost"), Optional.empty(), () -> now);
 
     @AfterEach
     void close() {
@@ -64,6 +66,46 @@ class HooksTest {
         return await().until(
                         () -> hooks.consent(DEMO, gate).orElseThrow(),
                         hookVerdict -> hookVerdict.question().equals(question));
+    }
+
+    @Test
+    void anHttpsHookNeedsACertificateOfItsNameFromATrustedCa() {
+        try (var good = new TlsHook("localhost");
+                var misnamed = new TlsHook("ci.example.com");
+                var stranger = new TlsHook("localhost")) {
+            String bundle = "# the first\n" + misnamed.ca() + "\n# the second\n" + good.ca();
+            hooks = new Hooks(vertx, Set.of("localhost"), Optional.of(bundle), () -> now);
+
+            assertThat(objection(good)).isEmpty();
+            for (TlsHook refused : List.of(misnamed, stranger)) {
+                assertThat(objection(refused).orElseThrow())
+                        .contains("the certificate of localhost is not trusted", "hooks.ca");
+                assertThat(refused.paths()).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void aPrivateCaThatCannotBeReadIsNamedAndBreaksNothingElse() {
+        try (var hook = new TlsHook("localhost")) {
+            hooks = new Hooks(vertx, Set.of("localhost"), Optional.of("/etc/ssl/ca.crt"), () -> now);
+            assertThat(objection(hook).orElseThrow()).contains("hooks.ca", "not a list of certificates in PEM");
+            assertThat(answer(gate("/plain"), "1").objection()).isEmpty();
+        }
+    }
+
+    @Test
+    void thePublicCasAreTrustedBesideAPrivateOne() {
+        try (var hook = new TlsHook("localhost")) {
+            var trust = (X509TrustManager)
+                    HookTrust.load(Optional.of(hook.ca())).managers().getTrustManagers()[0];
+            assertThat(trust.getAcceptedIssuers())
+                    .anyMatch(ca -> ca.getSubjectX500Principal().getName().contains("ISRG Root X1"));
+        }
+    }
+
+    private Optional<String> objection(TlsHook hook) {
+        return answer(new HooksSpec(hook.url("/gate"), null), "1").objection();
     }
 
     @Test
