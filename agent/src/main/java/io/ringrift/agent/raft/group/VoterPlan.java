@@ -46,7 +46,9 @@ public final class VoterPlan {
         }
         if (disk.incarnation() > incarnation) {
             return new Step.Wait(
-                    "This node's disk holds a group of recovery generation %d, and the configuration asks for %d: a recovery generation is never lowered."
+                    ("This node's disk holds a group of recovery generation %1$d, and the configuration asks for %2$d: a"
+                                    + " recovery generation is never lowered. Set spec.consensus.recoveryGeneration, or"
+                                    + " without the operator RINGRIFT_RAFT_RECOVERY_GENERATION, to %1$d.")
                             .formatted(disk.incarnation() - 1, incarnation - 1));
         }
         Optional<VoterStatus> known = heard.values().stream()

@@ -39,6 +39,12 @@ class RecoveryTest {
     }
 
     @Test
+    void aDiskOfAHigherRecoveryGenerationNamesTheValueToSet() {
+        assertThat(why(next(new PeerDisk(A, 4, List.of(A, B, C)))))
+                .contains("spec.consensus.recoveryGeneration", "RINGRIFT_RAFT_RECOVERY_GENERATION, to 3.");
+    }
+
+    @Test
     void theNewestLogIsThatOfTheHighestTerm() {
         stopped(B, OLD);
         stopped(C, LogEnd.NONE);
