@@ -26,8 +26,8 @@ final class RunningOperator implements AutoCloseable {
     private final Operator operator;
 
     private RunningOperator(
-            KubeApi api, String agentImage, Duration period, InstantSource clock, String... namespaces) {
-        this.client = api.newClient();
+            KubernetesClient client, String agentImage, Duration period, InstantSource clock, String... namespaces) {
+        this.client = client;
         this.operator = new Operator(
                 configuration -> configuration.withKubernetesClient(client).checkingCRDAndValidateLocalModel(false));
         var agents = new AgentSync(vertx, period);
@@ -45,20 +45,26 @@ final class RunningOperator implements AutoCloseable {
     }
 
     static RunningOperator in(KubeApi api, String... namespaces) {
-        return new RunningOperator(api, AGENT_IMAGE, OFTEN, InstantSource.system(), namespaces);
+        return new RunningOperator(api.newClient(), AGENT_IMAGE, OFTEN, InstantSource.system(), namespaces);
+    }
+
+    /** One that has only what {@link KubeApi#grantChartRights} has granted. */
+    static RunningOperator withChartRights(KubeApi api, String... namespaces) {
+        return new RunningOperator(api.newOperatorClient(), AGENT_IMAGE, OFTEN, InstantSource.system(), namespaces);
     }
 
     /** One that looks at its agents so rarely that what it knows it was told. */
     static RunningOperator thatRarelyLooks(KubeApi api, String... namespaces) {
-        return new RunningOperator(api, AGENT_IMAGE, Duration.ofMinutes(10), InstantSource.system(), namespaces);
+        return new RunningOperator(
+                api.newClient(), AGENT_IMAGE, Duration.ofMinutes(10), InstantSource.system(), namespaces);
     }
 
     static RunningOperator withAgent(String image, KubeApi api, String... namespaces) {
-        return new RunningOperator(api, image, OFTEN, InstantSource.system(), namespaces);
+        return new RunningOperator(api.newClient(), image, OFTEN, InstantSource.system(), namespaces);
     }
 
     static RunningOperator withClock(InstantSource clock, KubeApi api, String... namespaces) {
-        return new RunningOperator(api, AGENT_IMAGE, OFTEN, clock, namespaces);
+        return new RunningOperator(api.newClient(), AGENT_IMAGE, OFTEN, clock, namespaces);
     }
 
     @Override

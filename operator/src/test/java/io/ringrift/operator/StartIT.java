@@ -191,7 +191,8 @@ class StartIT {
                         .endSpec()
                         .build())
                 .create();
-        try (var cluster = new TestCluster(client, namespace, "disks").create("{stage: 4, replicas: 3, storage: {size: 1Gi}}")) {
+        try (var cluster =
+                new TestCluster(client, namespace, "disks").create("{stage: 4, replicas: 3, storage: {size: 1Gi}}")) {
             cluster.awaitCondition("Ready", "False");
             assertThat(cluster.nodes.mounted()).containsEntry("RINGRIFT_CONSENSUS_MODE", "raft");
             assertThat(cluster.status().lastGoodStage()).isEqualTo(4);

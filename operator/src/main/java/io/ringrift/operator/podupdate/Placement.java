@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -16,8 +17,13 @@ import java.util.stream.Collectors;
  *
  * @param nodes by voter; who is not scheduled is not in it
  * @param zones by voter; whose zone is not known is not in it
+ * @param zonesHidden some voters may have a zone that the operator cannot read
  */
-public record Placement(Map<String, String> nodes, Map<String, String> zones) {
+public record Placement(Map<String, String> nodes, Map<String, String> zones, boolean zonesHidden) {
+    public Placement(Map<String, String> nodes, Map<String, String> zones) {
+        this(nodes, zones, false);
+    }
+
     public Placement {
         nodes = Map.copyOf(nodes);
         zones = Map.copyOf(zones);
@@ -44,14 +50,30 @@ public record Placement(Map<String, String> nodes, Map<String, String> zones) {
         return new Placement(nodes, zones);
     }
 
+    /** The nodes of voters whose zone is not known. A single voter shares nothing, so its zone does not matter. */
+    public Set<String> nodesWithoutZone() {
+        return nodes.entrySet().stream()
+                .filter(voter -> nodes.size() > 1 && !zones.containsKey(voter.getKey()))
+                .map(Map.Entry::getValue)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** @param byNode the zones of the nodes that have one; empty if nodes cannot be read */
+    public Placement withZonesOfNodes(Optional<Map<String, String>> byNode) {
+        Map<String, String> all = new HashMap<>(zones);
+        nodes.forEach(
+                (voter, node) -> byNode.map(known -> known.get(node)).ifPresent(zone -> all.putIfAbsent(voter, zone)));
+        return new Placement(nodes, all, byNode.isEmpty());
+    }
+
     /**
      * How well the voters are spread.
      *
-     * @param apart false: one node, or one of several zones, takes more voters with it than there should be
+     * @param apart false: one node, or one of several zones, takes more voters with it than there should be; null: not known
      * @param reason in one word
      * @param words a sentence
      */
-    public record Spread(boolean apart, String reason, String words) {}
+    public record Spread(Boolean apart, String reason, String words) {}
 
     /**
      * A zone that several share counts where the others are no majority without it: five voters in three zones are as well spread as can be. Where all run in
@@ -64,6 +86,13 @@ public record Placement(Map<String, String> nodes, Map<String, String> zones) {
         }
         Map<String, List<String>> byZone = together(zones);
         String apart = "No two of Raft's voters share a node.";
+        if (zonesHidden) {
+            return new Spread(
+                    null,
+                    "ZonesUnknown",
+                    apart + " Their zones are not known: their pods have no label " + PodObservation.ZONE
+                            + ", and the operator cannot list nodes. Give its service account that permission.");
+        }
         if (byZone.isEmpty()) {
             return new Spread(true, "NodesOfTheirOwn", apart);
         }

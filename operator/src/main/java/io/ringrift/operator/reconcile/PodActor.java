@@ -77,6 +77,7 @@ final class PodActor {
         RollActor.Result rolled = rolls.step(observed, plan, news, context);
         WorkGuard.Protection protection = work.protect(model, plan.assignment().decidingStage(), pods);
         Optional<String> stuck = observed.foreign()
+                .filter(workload -> !plan.decision().isPaused())
                 .flatMap(workload -> injector.evictStuck(observed.cluster(), workload, pods.stream(), news));
         return new Result(unpatched.or(protection::obstacle), patches.recheck().or(protection::recheck), rolled, stuck);
     }

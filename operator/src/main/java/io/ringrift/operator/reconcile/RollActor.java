@@ -53,7 +53,7 @@ final class RollActor {
         ClusterModel model = observed.model();
         Optional<Placement> placement = plan.electorate()
                 .filter(electorate -> !electorate.everybody())
-                .map(electorate -> Placement.of(electorate.electors(), observed.seen()));
+                .map(electorate -> voterMoves.locate(electorate.electors(), observed.seen()));
         Optional<MisplacedVoter> misplaced = placement
                 .filter(any -> model.spec().workloadRef() == null)
                 .flatMap(crowded ->

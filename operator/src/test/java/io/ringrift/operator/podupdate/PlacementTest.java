@@ -11,6 +11,21 @@ class PlacementTest {
     private static final Map<String, String> APART = Map.of("demo-0", "n1", "demo-1", "n2", "demo-2", "n3");
 
     @Test
+    void zonesComeFromTheNodesOrAreSaidToBeUnknown() {
+        var placement = new Placement(Map.of("demo-0", "n1", "demo-1", "n2", "demo-2", "n3"), Map.of("demo-0", "a"));
+        assertThat(placement.nodesWithoutZone()).containsExactlyInAnyOrder("n2", "n3");
+
+        var read = placement.withZonesOfNodes(Optional.of(Map.of("n2", "a", "n3", "b")));
+        assertThat(read.spread().reason()).isEqualTo("ZoneShared");
+        assertThat(placement.withZonesOfNodes(Optional.of(Map.of())).spread().apart())
+                .as("nodes without zones")
+                .isTrue();
+        Placement.Spread hidden = placement.withZonesOfNodes(Optional.empty()).spread();
+        assertThat(hidden.apart()).isNull();
+        assertThat(hidden.words()).contains("cannot list nodes");
+    }
+
+    @Test
     void saysWhoSharesANode() {
         var placement = new Placement(Map.of("demo-0", "n1", "demo-1", "n2", "demo-2", "n1"), Map.of());
         assertThat(placement.spread())

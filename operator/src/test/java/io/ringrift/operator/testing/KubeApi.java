@@ -121,6 +121,11 @@ public final class KubeApi implements AutoCloseable {
         return newClient(ADMIN_TOKEN);
     }
 
+    /** A client with only what {@link #grantChartRights} has granted; the caller closes it. */
+    public KubernetesClient newOperatorClient() {
+        return newClient(OPERATOR_TOKEN);
+    }
+
     /** Runs helm or kubectl as a user who may do everything; returns what it printed, errors included. */
     public Said run(String program, String... arguments) {
         List<String> command =

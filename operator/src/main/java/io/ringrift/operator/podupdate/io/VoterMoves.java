@@ -1,19 +1,17 @@
 package io.ringrift.operator.podupdate.io;
 
-import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.ringrift.operator.kube.Refusals;
-import io.ringrift.operator.logging.LoggerNames;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.podupdate.MisplacedVoter;
 import io.ringrift.operator.podupdate.Placement;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,19 +25,11 @@ import java.util.Set;
  * pod's volume, only the scheduler knows: so what came out no better is not tried again for an hour. May be called from any thread.
  */
 public final class VoterMoves {
-    private static final System.Logger LOG = System.getLogger(LoggerNames.VOTER_MOVES);
-
-    /** Nodes are read where voters share one, and not for each cluster by itself. */
-    private static final Duration LOOK_AGAIN = Duration.ofSeconds(30);
-
-    private static final Duration WITHOUT_THE_RIGHT = Duration.ofMinutes(10);
     private static final Duration TRY_AGAIN = Duration.ofHours(1);
     private static final int MOST_REMEMBERED = 1_000;
 
-    private final KubernetesClient client;
+    private final NodeDirectory nodes;
     private final InstantSource clock;
-    private List<Node> nodes = List.of();
-    private Instant nodesUntil = Instant.MIN;
     private final Map<String, Tried> tried = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
 
@@ -54,8 +44,15 @@ public final class VoterMoves {
 
     /** @param client with the right to list nodes; without it nobody is moved */
     public VoterMoves(KubernetesClient client, InstantSource clock) {
-        this.client = client;
+        this.nodes = new NodeDirectory(client, clock);
         this.clock = clock;
+    }
+
+    /** Where those voters run. Before Kubernetes 1.35 a pod does not carry its zone, so its node is asked. */
+    public Placement locate(Collection<String> voters, ClusterObservation seen) {
+        Placement placement = Placement.of(voters, seen);
+        Set<String> unlabelled = placement.nodesWithoutZone();
+        return unlabelled.isEmpty() ? placement : placement.withZonesOfNodes(nodes.zonesOf(unlabelled));
     }
 
     /** The voter to move now, if one is. */
@@ -63,11 +60,10 @@ public final class VoterMoves {
         if (!placement.isCrowded()) {
             return Optional.empty();
         }
-        List<Placement.Room> rooms = nodes().stream()
+        List<Placement.Room> rooms = nodes.schedulable().stream()
                 .filter(node -> takes(node, model))
                 .map(node -> new Placement.Room(
-                        node.getMetadata().getName(),
-                        Optional.ofNullable(labels(node).get(PodObservation.ZONE))))
+                        node.name(), Optional.ofNullable(node.labels().get(PodObservation.ZONE))))
                 .toList();
         return placement.misplaced(rooms, leader).filter(found -> isNew(model, placement));
     }
@@ -90,39 +86,13 @@ public final class VoterMoves {
         return clock.instant().isAfter(before.since().plus(TRY_AGAIN));
     }
 
-    private synchronized List<Node> nodes() {
-        Instant now = clock.instant();
-        if (now.isBefore(nodesUntil)) {
-            return nodes;
-        }
-        try {
-            nodes = client.nodes().list().getItems();
-            // The images that a node holds are most of what there is to say of it.
-            nodes.forEach(node -> node.getStatus().setImages(List.of()));
-            nodesUntil = now.plus(LOOK_AGAIN);
-        } catch (KubernetesClientException e) {
-            LOG.log(
-                    System.Logger.Level.INFO,
-                    "Voters that share a node stay where they are, because nodes cannot be listed: {0}",
-                    Refusals.words(e));
-            nodes = List.of();
-            nodesUntil = now.plus(WITHOUT_THE_RIGHT);
-        }
-        return nodes;
-    }
-
-    private static boolean takes(Node node, ClusterModel model) {
+    private static boolean takes(NodeDirectory.Schedulable node, ClusterModel model) {
         var template = model.spec().template();
         var pod = template == null ? null : template.getSpec();
         List<Toleration> tolerations = pod == null ? List.of() : pod.getTolerations();
         Map<String, String> selector = pod == null || pod.getNodeSelector() == null ? Map.of() : pod.getNodeSelector();
-        boolean ready = node.getStatus().getConditions().stream()
-                .anyMatch(condition -> "Ready".equals(condition.getType()) && "True".equals(condition.getStatus()));
-        return ready
-                && !Boolean.TRUE.equals(node.getSpec().getUnschedulable())
-                && labels(node).entrySet().containsAll(selector.entrySet())
-                && node.getSpec().getTaints().stream()
-                        .filter(taint -> !"PreferNoSchedule".equals(taint.getEffect()))
+        return node.labels().entrySet().containsAll(selector.entrySet())
+                && node.taints().stream()
                         .allMatch(taint -> tolerations.stream().anyMatch(toleration -> tolerates(toleration, taint)));
     }
 
@@ -139,9 +109,5 @@ public final class VoterMoves {
                 || toleration.getEffect().isEmpty()
                 || toleration.getEffect().equals(taint.getEffect());
         return key && value && effect;
-    }
-
-    private static Map<String, String> labels(Node node) {
-        return Objects.requireNonNullElse(node.getMetadata().getLabels(), Map.of());
     }
 }
