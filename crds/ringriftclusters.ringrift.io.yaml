@@ -624,8 +624,8 @@ spec:
                 description: "The desired stage. 0: HTTP polling and Bully. 1: SWIM\
                   \ with HTTP polling as fallback. 2: SWIM. 3: SWIM, and Raft with\
                   \ Bully as fallback. 4: SWIM and Raft. Keys, work and locks need\
-                  \ 3 or 4. The operator raises the stage one at a time, and lowers\
-                  \ it at once."
+                  \ 3 or 4. A new cluster starts at this stage. Later the operator\
+                  \ raises it one at a time, and lowers it at once."
                 maximum: 4.0
                 minimum: 0.0
                 type: "integer"

@@ -132,7 +132,7 @@ func (a *app) direct(ctx context.Context, server *kube.Server, r *cluster.Resour
 }
 
 func (a *app) pause() *cobra.Command {
-	return a.clusterCommand("pause", "Holds every way up until resume; a way down is never held", "",
+	return a.clusterCommand("pause", "Holds a higher stage and all pod replacement until resume; never a lower stage", "",
 		func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
 			if show.IsPaused(r) {
 				a.say("%s is held already.", r.Name)

@@ -330,6 +330,8 @@ func clocks(r *cluster.Resource, now time.Time) []string {
 	}
 	var clocks []string
 	switch {
+	case rollout.Direction == "Up" && (r.Status.Phase == "Pending" || r.Status.Phase == "Soaking"):
+		// A new cluster waits for its pods without a deadline.
 	case rollout.Direction == "" && rollout.HealthySince != nil:
 		clocks = append(clocks, bar("healthy", now.Sub(rollout.HealthySince.Time), cluster.Time(r.Spec.Rollout.Soak)))
 	case rollout.Direction == "Up" && rollout.PassingSince != nil:
