@@ -53,13 +53,6 @@ def client(environment: dict[str, str]) -> Iterator[ringrift.Client]:
 
 
 @pytest.fixture
-def current_agent(cluster: Cluster) -> None:
-    """Skips a test of newer features if RINGRIFT_AGENT_JAR names an agent without them."""
-    if not any(path.startswith("/work-types/") for path in cluster.agents[0].get("/openapi.json")["paths"]):
-        pytest.skip("this agent knows no interruptions, cordons and types")
-
-
-@pytest.fixture
 def work_type(request: pytest.FixtureRequest) -> str:
     """A type of the test's own, so that no test does the work that another has left."""
     return f"{request.node.originalname[5:40]}-{uuid.uuid4().hex[:6]}"

@@ -111,10 +111,9 @@ def test_all_keys_are_listed(client: ringrift.Client, command: Command) -> None:
         client.kv.delete(f"listed/{number}")
 
 
-@pytest.mark.usefixtures("current_agent")
 def test_failed_work_runs_again_with_its_dependants(client: ringrift.Client, command: Command, work_type: str) -> None:
     repaired = False
-    client.worker(work_type)(lambda work: 1 / repaired)
+    client.worker(work_type)(lambda work: [1 / repaired, *(client.work.get(it).result for it in work.inputs)])
 
     first = client.work.submit(work_type, max_attempts=1)
     second = client.work.submit(work_type, depends_on=first)
@@ -123,14 +122,12 @@ def test_failed_work_runs_again_with_its_dependants(client: ringrift.Client, com
         repaired = True
 
         assert command("work", "retry", first.work_id).split() == [first.work_id, second.work_id]
-        assert client.work.wait(second.work_id, 60).inputs == [first.work_id]
-        assert client.work.get(second.work_id).result == 1
+        assert client.work.wait(second.work_id, 60).result == [1, [1]]
     with pytest.raises(ringrift.WrongState):
         client.work.retry(first.work_id)
     assert "There is no work" in command("work", "retry", "nothing", status=1)
 
 
-@pytest.mark.usefixtures("current_agent")
 def test_a_type_is_limited_paused_and_counted(client: ringrift.Client, command: Command, work_type: str) -> None:
     def claim() -> int:
         body = {"node_id": "n-0", "work_types": [work_type], "max": 10}
@@ -141,7 +138,7 @@ def test_a_type_is_limited_paused_and_counted(client: ringrift.Client, command: 
 
     command("work", "pause", work_type)
     assert claim() == 0
-    assert "paused" in command("work", "list", "--type", work_type).partition("WHY")[2].replace(work_type, "")
+    assert " is paused" in command("work", "list", "--type", work_type)
     command("work", "resume", work_type)
     command("work", "limit", work_type, "2")
     assert claim() == 2
@@ -152,7 +149,6 @@ def test_a_type_is_limited_paused_and_counted(client: ringrift.Client, command: 
     assert claim() == 1
 
 
-@pytest.mark.usefixtures("current_agent")
 def test_a_cordoned_node_gets_no_work(client: ringrift.Client, command: Command, work_type: str) -> None:
     claim = {"node_id": "elsewhere", "work_types": [work_type]}
     item = client.work.submit(work_type)

@@ -200,7 +200,6 @@ def test_a_client_can_be_sent_to_another_process(client: ringrift.Client) -> Non
         assert copy.kv.get("pickled") == 1
 
 
-@pytest.mark.usefixtures("current_agent")
 def test_a_lock_goes_to_its_waiter_and_not_back_to_its_holder(client: ringrift.Client) -> None:
     """The waiter's request is renewed every second here, and must keep its place each time."""
     order: list[str] = []
@@ -219,3 +218,15 @@ def test_a_lock_goes_to_its_waiter_and_not_back_to_its_holder(client: ringrift.C
             order.append("holder")
         waiter.join(60)
     assert order == ["waiter", "holder"]
+
+
+def test_a_client_that_is_forgotten_leaves_no_thread(environment: dict[str, str]) -> None:
+    forgotten = ringrift.Client()
+    forgotten.leader()
+    thread = forgotten._portal._thread
+    assert thread is not None and thread.is_alive()
+
+    del forgotten
+
+    thread.join(60)
+    assert not thread.is_alive()

@@ -135,7 +135,6 @@ def test_nothing_outlives_a_killed_worker(client: ringrift.Client, programs: Pro
     all_end(*pids)
 
 
-@pytest.mark.usefixtures("current_agent")
 def test_a_program_that_the_function_waits_for_may_save_at_a_shutdown(
     client: ringrift.Client, programs: Programs, work_type: str
 ) -> None:

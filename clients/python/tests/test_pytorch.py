@@ -29,7 +29,6 @@ def two_processes(programs: Programs) -> list[int]:
 
 
 @pytest.mark.parametrize("context", ["fork", "spawn"])
-@pytest.mark.usefixtures("current_agent")
 def test_a_training_with_a_data_loader_saves_at_a_shutdown_and_resumes(
     client: ringrift.Client, programs: Programs, context: str
 ) -> None:

@@ -61,7 +61,6 @@ def test_a_timeout_ends_the_command_and_says_so(client: ringrift.Client, program
     [("-", False), ("'exit 0'", False), ("""'echo 1 > "$RINGRIFT_WORK_RESULT_FILE"; exit 0'""", True), ("''", True)],
     ids=["dies", "exits-with-0", "has-a-result", "ignores"],
 )
-@pytest.mark.usefixtures("current_agent")
 def test_after_sigterm_only_a_finished_command_completes_its_item(
     client: ringrift.Client, programs: Programs, work_type: str, trap: str, completes: bool
 ) -> None:

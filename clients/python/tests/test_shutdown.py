@@ -26,7 +26,6 @@ def job(work):
 
 @pytest.mark.parametrize("isolate", [False, True], ids=["thread", "isolated"])
 @pytest.mark.parametrize("then", ["raise ringrift.Retry(after=60)", "time.sleep(600)"], ids=["retry", "too-slow"])
-@pytest.mark.usefixtures("current_agent")
 def test_work_that_is_given_back_returns_at_once_with_its_progress(
     client: ringrift.Client, programs: Programs, work_type: str, then: str, isolate: bool
 ) -> None:
@@ -62,7 +61,6 @@ def test_work_may_finish_in_the_grace_period(
 
 
 @pytest.mark.parametrize(("kind", "isolate"), [("def", False), ("def", True), ("async def", False)])
-@pytest.mark.usefixtures("current_agent")
 def test_a_second_ctrl_c_stops_at_once(
     client: ringrift.Client, programs: Programs, work_type: str, kind: str, isolate: bool
 ) -> None:

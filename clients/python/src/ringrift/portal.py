@@ -30,6 +30,22 @@ def _result(future: concurrent.futures.Future[T]) -> T:
                 return future.result()
 
 
+def _run(loop: asyncio.AbstractEventLoop) -> None:
+    loop.run_forever()
+    loop.close()
+
+
+def _close_forgotten(
+    loop: asyncio.AbstractEventLoop, close: Callable[[C], Coroutine[Any, Any, None]], inside: C, process: int
+) -> None:
+    def begin() -> None:
+        loop.create_task(close(inside)).add_done_callback(lambda _: loop.stop())
+
+    if process == os.getpid():
+        with suppress(RuntimeError):  # It was closed already.
+            loop.call_soon_threadsafe(begin)
+
+
 class Portal(Generic[C]):
     """Something that lives on an event loop, made when it is first used, and made anew in a process that was forked.
 
@@ -91,7 +107,7 @@ class Portal(Generic[C]):
 
     def _start(self) -> None:
         loop = asyncio.new_event_loop()
-        self._thread = threading.Thread(target=loop.run_forever, name="ringrift-loop", daemon=True)
+        self._thread = threading.Thread(target=_run, args=(loop,), name="ringrift-loop", daemon=True)
         self._thread.start()
 
         async def make() -> C:
@@ -100,6 +116,8 @@ class Portal(Generic[C]):
         self._inside = asyncio.run_coroutine_threadsafe(make(), loop).result()
         self._process = os.getpid()
         self._loop = loop
+        # A client that each job makes and forgets would otherwise leave a thread and sockets behind.
+        weakref.finalize(self, _close_forgotten, loop, self._close, self._inside, self._process).atexit = False
 
     def _forked(self) -> None:
         """Leaves what was inherited alone: its sockets are the parent's, and so is what the loop waits with."""

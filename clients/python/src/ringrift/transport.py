@@ -12,6 +12,7 @@ import random
 import socket
 import ssl
 import uuid
+import weakref
 from collections.abc import Callable, Mapping
 from typing import Any
 from urllib.parse import quote, urlencode
@@ -44,6 +45,16 @@ _IDLE_SECONDS = 45.0
 _LONGEST_PAUSE = 2.0
 
 _TRANSIENT = (AgentUnreachable, NoQuorum, NotReady, OutcomeUnknown, Overloaded)
+
+
+_sessions: weakref.WeakKeyDictionary[aiohttp.ClientSession, asyncio.AbstractEventLoop] = weakref.WeakKeyDictionary()
+
+
+async def close_connections() -> None:
+    """Closes the connections of all clients on this event loop, before a loop that their user did not make ends."""
+    for session, loop in list(_sessions.items()):
+        if loop is asyncio.get_running_loop():
+            await session.close()
 
 
 @functools.cache
@@ -173,6 +184,7 @@ class Transport:
             )
             # aiohttp would repeat PUT and DELETE by itself, even those that have no Idempotency-Key.
             self._session._retry_connection = False
+            _sessions[self._session] = asyncio.get_running_loop()
         return self._session
 
     async def _attempt(

@@ -101,7 +101,10 @@ def _moment(not_before: datetime | timedelta | None) -> str | None:
     if not_before is None:
         return None
     if isinstance(not_before, timedelta):
-        return (datetime.now(timezone.utc) + not_before).isoformat()
+        try:
+            return (datetime.now(timezone.utc) + not_before).isoformat()
+        except OverflowError:
+            raise ValueError(f"not_before={not_before}: allowed is a delay that ends before the year 10000") from None
     if getattr(not_before, "tzinfo", None) is None:
         raise ValueError(
             f"not_before={not_before}: needs a time zone, such as datetime.now(timezone.utc), or to be a timedelta"

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import sys
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -12,11 +13,11 @@ from ..aio import AsyncClient
 from ..errors import RingRiftError
 from ..model import WorkItem
 from ..transport import segment
-from ..values import encode
+from ..values import cut, encode
 from ..work import RETRY_SECONDS, new_work
 from .commands import REFUSED, Arguments, add_command, asks, print_answer, shows
 from .inputs import read_configs
-from .tables import fields, table
+from .tables import WIDEST, fields, table
 
 _BATCH_ITEMS = 1000
 _BATCH_BYTES = 1_000_000
@@ -103,10 +104,12 @@ def _limit(text: str) -> int | None:
 
 
 def _moment(text: str) -> datetime | timedelta:
-    try:
-        return datetime.fromisoformat(text.replace("Z", "+00:00")) if ":" in text else timedelta(seconds=float(text))
-    except (ValueError, OverflowError):
-        raise argparse.ArgumentTypeError(f"{text}: allowed are seconds, or a time like 2030-01-02T03:04:05Z") from None
+    with suppress(ValueError, OverflowError):
+        if ":" not in text:
+            return timedelta(seconds=float(text))
+        if (moment := datetime.fromisoformat(text.replace("Z", "+00:00"))).tzinfo is not None:
+            return moment
+    raise argparse.ArgumentTypeError(f"{text}: allowed are seconds, or a time with a zone, like 2030-01-02T03:04:05Z")
 
 
 async def _submit(client: AsyncClient, parsed: Arguments) -> int:
@@ -171,7 +174,11 @@ def _item_fields(item: dict[str, Any]) -> str:
 
 
 def _item_table(items: Sequence[WorkItem]) -> str:
-    rows = [{**vars(item), "interruptions": item.interruptions or None, "why": item.pending_message} for item in items]
+    rows = [
+        # A reason ends with its point, so a long one is shortened in the middle.
+        {**vars(item), "interruptions": item.interruptions or None, "why": cut(item.pending_message or "", WIDEST)}
+        for item in items
+    ]
     return table(rows, _ITEM_COLUMNS)
 
 

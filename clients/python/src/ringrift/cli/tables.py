@@ -8,7 +8,7 @@ import uuid
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-_WIDEST = 60
+WIDEST = 60
 
 
 class ExactNumber(float):
@@ -72,4 +72,4 @@ def duration(seconds: float) -> str:
 
 def _cell(value: Any) -> str:
     text = "" if value is None else shown(value).partition("\n")[0]
-    return text if len(text) <= _WIDEST else text[: _WIDEST - 3] + "..."
+    return text if len(text) <= WIDEST else text[: WIDEST - 3] + "..."

@@ -58,6 +58,7 @@ class Attempt:
         self._timers: list[asyncio.TimerHandle] = []
         self._interrupted = False
         self._ended = False
+        self._last_stack = ""
 
     async def do(self, ended: Callable[[], None], next_types: Callable[[], Sequence[str]]) -> Mapping[str, Any] | None:
         """Runs the item and reports it, however long that takes.
@@ -86,8 +87,7 @@ class Attempt:
         if self.work.over is not None:
             await self._acknowledge_loss(took)
             return None
-        if outcome.kind != "completed" or took > _START_AFTER_SECONDS:
-            await self._flush_progress()
+        await self._flush_progress()
         if outcome.kind == "completed":
             return await self._complete(outcome, next_types(), took)
         if self.work.stopping and outcome.kind != "fatal":
@@ -130,11 +130,15 @@ class Attempt:
 
     async def _run(self) -> Outcome:
         self._running = asyncio.create_task(self._execute())
-        await asyncio.wait([self._running])
-        return INTERRUPTED if self._running.cancelled() else self._running.result()
+        try:
+            return await self._running
+        except asyncio.CancelledError:
+            if not self._interrupted:
+                raise
+            return INTERRUPTED
 
     async def _execute(self) -> Outcome:
-        if self._interrupted or self.work.over is not None:
+        if self._interrupted or self.work.stopping or self.work.over is not None:
             return INTERRUPTED
         try:
             self._execution = self.handler.prepare(self.work, self._grace)
@@ -168,7 +172,8 @@ class Attempt:
 
     def _at(self) -> str:
         stack = self._execution.stack() if self._execution is not None else ""
-        return f" It is at:\n{stack}" if stack else ""
+        known, self._last_stack = self._last_stack, stack
+        return f" It is at:\n{stack}" if stack and stack != known else ""
 
     def _begin(self) -> None:
         self._started = asyncio.create_task(self._start())

@@ -5,11 +5,13 @@ It exchanges lines of JSON with the worker over a socket. It starts no thread, s
 
 from __future__ import annotations
 
+import asyncio
 import base64
 import dataclasses
 import faulthandler
 import functools
 import importlib
+import inspect
 import json
 import multiprocessing
 import multiprocessing.spawn
@@ -21,7 +23,7 @@ import sys
 import threading
 import traceback
 import types
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from typing import Any
 
@@ -29,9 +31,9 @@ from ..errors import Interrupted
 from ..model import WorkItem, read
 from ..process.awaited import awaited_process
 from ..signals import die_of
+from ..transport import close_connections
 from ..values import encode
 from .handle import Work
-from .inline import call
 from .outcome import INTERRUPTED, Outcome
 from .startup import StartedByImport
 
@@ -93,10 +95,14 @@ class IsolatedWork(Work):
         try:
             try:
                 signal.signal(signal.SIGTERM, self._on_sigterm)
-                value = call(function, self)
+                value = function(self)
+                if inspect.iscoroutine(value):
+                    value = asyncio.run(_await_and_disconnect(value))
             finally:
                 self._raised = True
-        except BaseException as error:  # noqa: BLE001 (every failure is reported)
+        except BaseException as error:
+            if os.getpid() != self._pid:
+                raise  # A fork of the function ends with its own status.
             return Outcome.of_error(error, self._told_to_stop())
         # A script with its own SIGTERM handler returns early, so only a result shows that it finished.
         if value is None and self._told_to_stop() and not self._watched:
@@ -153,6 +159,13 @@ def main() -> None:
 def find(module: object, qualified_name: str) -> Any:
     """The object with this name in a module, or None."""
     return functools.reduce(lambda outer, name: getattr(outer, name, None), qualified_name.split("."), module)
+
+
+async def _await_and_disconnect(coroutine: Awaitable[Any]) -> Any:
+    try:
+        return await coroutine
+    finally:
+        await close_connections()
 
 
 def _import_main(preparation: dict[str, Any]) -> None:

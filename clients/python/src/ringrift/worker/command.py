@@ -44,6 +44,7 @@ class CommandExecution(SupervisedExecution):
         super().__init__(work, grace)
         self._handler = handler
         self._cut_short = False
+        self._progress_content = b""
 
     def _terminate(self) -> None:
         if not self._must_end:
@@ -74,7 +75,9 @@ class CommandExecution(SupervisedExecution):
     def _read_progress(self, file: Path) -> None:
         with suppress(OSError), file.open("rb") as opened:
             opened.seek(max(0, os.fstat(opened.fileno()).st_size - _MAX_PROGRESS_FILE_BYTES))
-            if content := opened.read(_MAX_PROGRESS_FILE_BYTES).strip():
+            content = opened.read(_MAX_PROGRESS_FILE_BYTES).strip()
+            if content not in (b"", self._progress_content):
+                self._progress_content = content
                 value = _json_or_text(content)
                 if isinstance(value, str) and b"\n" in content:  # The command appends a line for each report.
                     value = _json_or_text(content.splitlines()[-1])

@@ -18,6 +18,7 @@ class Work:
     :ivar config: what it was submitted with
     :ivar attempt: 1 the first time, and higher each time; use it if two attempts must not overwrite each other
     :ivar last_progress: what earlier attempts last gave to `progress`, or None
+    :ivar inputs: the ids of the work that it depends on; `client.work.get(id).result` has their results
     """
 
     def __init__(self, item: WorkItem, attempt: int, stopping: Callable[[], bool]) -> None:
@@ -26,6 +27,7 @@ class Work:
         self.config = item.config
         self.attempt = attempt
         self.last_progress = item.progress
+        self.inputs = list(item.inputs or ())
         self._stopping = stopping
         self._progress: Any = None
         self._over: str | None = None

@@ -7,8 +7,7 @@ import gc
 import inspect
 import signal
 import time
-import traceback
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Any
 
@@ -19,10 +18,10 @@ from ..running import Running
 from .execution import function_name
 from .handle import Work
 from .outcome import INTERRUPTED, Outcome
+from .stacks import format_stack
 
 # A collection can take a tenth of a second, which is too much after each of many short items.
 _COLLECT_AFTER_SECONDS = 1.0
-_SHOWN_FRAMES = 8
 _SIGKILL = getattr(signal, "SIGKILL", signal.SIGTERM)  # Windows has none.
 
 
@@ -38,27 +37,23 @@ class InlineHandler:
         return InlineExecution(self.function, work)
 
 
-def call(function: Callable[[Work], Any], work: Work) -> Any:
-    """Calls a function to its end, also if it returns a coroutine, as a decorated `async def` may."""
-    value = function(work)
-    return asyncio.run(value) if inspect.iscoroutine(value) else value
-
-
 class InlineExecution:
     def __init__(self, function: Callable[[Work], Any], work: Work) -> None:
         self._function = function
         self._work = work
         self._running: Running | None = None
         self._awaited: list[int] = []
+        self._loop = asyncio.get_running_loop()
+        self._returned_coroutine: asyncio.Task[Any] | None = None
 
     async def run(self) -> Outcome:
         began = time.monotonic()
         body = self._as_task if inspect.iscoroutinefunction(self._function) else self._in_thread
         self._running = Running(body, name=f"ringrift-{self._work.id}")
-        await asyncio.wait([self._running.result])
-        # An interruption can also arrive just before or after the function.
-        missed = self._running.result.cancelled() or isinstance(self._running.result.exception(), Interrupted)
-        outcome: Outcome = INTERRUPTED if missed else self._running.result.result()
+        try:
+            outcome: Outcome = await asyncio.shield(self._running.result)
+        except Interrupted:  # It arrived just before or after the function.
+            outcome = INTERRUPTED
         self._running = None
         self.kill()
         if outcome.kind != "completed" or time.monotonic() - began > _COLLECT_AFTER_SECONDS:
@@ -75,6 +70,8 @@ class InlineExecution:
         # No exception reaches a thread that waits for a process, so that process has to end first.
         pid = awaited_process(self._running.frame())
         self._running.interrupt()
+        if self._returned_coroutine is not None:
+            self._returned_coroutine.cancel()
         if pid is not None:
             self._awaited = [pid, *(below for below, _, _ in descendants(pid))]
             self._signal_awaited(signal.SIGTERM)
@@ -83,8 +80,7 @@ class InlineExecution:
         self._signal_awaited(_SIGKILL)
 
     def stack(self) -> str:
-        frame = self._running.frame() if self._running is not None else None
-        return "".join(traceback.format_stack(frame, _SHOWN_FRAMES)).rstrip() if frame is not None else ""
+        return format_stack(self._running.frame() if self._running is not None else None)
 
     def _signal_awaited(self, number: int) -> None:
         for pid in self._awaited:
@@ -92,12 +88,18 @@ class InlineExecution:
 
     def _in_thread(self) -> Outcome:
         try:
-            return Outcome.of_result(call(self._function, self._work))
+            value = self._function(self._work)
+            if not inspect.iscoroutine(value):
+                return Outcome.of_result(value)
         except BaseException as error:  # noqa: BLE001 (every failure is reported)
             return Outcome.of_error(error, self._work.stopping)
+        # A decorator may hide that the function is an `async def`.
+        return asyncio.run_coroutine_threadsafe(self._as_task(value), self._loop).result()
 
-    async def _as_task(self) -> Outcome:
+    async def _as_task(self, coroutine: Awaitable[Any] | None = None) -> Outcome:
+        if coroutine is not None:
+            self._returned_coroutine = asyncio.current_task()
         try:
-            return Outcome.of_result(await self._function(self._work))
+            return Outcome.of_result(await (coroutine or self._function(self._work)))
         except BaseException as error:  # noqa: BLE001 (every failure is reported)
             return Outcome.of_error(error, self._work.stopping)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import asyncio
 import base64
 import json
+import logging
 import os
 import socket
 import sys
@@ -24,6 +25,8 @@ from .execution import function_name
 from .handle import Work
 from .outcome import MAX_RESULT_BYTES, Outcome
 from .supervised import SupervisedExecution
+
+log = logging.getLogger("ringrift")
 
 _BOOTSTRAP = f"import json, sys; sys.path[:] = json.loads(sys.argv[1]); from {child.__name__} import main; main()"
 _LAST_MESSAGES_SECONDS = 1.0
@@ -73,6 +76,10 @@ class IsolatedExecution(SupervisedExecution):
                 await asyncio.wait([tree.exited, self._outcome], return_when=asyncio.FIRST_COMPLETED)  # type: ignore[type-var]
                 # Exit handlers get their time, but a thread or process that was left running does not hold up the worker.
                 await asyncio.wait([tree.exited], timeout=self._grace)
+                if not tree.exited.done():
+                    log.warning(
+                        "Work %s: its function has ended, but left threads or processes running.", self._work.id
+                    )
                 await tree.stop(self._grace)
                 await asyncio.wait([listening], timeout=_LAST_MESSAGES_SECONDS)
             finally:
@@ -95,6 +102,7 @@ class IsolatedExecution(SupervisedExecution):
                 "status": "running",
                 "attempt": work.attempt,
                 "progress": work.last_progress,
+                "inputs": work.inputs,
             },
             "preparation": {"sys_argv": sys.argv, **_main_module()},
             "function": [module, name] if importable else None,

@@ -17,6 +17,7 @@ from ..transport import Transport
 from .attempt import WORKER_ENDED, Attempt
 from .claim import CANCELLED, OVER, Claim
 from .inline import InlineHandler
+from .stacks import format_stack
 from .startup import exit_now
 
 log = logging.getLogger("ringrift")
@@ -30,11 +31,10 @@ _PROGRESS_INTERVAL = 2.0
 # Ticks are counted and not seconds, because a process that was frozen as a whole has no blocked loop.
 _BLOCKED_TICKS = 20
 _LAST_REPORTS_SECONDS = 2.0
-_SHOWN_FRAMES = 8
 
 
 class Monitor:
-    """Runs inside a `with` on the worker's event loop.
+    """Runs inside an `async with` on the worker's event loop.
 
     :param attempts: lists the attempts that are under way; it is called from the monitor's thread
     :param shutdown_deadline: says when the grace period of a shutdown ends, by `time.monotonic`
@@ -51,12 +51,19 @@ class Monitor:
         self._unanswered_ticks = 0
         self._blamed: set[str] = set()
         self._closed = False
+        self._thread = threading.Thread(
+            target=lambda: asyncio.run(self._run()), name="ringrift-heartbeats", daemon=True
+        )
 
-    def __enter__(self) -> None:
-        threading.Thread(target=lambda: asyncio.run(self._run()), name="ringrift-heartbeats", daemon=True).start()
+    async def __aenter__(self) -> None:
+        self._thread.start()
 
-    def __exit__(self, *raised: object) -> None:
+    async def __aexit__(self, *raised: object) -> None:
         self._closed = True
+        # If the process exited first, the thread's cleanup could fail noisily. It needs one tick.
+        for _ in range(_BLOCKED_TICKS):
+            if self._thread.is_alive():
+                await asyncio.sleep(_TICK_SECONDS / 2)
 
     async def _run(self) -> None:
         beating: dict[Attempt, asyncio.Task[None]] = {}
@@ -124,7 +131,7 @@ class Monitor:
                 "The worker's event loop is blocked by %s. Heartbeats go on, but nothing can be claimed, reported or "
                 "stopped. Use a plain `def`, asyncio.to_thread or isolate=True. It is at:\n%s",
                 culprit,
-                "".join(traceback.format_stack(frame, _SHOWN_FRAMES)).rstrip(),
+                format_stack(frame),
             )
         if time.monotonic() > min(self._shutdown_deadline(), *(attempt.must_end_by for attempt in attempts)):
             log.error("The event loop is still blocked by %s, and work has to stop. The worker exits.", culprit)

@@ -7,16 +7,15 @@ import math
 import traceback
 from dataclasses import dataclass
 from datetime import timedelta
-from pathlib import Path
 from typing import Any, Literal
 
 from ..errors import GiveUp, Interrupted, Retry
 from ..values import cut, describe, encode, plain
+from .stacks import is_ours
 
 MAX_RESULT_BYTES = 1_000_000
 MAX_ERROR_CHARACTERS = 8_000
 _MAX_PAUSE_SECONDS = 3600
-_PACKAGE = Path(__file__).parents[1]
 
 
 @dataclass(frozen=True)
@@ -90,7 +89,7 @@ def _with_traceback(error: BaseException) -> str:
     if isinstance(error, ValueError) and "only works in main thread" in summary:
         summary += " (a function runs in a main thread with @client.worker(TYPE, isolate=True))"
     trace = error.__traceback__
-    while trace is not None and _PACKAGE in Path(trace.tb_frame.f_code.co_filename).parents:
+    while trace is not None and is_ours(trace.tb_frame):
         trace = trace.tb_next
     try:
         parts = traceback.format_exception(type(error), error, trace)
