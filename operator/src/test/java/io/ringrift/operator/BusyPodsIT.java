@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -75,6 +76,7 @@ class BusyPodsIT {
         assertThat(cluster.events("WorkInterrupted")).isEmpty();
     }
 
+    @Tag("long")
     @Test
     void aPauseReleasesTheCordonsAndADeadlineEndsTheWait() {
         run(3, "{finishWithin: 1h}");
@@ -131,6 +133,7 @@ class BusyPodsIT {
         assertThat(cluster.status().work()).isNull();
     }
 
+    @Tag("long")
     @Test
     void aRollThatABudgetKeepsGivesItsPodsBackUntilItCanGoOn() {
         run(3, "{finishWithin: 1h}");

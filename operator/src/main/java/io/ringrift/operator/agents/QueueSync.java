@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
 
 /**
  * One exchange with a cluster's work queue: reads who holds work, and makes the operator's cordons what they should
- * be. A cordon names its pod's uid and expires, so it outlives neither the pod nor the operator. Lives on the event loop.
+ * be. A cordon names its pod's uid and expires, so it outlives neither the pod nor the operator.
+ * Lives on the event loop.
  */
 final class QueueSync {
     /** Long enough for another operator to take over, and short enough that the work goes on if none does. */

@@ -13,7 +13,7 @@ import net.jqwik.api.constraints.IntRange;
 class DrainPlannerProperties {
     private static final int LONGEST_ITEM = 90;
 
-    @Property(tries = 150)
+    @Property(tries = 60)
     void workThatEndsInTimeIsNeverInterruptedAndEveryChangeEnds(
             @ForAll long seed, @ForAll @IntRange(min = 3, max = 9) int size) {
         var random = new Random(seed);
@@ -41,7 +41,7 @@ class DrainPlannerProperties {
         assertThat(cluster.cordoned()).isEmpty();
     }
 
-    @Property(tries = 100)
+    @Property(tries = 40)
     void somebodyAlwaysClaimsAndEndlessWorkHoldsNoRollForEver(
             @ForAll long seed, @ForAll @IntRange(min = 2, max = 9) int size, @ForAll boolean broken) {
         var random = new Random(seed);

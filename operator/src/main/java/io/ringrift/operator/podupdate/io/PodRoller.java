@@ -128,7 +128,11 @@ public final class PodRoller {
     private Outcome act(ResourceID cluster, RollView view, RollStep step, Consumer<Transition> news) {
         RollProgress progress = view.progress();
         return switch (step) {
-            case RollStep.Done done -> unblocked(cluster, progress, Optional.empty());
+            // A voter that cannot be moved yet may be cordoned already.
+            case RollStep.Done done ->
+                view.misplaced().isPresent()
+                        ? blocked(cluster, progress, Optional.empty())
+                        : unblocked(cluster, progress, Optional.empty());
             case RollStep.Wait wait -> blocked(cluster, progress.doing(wait.reason()), wait.recheck());
             case RollStep.AwaitWork await -> awaitWork(cluster, await, progress);
             case RollStep.AskVoters ask -> {
