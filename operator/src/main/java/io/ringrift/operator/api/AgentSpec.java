@@ -21,8 +21,7 @@ public record AgentSpec(
         @JsonPropertyDescription(
                 "The agent's image. Default: the image that the operator had when it first saw this cluster."
                         + " Upgrading the operator does not change it.")
-        @Size(min = 1, max = 500)
-        String image,
+        @Size(min = 1, max = 500) String image,
 
         @JsonPropertyDescription(
                 "CPU and memory of the agent's container. Default: requests of 100m and 144Mi, and a limit of"

@@ -18,14 +18,12 @@ public record HooksSpec(
         @JsonPropertyDescription(
                 "A URL that must answer GET with 2xx before each step up. The roll-out waits until it does."
                         + " The chart's hooks.hosts must list the host.")
-        @Size(max = 1000)
-        @ValidationRule(value = Rules.HOOK_URL, message = Rules.HOOK_URL_MESSAGE)
+        @Size(max = 1000) @ValidationRule(value = Rules.HOOK_URL, message = Rules.HOOK_URL_MESSAGE)
         String gate,
 
         @JsonPropertyDescription("A URL that receives each Event of this resource once, as JSON in a POST. The chart's"
                 + " hooks.hosts must list the host.")
-        @Size(max = 1000)
-        @ValidationRule(value = Rules.HOOK_URL, message = Rules.HOOK_URL_MESSAGE)
+        @Size(max = 1000) @ValidationRule(value = Rules.HOOK_URL, message = Rules.HOOK_URL_MESSAGE)
         String events) {
     /** What such a URL looks like. */
     public static final String URL_PATTERN = "^https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?([/?][^ #]*)?$";

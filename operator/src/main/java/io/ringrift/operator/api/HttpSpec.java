@@ -17,20 +17,17 @@ import io.fabric8.generator.annotation.ValidationRule;
 public record HttpSpec(
         @JsonPropertyDescription(
                 "The time between two polls of a peer: more than 0, at most 10m, and less than suspectAfter.")
-        @Size(max = 16)
-        @Default("15s")
+        @Size(max = 16) @Default("15s")
         @ValidationRule(value = Rules.AGENT_TIME, message = Rules.AGENT_TIME_MESSAGE)
         String pollInterval,
 
         @JsonPropertyDescription("A peer is SUSPECTED after this much silence. Must be less than failedAfter.")
-        @Size(max = 16)
-        @Default("45s")
+        @Size(max = 16) @Default("45s")
         @ValidationRule(value = Rules.AGENT_TIME, message = Rules.AGENT_TIME_MESSAGE)
         String suspectAfter,
 
         @JsonPropertyDescription("A peer is FAILED after this much silence. At most 10m.")
-        @Size(max = 16)
-        @Default("75s")
+        @Size(max = 16) @Default("75s")
         @ValidationRule(value = Rules.AGENT_TIME, message = Rules.AGENT_TIME_MESSAGE)
         String failedAfter) {
     public HttpSpec {

@@ -17,9 +17,7 @@ import io.fabric8.generator.annotation.Min;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record PortsSpec(
         @JsonPropertyDescription("TCP port of the REST API, polling, metrics and health checks.")
-        @Min(1)
-        @Max(65535)
-        @Default("8770")
+        @Min(1) @Max(65535) @Default("8770")
         Integer http,
 
         @JsonPropertyDescription("UDP port of SWIM.") @Min(1) @Max(65535) @Default("7947")

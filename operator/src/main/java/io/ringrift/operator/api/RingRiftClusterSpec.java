@@ -43,17 +43,13 @@ public record RingRiftClusterSpec(
                         + " 3 or 4. A new cluster starts at this stage. Later the operator raises it one at a time,"
                         + " and lowers it at once.")
         @Required
-        @Min(0)
-        @Max(4)
-        Integer stage,
+        @Min(0) @Max(4) Integer stage,
 
         @SpecReplicas
         @JsonPropertyDescription(
                 "The number of members (pods), 1 to 1000. Ignored with workloadRef, because the workload's"
                         + " pods are the members.")
-        @Min(1)
-        @Max(1000)
-        @Default("3")
+        @Min(1) @Max(1000) @Default("3")
         Integer replicas,
 
         @JsonPropertyDescription(

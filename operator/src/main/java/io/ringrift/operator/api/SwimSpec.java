@@ -19,28 +19,22 @@ import io.fabric8.generator.annotation.ValidationRule;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record SwimSpec(
         @JsonPropertyDescription("The longest time from the first missed ping to FAILED. More than 0, at most 10m.")
-        @Size(max = 16)
-        @ValidationRule(value = Rules.AGENT_TIME, message = Rules.AGENT_TIME_MESSAGE)
+        @Size(max = 16) @ValidationRule(value = Rules.AGENT_TIME, message = Rules.AGENT_TIME_MESSAGE)
         String failureTimeout,
 
         @JsonPropertyDescription(
                 "How long a member is SUSPECTED before it is FAILED. Must be less than failureTimeout.")
-        @Size(max = 16)
-        @ValidationRule(value = Rules.AGENT_TIME, message = Rules.AGENT_TIME_MESSAGE)
+        @Size(max = 16) @ValidationRule(value = Rules.AGENT_TIME, message = Rules.AGENT_TIME_MESSAGE)
         String suspicionTimeout,
 
         @JsonPropertyDescription("The time between two pings by one agent. More than 0, at most 10m.")
-        @Size(max = 16)
-        @ValidationRule(value = Rules.AGENT_TIME, message = Rules.AGENT_TIME_MESSAGE)
+        @Size(max = 16) @ValidationRule(value = Rules.AGENT_TIME, message = Rules.AGENT_TIME_MESSAGE)
         String pingInterval,
 
         @JsonPropertyDescription("How many members are asked to ping a member that did not answer: 1 to 10.")
-        @Min(1)
-        @Max(10)
-        Integer pingRequestGroupSize,
+        @Min(1) @Max(10) Integer pingRequestGroupSize,
 
-        @JsonPropertyDescription("How many times one agent gossips an update: 1 to 100.") @Min(1) @Max(100)
-        Integer maxTransmissions) {
+        @JsonPropertyDescription("How many times one agent gossips an update: 1 to 100.") @Min(1) @Max(100) Integer maxTransmissions) {
     /** Everything is the profile's. */
     static final SwimSpec UNSET = new SwimSpec(null, null, null, null, null);
 }
