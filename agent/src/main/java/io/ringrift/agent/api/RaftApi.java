@@ -3,9 +3,9 @@ package io.ringrift.agent.api;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.StreamedBody;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
+import java.util.Queue;
 
 /**
  * Raft's operations, from any agent. Called on the server's event loop, where answers are given too; each fails with {@link ApiException}.
@@ -27,5 +27,5 @@ public interface RaftApi {
     Future<StreamedBody> backup(boolean stale, boolean handed);
 
     /** Puts a backup in the place of what there is. */
-    Future<Void> restore(Buffer backup);
+    Future<Void> restore(Queue<byte[]> backup);
 }

@@ -12,9 +12,9 @@ import io.ringrift.agent.http.message.StreamedBody;
 import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.http.validation.Query;
 import io.ringrift.agent.http.validation.Shape;
+import io.ringrift.agent.state.RestoreNeeds;
 import io.ringrift.agent.state.StateMemory;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
@@ -57,9 +57,11 @@ final class RaftRoutes {
                                 .map(RaftRoutes::binary)),
                 change(
                         "/raft/restore",
-                        new Body.Bytes(StateMemory.largestBackupBytes(
-                                Runtime.getRuntime().maxMemory())),
-                        request -> raft.restore((Buffer) request.body())
+                        new Body.Upload(
+                                StateMemory.largestBackupBytes(
+                                        Runtime.getRuntime().maxMemory()),
+                                length -> RestoreNeeds.atLeast(length).advice()),
+                        request -> raft.restore(((Body.Parts) request.body()).queue())
                                 .map(done -> Reply.ok(new JsonObject().put("restored", true)))),
                 new Route(
                         "POST",

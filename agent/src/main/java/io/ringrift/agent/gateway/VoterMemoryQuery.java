@@ -30,17 +30,31 @@ public final class VoterMemoryQuery {
     }
 
     /** What this node has room for, in bytes. */
-    long own() {
+    public long own() {
         return own;
     }
 
     /** In bytes, one for each voter. Fails where one does not answer, or runs a version that does not say it. */
     public Future<List<Long>> ask() {
+        List<Future<Long>> rooms = askEach();
+        return Future.all(rooms).map(all -> rooms.stream().map(Future::result).toList());
+    }
+
+    /** Like {@link #ask}, but leaves out the voters that do not say it. */
+    public Future<List<Long>> askThoseWhoAnswer() {
+        List<Future<Long>> rooms = askEach();
+        return Future.join(rooms)
+                .transform(all -> Future.succeededFuture(rooms.stream()
+                        .filter(Future::succeeded)
+                        .map(Future::result)
+                        .toList()));
+    }
+
+    private List<Future<Long>> askEach() {
         AgentView seen = view.get();
-        List<Future<Long>> rooms = seen.voters().stream()
+        return seen.voters().stream()
                 .map(voter -> voter.equals(seen.nodeId()) ? Future.succeededFuture(own) : room(seen, voter))
                 .toList();
-        return Future.all(rooms).map(all -> rooms.stream().map(Future::result).toList());
     }
 
     private Future<Long> room(AgentView seen, String voter) {

@@ -9,75 +9,101 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayDeque;
 import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /**
- * Receives bodies: as large as their route allows each, and at most {@value #MAX_BYTES_TOGETHER} together; of those that may be larger alone one at a time. On the
+ * Receives bodies: as large as their route allows each, and at most {@value #MAX_BYTES_TOGETHER} together; uploads one at a time. On the
  * server's event loop only.
  */
 final class BodyReader {
     private static final long MAX_BYTES_TOGETHER = 8L * Body.MAX_BYTES;
 
+    private static final int PART = 64 << 10;
+
     private long held;
-    private boolean receivesLarge;
+    private boolean hasUpload;
 
     /**
      * Must be called before the event loop is left, else parts of the body are missed. The future fails with TOO_LARGE as soon as that is
      * known, from the announced length already; the bytes count as held until {@link #release}.
      */
     Future<Buffer> read(HttpServerRequest request, int maxBytes) {
-        if (announced(request).orElse(0) > maxBytes) {
-            return Future.failedFuture(tooLarge(maxBytes));
+        Buffer body = Buffer.buffer();
+        return receive(request, maxBytes, length -> "", held >= MAX_BYTES_TOGETHER, part -> {
+                    body.appendBuffer(part);
+                    held += part.length();
+                })
+                .onFailure(refused -> release(body))
+                .map(body);
+    }
+
+    /** The body is no longer needed. */
+    void release(Buffer body) {
+        held -= body.length();
+    }
+
+    /** Like {@link #read}. No other upload is taken until the future of {@code handler} is complete. */
+    <T> Future<T> upload(HttpServerRequest request, Body.Upload upload, Function<Body.Parts, Future<T>> handler) {
+        boolean busy = hasUpload;
+        hasUpload = true;
+        Queue<byte[]> parts = new ArrayDeque<>();
+        ByteArrayOutputStream last = new ByteArrayOutputStream();
+        return receive(request, upload.maxBytes(), upload.advice(), busy, part -> {
+                    last.writeBytes(part.getBytes());
+                    if (last.size() >= PART) {
+                        parts.add(last.toByteArray());
+                        last.reset();
+                    }
+                })
+                .onFailure(refused -> parts.clear())
+                .compose(whole -> {
+                    if (parts.isEmpty() && last.size() == 0) {
+                        throw new ApiException(ErrorCode.INVALID_REQUEST, "The body is empty.");
+                    }
+                    parts.add(last.toByteArray());
+                    return handler.apply(new Body.Parts(parts));
+                })
+                .andThen(done -> hasUpload &= busy);
+    }
+
+    private static Future<Void> receive(
+            HttpServerRequest request, int maxBytes, LongFunction<String> advice, boolean busy, Consumer<Buffer> to) {
+        long announced = announced(request).orElse(0);
+        if (announced > maxBytes) {
+            return Future.failedFuture(tooLarge(maxBytes, advice.apply(announced)));
         }
-        if (isLarge(maxBytes) ? receivesLarge : held >= MAX_BYTES_TOGETHER) {
+        if (busy) {
             return Future.failedFuture(new ApiException(
                     ErrorCode.OVERLOADED, "This agent is receiving too many bodies at once; try again in a moment."));
         }
         if ("100-continue".equalsIgnoreCase(request.getHeader(HttpHeaders.EXPECT))) {
             request.response().writeContinue();
         }
-        receivesLarge |= isLarge(maxBytes);
-        return receive(request, maxBytes);
-    }
-
-    /** The body is no longer needed. @param maxBytes as it was read with */
-    void release(Buffer body, int maxBytes) {
-        if (isLarge(maxBytes)) {
-            receivesLarge = false;
-        } else {
-            held -= body.length();
-        }
-    }
-
-    /** Whether a route that takes so much may be sent hundreds of megabytes. */
-    static boolean isLarge(int maxBytes) {
-        return maxBytes > MAX_BYTES_TOGETHER;
-    }
-
-    private Future<Buffer> receive(HttpServerRequest request, int maxBytes) {
-        Promise<Buffer> promise = Promise.promise();
-        Buffer body = Buffer.buffer();
         if (request.isEnded()) {
-            return Future.succeededFuture(body);
+            return Future.succeededFuture();
         }
+        Promise<Void> promise = Promise.promise();
+        long[] length = {0};
         request.handler(part -> {
             if (promise.future().isComplete()) {
                 return;
             }
-            if (body.length() + part.length() > maxBytes) {
-                release(body, maxBytes);
-                promise.fail(tooLarge(maxBytes));
-                return;
-            }
-            body.appendBuffer(part);
-            held += isLarge(maxBytes) ? 0 : part.length();
-        });
-        request.exceptionHandler(broken -> {
-            if (promise.tryFail(new ApiException(ErrorCode.INVALID_REQUEST, "The body did not arrive whole."))) {
-                release(body, maxBytes);
+            length[0] += part.length();
+            if (length[0] > maxBytes) {
+                promise.fail(tooLarge(maxBytes, advice.apply(length[0])));
+            } else {
+                to.accept(part);
             }
         });
-        request.endHandler(end -> promise.tryComplete(body));
+        request.exceptionHandler(broken ->
+                promise.tryFail(new ApiException(ErrorCode.INVALID_REQUEST, "The body did not arrive whole.")));
+        request.endHandler(end -> promise.tryComplete());
         return promise.future();
     }
 
@@ -90,10 +116,10 @@ final class BodyReader {
         }
     }
 
-    private static ApiException tooLarge(int maxBytes) {
+    private static ApiException tooLarge(int maxBytes, String advice) {
         return new ApiException(
                 ErrorCode.TOO_LARGE,
-                "The body is larger than " + maxBytes + " bytes.",
+                ("The body is larger than " + maxBytes + " bytes. " + advice).strip(),
                 new JsonObject().put("max_bytes", maxBytes));
     }
 }

@@ -12,7 +12,6 @@ import io.ringrift.agent.telemetry.RateLimitedLog;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -137,26 +136,33 @@ public final class Dispatcher {
 
     private Future<Reply> serve(Exchange exchange, Route route, RoutingContext context) {
         if (route.body() instanceof Body.None) {
-            return handle(exchange, context, route, Buffer.buffer());
+            return handle(exchange, context, route, Future::succeededFuture);
         }
-        boolean large = BodyReader.isLarge(route.body().maxBytes());
-        guard.phase(exchange.connection(), large ? Phase.RESTORING : Phase.RECEIVING);
+        if (route.body() instanceof Body.Upload upload) {
+            guard.phase(exchange.connection(), Phase.RESTORING);
+            return bodies.upload(exchange.request(), upload, parts -> {
+                guard.phase(exchange.connection(), Phase.RESTORING);
+                return handle(exchange, context, route, () -> Future.succeededFuture(parts));
+            });
+        }
+        guard.phase(exchange.connection(), Phase.RECEIVING);
         return bodies.read(exchange.request(), route.body().maxBytes()).compose(body -> {
-            guard.phase(exchange.connection(), large ? Phase.RESTORING : Phase.ANSWERING);
-            return handle(exchange, context, route, body)
-                    .onComplete(
-                            (reply, cause) -> bodies.release(body, route.body().maxBytes()));
+            guard.phase(exchange.connection(), Phase.ANSWERING);
+            int toParse = route.body() instanceof Body.Json ? body.length() : 0;
+            Supplier<Future<Object>> checked = () -> OffLoopExecutor.given(
+                    toParse, () -> route.body().check(context.request().headers(), body));
+            return handle(exchange, context, route, checked).onComplete((reply, cause) -> bodies.release(body));
         });
     }
 
-    private Future<Reply> handle(Exchange exchange, RoutingContext context, Route route, Buffer body) {
+    private Future<Reply> handle(
+            Exchange exchange, RoutingContext context, Route route, Supplier<Future<Object>> body) {
         HttpServerRequest request = context.request();
         try {
             MultiMap query = query(context);
             route.query().check(query, request.headers());
-            TimeLimit limit = BodyReader.isLarge(route.body().maxBytes()) ? restores : handlers;
-            int toParse = route.body() instanceof Body.Json ? body.length() : 0;
-            return OffLoopExecutor.given(toParse, () -> route.body().check(request.headers(), body))
+            TimeLimit limit = route.body() instanceof Body.Upload ? restores : handlers;
+            return body.get()
                     .compose(content -> limit.of(route.handler()
                             .apply(new Request(
                                     PathTemplate.values(route.path(), request.path(), context.pathParams()),

@@ -4,7 +4,6 @@ import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.DeferredBytes;
 import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.codec.Source;
-import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Formats;
 import java.io.ByteArrayOutputStream;
@@ -29,7 +28,7 @@ public final class Backup {
     /** Before a piece is handed out. */
     private static final int PIECE = 64 << 10;
 
-    private final DeferredBytes content;
+    private final Rows rows;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(2 * PIECE);
     private final GZIPOutputStream packed;
     private final Encoder out;
@@ -45,55 +44,24 @@ public final class Backup {
 
         /** What {@link Command.RestoreAny} takes: whatever fits into a state of that limit, with what is finished and however it is encoded. */
         static Limits of(long limit, int version) {
-            return any(largest(limit), version);
-        }
-
-        private static Limits any(long most, int version) {
+            long most = largest(limit);
             return new Limits(most, most, most, version);
         }
     }
 
-    /** The commands that restore one; each takes more than those before, and is read by fewer versions. */
-    private enum Form {
-        FIRST,
-        LARGE,
-        ANY,
-        VERSION_3
+    /** Writes the next part of the content; returns false if nothing was left. */
+    @FunctionalInterface
+    interface Rows {
+        boolean writeNext() throws IOException;
     }
 
-    /** What a restore of a backup takes. */
-    public static final class Needs {
-        private final Form form;
-        private final long bytes;
-
-        private Needs(Form form, long bytes) {
-            this.form = form;
-            this.bytes = bytes;
-        }
-
-        /** Whether a state has to have a limit above the usual one for it. */
-        public boolean isBeyondUsualLimit() {
-            return !fits(Budget.MAX_BYTES);
-        }
-
-        /** Whether it can be restored where the state has that limit. */
-        public boolean fits(long limit) {
-            return bytes <= largest(limit);
-        }
-
-        /** One piece of it, for the log. */
-        public Command piece(long id, int number, boolean last, byte[] content) {
-            return switch (form) {
-                case FIRST -> new Command.Restore(id, number, last, content);
-                case LARGE -> new Command.RestoreLarge(id, number, last, content);
-                case ANY -> new Command.RestoreAny(id, number, last, content);
-                case VERSION_3 -> new Command.RestoreVersion3(id, number, last, content);
-            };
-        }
+    /** Begins to write the content to the encoder. */
+    @FunctionalInterface
+    interface Content {
+        Rows open(Encoder out) throws IOException;
     }
 
-    private Backup(DeferredBytes content) throws IOException {
-        this.content = content;
+    Backup(Content content) throws IOException {
         this.packed = new GZIPOutputStream(bytes, 8_192) {
             {
                 // A third of the time, for a backup that is a little larger.
@@ -101,12 +69,14 @@ public final class Backup {
             }
         };
         this.out = new Encoder(packed::write);
+        this.rows = content.open(out);
     }
 
     /** Of what is in {@code state} now, which may change while this is read. Quick, whatever there is. */
     public static Backup of(ReplicatedState state) {
         try {
-            return new Backup(state.freeze());
+            DeferredBytes content = state.freeze();
+            return new Backup(out -> () -> content.writeNext(out));
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
@@ -115,7 +85,7 @@ public final class Backup {
     /** The next bytes of it; none at the end. */
     public byte[] next() throws IOException {
         while (!ended && bytes.size() < PIECE) {
-            if (!content.writeNext(out)) {
+            if (!rows.writeNext()) {
                 out.finish();
                 packed.finish();
                 ended = true;
@@ -129,34 +99,6 @@ public final class Backup {
     /** What a backup takes at most, compressed and unpacked, where what is not finished may take {@code limit} bytes: texts may be longer there, and the rest comes on top. */
     static long largest(long limit) {
         return limit + limit / 2;
-    }
-
-    /**
-     * Reads a backup as a restore will do.
-     *
-     * @param source the whole of it
-     * @param length its bytes
-     * @param most what this process has room for, in bytes: see {@link StateMemory#largestBackupBytes}
-     * @throws IOException it is damaged, or larger than that
-     */
-    public static Needs check(Source source, int length, long most) throws IOException {
-        long[] unpacked = {0};
-        int[] version = {0};
-        Limits limits = Limits.any(most, Formats.NEWEST);
-        Source content = unpack(source, limits.unpacked);
-        ReplicatedState state = ReplicatedState.ofBackup(
-                (to, from, wanted) -> {
-                    int count = content.read(to, from, wanted);
-                    version[0] = unpacked[0] == 0 && count > 0 ? to[from] : version[0];
-                    unpacked[0] += Math.max(0, count);
-                    return count;
-                },
-                limits);
-        long largest = Math.max(Math.max(length, unpacked[0]), state.bytes());
-        if (version[0] > LARGE.version || largest > LARGE.state) {
-            return new Needs(version[0] > Formats.LEASES ? Form.VERSION_3 : Form.ANY, largest);
-        }
-        return new Needs(length > FIRST.packed || unpacked[0] > FIRST.unpacked ? Form.LARGE : Form.FIRST, largest);
     }
 
     /** What it holds; fails beyond {@code most} bytes, whatever they were compressed to. */

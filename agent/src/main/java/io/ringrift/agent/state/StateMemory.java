@@ -28,7 +28,7 @@ public final class StateMemory {
 
     /** The largest backup, compressed and unpacked, that can be handed to an agent with such a heap. */
     public static int largestBackupBytes(long heapBytes) {
-        return Math.toIntExact(Backup.largest(Math.max(Budget.MAX_BYTES, roomBytes(heapBytes))));
+        return Math.toIntExact(Backup.largest(roomBytes(heapBytes)));
     }
 
     /**

@@ -89,7 +89,27 @@ class UpgradeIT {
                             .isEqualTo(before);
                 }
             }
+            restoreAmongOlderVoters(cluster, voters);
         }
+    }
+
+    private static void restoreAmongOlderVoters(AgentCluster cluster, List<AgentProcess> voters) {
+        AgentProcess newer = voters.getFirst();
+        newer.stop();
+        newer.use(AgentProcess.jar()).start();
+        awaitFollowing(cluster, newer);
+        StateClient client = new StateClient(newer);
+        byte[] backup = client.bytes("/raft/backup");
+
+        await().atMost(AgentCluster.PATIENCE)
+                .until(() -> client.upload("/raft/restore", backup).status() == 200);
+
+        JsonObject key = get(client, "/kv/by-the-release/0");
+        assertThat(key.getLong("version")).isGreaterThan(1L << 50);
+        await().atMost(AgentCluster.PATIENCE).untilAsserted(() -> assertThat(voters)
+                .extracting(voter -> get(new StateClient(voter), "/kv/by-the-release/0?consistency=stale")
+                        .getLong("version"))
+                .containsOnly(key.getLong("version")));
     }
 
     /** What the released version does not read stands on the log; a snapshot of each voter covers it. */

@@ -51,28 +51,22 @@ class BackupTest {
         }
         byte[] backup = Replica.backup(replica.state);
         assertThat(backup.length).isGreaterThan(16 << 20);
-        assertThat(needs(backup).piece(1, 0, true, backup)).isInstanceOf(Command.RestoreLarge.class);
-        byte[] before = Replica.snapshot(replica.state);
+        assertThat(Replica.plan(backup).next(1, 0)).isInstanceOf(Command.RestoreLarge.class);
+        assertThat(needs(backup).isBeyondUsualLimit()).isFalse();
+        long before = replica.state.bytes();
         replica.ask(new Command.DeleteKey("k0", OptionalLong.empty()));
 
         assertThat(restoreAll(replica, backup)).isEqualTo(new Answer.Done());
-        assertThat(Replica.snapshot(replica.state)).hasSameSizeAs(before);
+        assertThat(replica.state.bytes()).isEqualTo(before);
         assertThat(replica.state.sizes()).containsEntry("keys", (long) keys);
     }
 
-    private static Backup.Needs needs(byte[] backup) throws IOException {
-        return Backup.check(Pieces.source(List.of(backup)), backup.length, StateMemory.largestBackupBytes(HEAP));
+    private static RestoreNeeds needs(byte[] backup) throws IOException {
+        return Replica.plan(backup).needs();
     }
 
-    /** In the pieces that an agent makes. */
     private static Answer restoreAll(Replica at, byte[] backup) throws IOException {
-        Backup.Needs needs = needs(backup);
-        Answer answer = new Answer.Done();
-        for (int from = 0, piece = 0; from < backup.length; from += 1 << 19, piece++) {
-            int to = Math.min(backup.length, from + (1 << 19));
-            answer = at.ask(needs.piece(7, piece, to == backup.length, Arrays.copyOfRange(backup, from, to)));
-        }
-        return answer;
+        return at.restore(Replica.plan(backup));
     }
 
     /** Keys that take more bytes than they have characters, and as much finished work as is kept besides. */
@@ -140,7 +134,7 @@ class BackupTest {
         put("a", "1");
         byte[] backup = Replica.backup(replica.state);
 
-        assertThat(needs(backup).piece(1, 0, true, backup)).isInstanceOf(Command.Restore.class);
+        assertThat(Replica.plan(backup).next(1, 0)).isInstanceOf(Command.Restore.class);
     }
 
     @Test

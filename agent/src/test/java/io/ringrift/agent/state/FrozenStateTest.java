@@ -3,11 +3,13 @@ package io.ringrift.agent.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.process.ReleasedVersion;
+import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +50,23 @@ class FrozenStateTest {
     @MethodSource("releases")
     void itsRestoreGivesTheSameAnswers(Path release) throws IOException {
         replay(release.resolve(StateFixtures.RESTORE), new ReplicatedState());
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void itsBackupIsRestoredWithEverythingButItsCounters(Path release) throws IOException {
+        ReplicatedState then = Replica.restored(Files.readAllBytes(release.resolve(StateFixtures.SNAPSHOT)));
+        Replica replica = new Replica();
+        replica.now = then.nowMillis();
+
+        replica.restore(Replica.plan(Files.readAllBytes(release.resolve(StateFixtures.BACKUP))));
+
+        for (Command.Read read : StateFixtures.reads()) {
+            assertThat(replica.state.read(read, OptionalLong.empty()))
+                    .usingRecursiveComparison()
+                    .ignoringFields("values.version", "lock.token", "jobs.orphaned")
+                    .isEqualTo(then.read(read, OptionalLong.empty()));
+        }
     }
 
     /** {@code hack/released freeze} runs this. */

@@ -6,7 +6,6 @@ import static io.ringrift.agent.state.Replica.json;
 import static io.ringrift.agent.state.Replica.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringrift.agent.state.codec.Pieces;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateBatch;
 import io.ringrift.agent.state.model.Answer;
@@ -316,9 +315,7 @@ class LeaseTest {
         add("b", 10, 0, 0);
         assertThat(replica.snapshot()[0]).isEqualTo((byte) 2);
         byte[] backup = Replica.backup(replica.state);
-        assertThat(Backup.check(Pieces.source(List.of(backup)), backup.length, 1 << 20)
-                        .piece(1, 0, true, backup))
-                .isInstanceOf(Command.RestoreAny.class);
+        assertThat(Replica.plan(backup).next(1, 0)).isInstanceOf(Command.RestoreAny.class);
 
         assertThat(code(replica.ask(new Command.Restore(1, 0, true, backup))))
                 .as("as voters of the first version do")

@@ -10,6 +10,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -50,6 +51,25 @@ public final class Replica {
             throw new AssertionError(e);
         }
         return all.toByteArray();
+    }
+
+    /** Of an agent with more memory than usual. */
+    static RestorePlan plan(byte[] backup) throws IOException {
+        return plan(backup, 1_800_000_000_000L);
+    }
+
+    static RestorePlan plan(byte[] backup, long nowMillis) throws IOException {
+        return RestorePlan.of(new ArrayDeque<>(List.of(backup)), nowMillis, StateMemory.roomBytes(256 << 20));
+    }
+
+    /** Applies every piece, and returns the last answer. */
+    Answer restore(RestorePlan plan) throws IOException {
+        Answer answer;
+        int piece = 0;
+        do {
+            answer = ask(plan.next(7, piece++));
+        } while (!plan.isComplete());
+        return answer;
     }
 
     /** As a leader lets it pass, which writes an entry when something is due. */

@@ -5,6 +5,8 @@ import io.ringrift.agent.http.message.ErrorCode;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.util.Queue;
+import java.util.function.LongFunction;
 
 /** What a route takes as body, and the check of it. */
 public sealed interface Body {
@@ -57,4 +59,19 @@ public sealed interface Body {
             return content;
         }
     }
+
+    /**
+     * Bytes that may take a large part of the heap. The handler gets them as {@link Parts}.
+     *
+     * @param advice says what to do about a body of the given length, which is too large
+     */
+    record Upload(int maxBytes, LongFunction<String> advice) implements Body {
+        @Override
+        public Object check(MultiMap headers, Buffer content) {
+            throw new UnsupportedOperationException("an upload is never in one buffer");
+        }
+    }
+
+    /** A growing buffer would need twice the memory, and could not be freed while it is read. */
+    record Parts(Queue<byte[]> queue) {}
 }

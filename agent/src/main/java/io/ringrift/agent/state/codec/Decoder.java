@@ -13,7 +13,7 @@ import java.util.zip.CRC32;
  * Reads what {@link Encoder} wrote. Whatever else it is given ends in an {@link IOException}, never in another exception, and never
  * takes memory for what is not there.
  */
-public final class Decoder {
+public sealed class Decoder permits CopyingDecoder {
     /** The longest text or byte string. */
     static final int MAX_BYTES = 8 << 20;
 
@@ -103,6 +103,11 @@ public final class Decoder {
         throw malformed("a number of more than 63 bits");
     }
 
+    /** A number that must never be granted twice, so a restore raises it: a version, a token or a sequence. */
+    public long counter() throws IOException {
+        return number();
+    }
+
     public int number(int max) throws IOException {
         long value = number();
         if (value > max) {
@@ -116,7 +121,10 @@ public final class Decoder {
     }
 
     public byte[] bytes() throws IOException {
-        int length = number(MAX_BYTES);
+        return bytes(number(MAX_BYTES));
+    }
+
+    byte[] bytes(int length) throws IOException {
         if (length <= end - at) {
             at += length;
             return Arrays.copyOfRange(buffer, at - length, at);

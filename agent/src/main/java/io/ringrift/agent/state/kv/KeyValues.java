@@ -101,7 +101,7 @@ public final class KeyValues {
     }
 
     public TableReader rows() {
-        return new TableReader(in -> floor = in.number(), in -> {
+        return new TableReader(in -> floor = in.counter(), in -> {
             KeyValue value = KeyValue.read(in);
             values.put(value.key(), value);
             budget.adjust(0, value.size());

@@ -119,7 +119,7 @@ public final class Locks {
     }
 
     public TableReader rows(boolean plain) {
-        return new TableReader(in -> lastToken = in.number(), in -> {
+        return new TableReader(in -> lastToken = in.counter(), in -> {
             Lock lock = plain ? Lock.read(in) : Lock.readWhole(in);
             put(lock);
             budget.adjust(0, lock.size());

@@ -24,6 +24,6 @@ public record KeyValue(String key, byte[] value, long version) {
     }
 
     public static KeyValue read(Decoder in) throws IOException {
-        return new KeyValue(in.text(), in.bytes(), in.number());
+        return new KeyValue(in.text(), in.bytes(), in.counter());
     }
 }

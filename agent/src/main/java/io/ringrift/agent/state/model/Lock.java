@@ -49,10 +49,10 @@ public record Lock(String name, String owner, long token, long expiresMillis, lo
     }
 
     public static Lock read(Decoder in) throws IOException {
-        return new Lock(in.text(), in.text(), in.number(), in.number(), in.number(), Optional.empty());
+        return new Lock(in.text(), in.text(), in.counter(), in.number(), in.number(), Optional.empty());
     }
 
     public static Lock readWhole(Decoder in) throws IOException {
-        return new Lock(in.text(), in.text(), in.number(), in.number(), in.number(), in.optionalText());
+        return new Lock(in.text(), in.text(), in.counter(), in.number(), in.number(), in.optionalText());
     }
 }

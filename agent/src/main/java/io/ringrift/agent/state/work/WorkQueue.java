@@ -15,6 +15,8 @@ import io.ringrift.agent.state.model.WorkLease;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
@@ -350,13 +352,17 @@ public final class WorkQueue {
     }
 
     public TableReader rows(int version) {
-        return new TableReader(in -> sequence = in.number(), in -> table.put(WorkItem.read(in, version)));
+        return new TableReader(in -> sequence = in.counter(), in -> table.put(WorkItem.read(in, version)));
     }
 
     /** After a restore: no number comes a second time. */
     public void continueFrom(WorkQueue before) {
         cordons.continueFrom(before.cordons);
         sequence = Math.max(sequence, before.sequence);
+    }
+
+    public Collection<WorkItem> items() {
+        return Collections.unmodifiableCollection(table.items().values());
     }
 
     public int size() {

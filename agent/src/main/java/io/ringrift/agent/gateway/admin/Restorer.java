@@ -1,0 +1,142 @@
+package io.ringrift.agent.gateway.admin;
+
+import io.ringrift.agent.api.state.StateApi;
+import io.ringrift.agent.gateway.VoterMemoryQuery;
+import io.ringrift.agent.http.message.ApiException;
+import io.ringrift.agent.http.message.ErrorCode;
+import io.ringrift.agent.state.RestoreNeeds;
+import io.ringrift.agent.state.RestorePlan;
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.StateRequest;
+import io.ringrift.agent.state.model.StateRequest.Once;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.io.EOFException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Checks that everybody has the memory for a backup, and puts it into the log. On the REST event loop only. */
+final class Restorer {
+    /** How long it is asked whether a restore has ended. */
+    private static final Duration RESTORING = Duration.ofMinutes(1);
+
+    private static final String UNCHANGED = " Nothing was changed.";
+
+    private final Vertx vertx;
+    private final StateApi state;
+    private final VoterMemoryQuery voters;
+
+    Restorer(Vertx vertx, StateApi state, VoterMemoryQuery voters) {
+        this.vertx = vertx;
+        this.state = state;
+        this.voters = voters;
+    }
+
+    Future<Void> restore(Queue<byte[]> backup) {
+        return vertx.executeBlocking(() -> RestorePlan.of(backup, System.currentTimeMillis(), voters.own()), false)
+                .recover(damaged -> Future.failedFuture(new ApiException(
+                        ErrorCode.INVALID_REQUEST,
+                        "This is no backup, or a damaged one: "
+                                + (damaged instanceof EOFException ? "it ends too early" : damaged.getMessage())
+                                + "." + UNCHANGED)))
+                .compose(plan -> requireMemory(plan.needs()).compose(room -> restore(plan, room)));
+    }
+
+    /** Returns the room of the smallest voter, if they were asked. */
+    private Future<OptionalLong> requireMemory(RestoreNeeds needs) {
+        if (!needs.fits(voters.own())) {
+            return Future.failedFuture(
+                    new ApiException(ErrorCode.INVALID_REQUEST, needs.advice() + " This agent has less." + UNCHANGED));
+        }
+        Future<List<Long>> rooms;
+        if (needs.isBeyondUsualLimit()) {
+            rooms = voters.ask()
+                    .recover(away -> Future.failedFuture(new ApiException(
+                            ErrorCode.NO_QUORUM,
+                            "This backup is so large that every voter has to say whether it has the memory: "
+                                    + away.getMessage() + "." + UNCHANGED)));
+        } else {
+            rooms = needs.isSmall() ? Future.succeededFuture(List.of()) : voters.askThoseWhoAnswer();
+        }
+        return rooms.map(all -> {
+            if (!all.stream().allMatch(needs::fits)) {
+                throw new ApiException(ErrorCode.LIMIT_EXCEEDED, needs.advice() + " A voter has less." + UNCHANGED);
+            }
+            return all.stream().mapToLong(Long::longValue).min();
+        });
+    }
+
+    private Future<Void> restore(RestorePlan plan, OptionalLong room) {
+        long id = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
+        Future<Integer> begun = plan.needs().isBeyondUsualLimit() && room.isPresent()
+                ? hand(plan.opening(id))
+                        .compose(taken -> hand(new Command.LimitState(room.getAsLong())))
+                        .map(1)
+                : Future.succeededFuture(0);
+        Promise<Void> restored = Promise.promise();
+        begun.onFailure(restored::fail).onSuccess(first -> send(plan, id, first, restored));
+        return restored.future().onFailure(cut -> forgetPieces());
+    }
+
+    /** Completes {@code restored} itself, because a chain of a thousand futures would overflow the stack. */
+    private void send(RestorePlan plan, long id, int number, Promise<Void> restored) {
+        vertx.executeBlocking(() -> plan.next(id, number), false)
+                .compose(piece -> plan.isComplete() ? end(id, piece) : hand(piece))
+                .onFailure(restored::fail)
+                .onSuccess(taken -> {
+                    if (plan.isComplete()) {
+                        restored.complete();
+                    } else {
+                        send(plan, id, number + 1, restored);
+                    }
+                });
+    }
+
+    /**
+     * The last piece has every voter replace all that it holds, which can take the leader its lead, and longer than anybody waits for an answer: it is sent again
+     * under the same key until one comes.
+     */
+    private Future<Void> end(long id, Command piece) {
+        Once key = new Once.Key("restore-" + id, false);
+        StateRequest request = new StateRequest(Optional.of(key), OptionalLong.empty(), piece);
+        return Retries.until(
+                vertx,
+                System.nanoTime() + RESTORING.toNanos(),
+                Set.of(ErrorCode.OUTCOME_UNKNOWN, ErrorCode.NO_QUORUM),
+                () -> hand(request));
+    }
+
+    private Future<Void> hand(Command command) {
+        return hand(StateRequest.of(command));
+    }
+
+    private Future<Void> hand(StateRequest request) {
+        return state.ask(request)
+                .compose(answer ->
+                        refusal(answer).<Future<Void>>map(Future::failedFuture).orElseGet(Future::succeededFuture));
+    }
+
+    /** Else the voters would keep what came so far until somebody restores again. */
+    private void forgetPieces() {
+        state.ask(StateRequest.of(Command.endOfRestore()));
+    }
+
+    private static Optional<ApiException> refusal(byte[] answer) {
+        try {
+            return Answer.decode(answer) instanceof Answer.Refusal refused
+                    ? Optional.of(new ApiException(
+                            ErrorCode.of(refused.code()), refused.message() + " The state is as it was."))
+                    : Optional.empty();
+        } catch (IOException unreadable) {
+            throw new IllegalStateException("the log's answer cannot be read", unreadable);
+        }
+    }
+}

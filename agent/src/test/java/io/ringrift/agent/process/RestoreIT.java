@@ -1,0 +1,126 @@
+package io.ringrift.agent.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ringrift.agent.state.CraftedBackups;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores at agents with the image's heap, which end at the first lack of memory as they do there. */
+class RestoreIT {
+    private static final String RESTORE = "/raft/restore";
+    private static final String LOCK = "{\"owner\": \"a\", \"ttl_seconds\": 600}";
+
+    @TempDir
+    private Path root;
+
+    @Test
+    void tokensAndVersionsGoOnAboveThoseOfEachLostGroup() {
+        byte[] backup = new byte[0];
+        long highest = 0;
+        for (int group = 0; group < 3; group++) {
+            try (AgentCluster cluster = loneVoter("group-" + group)) {
+                StateClient client = ready(cluster.agent("n-0"));
+                if (group == 0) {
+                    backup = client.bytes("/raft/backup");
+                } else {
+                    client.upload(RESTORE, backup).expect(200);
+                }
+                long lost = highest;
+                for (int i = 0; i < 5; i++) {
+                    long token = client.post("/locks/l" + i + "/acquire", LOCK)
+                            .expect(200)
+                            .getLong("token");
+                    long version = client.put("/kv/probe", "{\"value\": 2}")
+                            .expect(200)
+                            .getLong("version");
+                    assertThat(List.of(token, version)).allMatch(counter -> counter > lost && counter < 1L << 53);
+                    client.post("/locks/l" + i + "/release", "{\"owner\": \"a\", \"token\": " + token + "}")
+                            .expect(200);
+                    highest = Math.max(highest, Math.max(token, version));
+                }
+            }
+        }
+    }
+
+    @Test
+    void noBackupEndsAnAgentAndOneThatIsTooLargeNamesTheMemory() {
+        try (AgentCluster cluster = loneVoter("alone")) {
+            StateClient client = ready(cluster.agent("n-0"));
+
+            for (byte[] backup : List.of(CraftedBackups.tinyKeys(1_200_000), CraftedBackups.zeros(200, 1 << 20))) {
+                assertThat(client.upload(RESTORE, backup).expect(400).getString("error"))
+                        .containsPattern("needs at least \\d+ MiB");
+            }
+            CraftedBackups.malformed()
+                    .forEach((name, backup) -> assertThat(
+                                    client.upload(RESTORE, backup).text())
+                            .as(name)
+                            .contains("This is no backup"));
+
+            assertThat(client.get("/kv/probe").expect(200).getInteger("value")).isEqualTo(1);
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void theLargestBackupsThatAreTakenReplaceEachOtherAndEndNoVoter() {
+        try (AgentCluster cluster = new AgentCluster(root, 3, AgentCluster.THREE_VOTERS)) {
+            cluster.agents().forEach(agent -> start(agent, 128));
+            ready(cluster.agent("n-0"));
+            byte[] keys = CraftedBackups.tinyKeys(280_000);
+            byte[] noise = CraftedBackups.noise(58, 512 << 10);
+            byte[] work = CraftedBackups.work(85_000, 0);
+
+            int turn = 0;
+            for (byte[] backup : List.of(keys, noise, keys, keys, work, noise, noise, work, work)) {
+                StateClient client = new StateClient(cluster.agents().get(turn++ % 3));
+                StateClient.Answer answer = client.upload(RESTORE, backup);
+                assertThat(cluster.agents()).as("restore %d", turn).allMatch(AgentProcess::alive);
+                answer.expect(200);
+            }
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void aVoterWithLessMemoryIsNotSentWhatWouldEndIt() {
+        try (AgentCluster cluster = new AgentCluster(root, 3, AgentCluster.THREE_VOTERS)) {
+            cluster.agents().forEach(agent -> start(agent, agent.nodeId().equals("n-2") ? 32 : 128));
+            StateClient client = ready(cluster.agent("n-0"));
+            ready(cluster.agent("n-2"));
+
+            assertThat(client.upload(RESTORE, CraftedBackups.tinyKeys(180_000))
+                            .expect(507)
+                            .getString("error"))
+                    .contains("128 MiB", "A voter has less");
+            assertThat(cluster.agents()).allMatch(AgentProcess::alive);
+        }
+    }
+
+    private AgentCluster loneVoter(String directory) {
+        Map<String, String> environment = new HashMap<>(AgentCluster.THREE_VOTERS);
+        environment.put("RAFT_VOTERS", "n-0");
+        AgentCluster cluster = new AgentCluster(root.resolve(directory), 1, environment);
+        start(cluster.agent("n-0"), 128);
+        return cluster;
+    }
+
+    private static void start(AgentProcess agent, int heapMib) {
+        agent.startWith("-Xmx" + heapMib + "m", "-XX:NewRatio=7", "-XX:+ExitOnOutOfMemoryError");
+    }
+
+    private static StateClient ready(AgentProcess agent) {
+        StateClient client = new StateClient(agent);
+        await().ignoreExceptions()
+                .atMost(AgentCluster.PATIENCE)
+                .until(() -> client.put("/kv/probe", "{\"value\": 1}").status() == 200);
+        return client;
+    }
+}
