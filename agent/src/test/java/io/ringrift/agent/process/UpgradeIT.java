@@ -106,10 +106,11 @@ class UpgradeIT {
 
         JsonObject key = get(client, "/kv/by-the-release/0");
         assertThat(key.getLong("version")).isGreaterThan(1L << 50);
-        await().atMost(AgentCluster.PATIENCE).untilAsserted(() -> assertThat(voters)
-                .extracting(voter -> get(new StateClient(voter), "/kv/by-the-release/0?consistency=stale")
-                        .getLong("version"))
-                .containsOnly(key.getLong("version")));
+        await().atMost(AgentCluster.PATIENCE)
+                .untilAsserted(() -> assertThat(voters)
+                        .extracting(voter -> get(new StateClient(voter), "/kv/by-the-release/0?consistency=stale")
+                                .getLong("version"))
+                        .containsOnly(key.getLong("version")));
     }
 
     /** What the released version does not read stands on the log; a snapshot of each voter covers it. */

@@ -5,7 +5,6 @@ import static io.ringrift.agent.state.Replica.json;
 import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.KeyValue;
-import io.ringrift.agent.state.model.WorkItem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collections;
@@ -122,12 +121,7 @@ public final class CraftedBackups {
                     .number(60_000)
                     .number(sequence)
                     .number(0);
-            out.tag(status)
-                    .number(0)
-                    .optional(claimant)
-                    .number(0)
-                    .number(0)
-                    .bytes(Replica.NOTHING);
+            out.tag(status).number(0).optional(claimant).number(0).number(0).bytes(Replica.NOTHING);
             out.number(0)
                     .number(0)
                     .number(0)
