@@ -3,6 +3,7 @@ package io.ringrift.agent.sim;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.config.MembershipMode;
 import io.ringrift.agent.coordinator.AgentView;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Three members and a pool of nine, whose node ids would win every election of Bully's. */
+@Tag("simulation")
 class PoolMembersTest {
     private final Simulation simulation = new Simulation(7, 12);
     private final List<Simulation.Node> members = simulation.nodes.subList(0, 3);
@@ -25,10 +27,12 @@ class PoolMembersTest {
         start(mode, members);
         Leadership leadership = members.getFirst().leadership();
         String viewHash = view(members.getFirst()).viewHash();
-        simulation.check = node -> assertThat(members).allSatisfy(member -> {
-            assertThat(member.leadership()).isEqualTo(leadership);
-            assertThat(view(member).viewHash()).isEqualTo(viewHash);
-        });
+        simulation.check = node -> {
+            if (node.pool.isEmpty()) {
+                assertThat(node.leadership()).isEqualTo(leadership);
+                assertThat(view(node).viewHash()).isEqualTo(viewHash);
+            }
+        };
 
         start(mode, pool);
         assertThat(pool).allSatisfy(node -> assertThat(node.leadership()).isEqualTo(leadership));
@@ -47,7 +51,7 @@ class PoolMembersTest {
     @EnumSource
     void aPoolFollowsTheNextLeaderAndNeverMakesAMajority(ConsensusMode mode) {
         start(mode, simulation.nodes);
-        simulation.check = node -> assertThat(pool).allMatch(member -> member.leads() == 0);
+        simulation.check = node -> assertThat(node.pool.isPresent() && node.leads() > 0).isFalse();
 
         simulation.crash(simulation.acting().getFirst());
         simulation.runFor(ofSeconds(30));

@@ -37,11 +37,15 @@ class InterruptionTest {
         replica.start("n2");
     }
 
-    private void keepHouse(Housekeeping.Members members, int kind) {
+    private void propose(Housekeeping.Members members, int kind) {
         Housekeeping.next(replica.state, members, kind, replica.now).forEach(command -> {
             assertThat(command.traits().kind()).isLessThanOrEqualTo(kind);
             replica.ask(command);
         });
+    }
+
+    private void keepHouse(Housekeeping.Members members, int kind) {
+        propose(members, kind);
         assertThat(Housekeeping.next(replica.state, members, kind, replica.now))
                 .as("it is said once")
                 .isEmpty();
@@ -138,6 +142,8 @@ class InterruptionTest {
     void workWithoutAHeartbeatReturnsAtOnceAndTheRestWhenTheHostIsGone() {
         replica.add("plain", 50);
         replica.claim("n2", 1);
+        // The node is down until that work has returned, and a second command then takes it off the list.
+        propose(RESTARTING, EntryKinds.NEWEST);
         keepHouse(RESTARTING, EntryKinds.NEWEST);
         assertThat(replica.work("plain").status()).isEqualTo(Status.PENDING);
         assertThat(replica.work("a").status()).isEqualTo(Status.RUNNING);

@@ -8,7 +8,7 @@ public final class LeaderSilence {
 
     private record Heard(String peer, long term, long nanos) {}
 
-    /** @param lateness learns of each silence that ends */
+    /** @param adaptiveElectionTimeout learns of each silence that ends */
     public LeaderSilence(AdaptiveElectionTimeout adaptiveElectionTimeout) {
         this.adaptiveElectionTimeout = adaptiveElectionTimeout;
     }
