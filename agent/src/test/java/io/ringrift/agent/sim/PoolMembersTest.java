@@ -3,7 +3,6 @@ package io.ringrift.agent.sim;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.config.MembershipMode;
 import io.ringrift.agent.coordinator.AgentView;
@@ -11,6 +10,7 @@ import io.ringrift.agent.election.Leadership;
 import io.ringrift.agent.membership.Member;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -51,7 +51,8 @@ class PoolMembersTest {
     @EnumSource
     void aPoolFollowsTheNextLeaderAndNeverMakesAMajority(ConsensusMode mode) {
         start(mode, simulation.nodes);
-        simulation.check = node -> assertThat(node.pool.isPresent() && node.leads() > 0).isFalse();
+        simulation.check =
+                node -> assertThat(node.pool.isPresent() && node.leads() > 0).isFalse();
 
         simulation.crash(simulation.acting().getFirst());
         simulation.runFor(ofSeconds(30));

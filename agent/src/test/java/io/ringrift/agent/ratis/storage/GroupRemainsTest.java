@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
-import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
+import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.raft.LogEnd;
 import io.ringrift.agent.raft.PeerDisk;
 import io.ringrift.agent.raft.PeerId;
