@@ -22,6 +22,7 @@ final class Claimer {
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
     private static final Duration SHORT_PAUSE = Duration.ofSeconds(1);
     private static final Duration PAUSE_AFTER_DECLINING = Duration.ofSeconds(5);
+    private static final Duration ANSWER_TIME = Duration.ofSeconds(1);
     private static final int MAX_CLAIM = 1_000;
     private static final int MAX_OFFERED = 1_000;
 
@@ -32,6 +33,9 @@ final class Claimer {
     private final Predicate<String> inProgress;
     /** Items that were released once already, so that a waiting worker could take them. */
     private final Set<String> offered = new HashSet<>();
+
+    private volatile boolean stopped;
+    private volatile long lastRequestNanos = System.nanoTime();
 
     /** @param inProgress whether this worker is doing the item with that id */
     Claimer(Api api, Set<String> types, Backoff backoff, Predicate<String> inProgress) {
@@ -45,7 +49,7 @@ final class Claimer {
     /** Waits for a while, and returns up to so many items. For use by one thread. */
     List<WorkItem> claim(int most) throws InterruptedException {
         if (types.stream().noneMatch(backoff::isFailing)) {
-            return queue.claim(types, Math.min(MAX_CLAIM, most), LONGEST_WAIT);
+            return request(types, Math.min(MAX_CLAIM, most), LONGEST_WAIT);
         }
         long now = System.nanoTime();
         Set<String> ready = types.stream()
@@ -63,10 +67,27 @@ final class Claimer {
         return claimOne(ready, Patience.shorter(wait, LONGEST_WAIT));
     }
 
+    /**
+     * Asks for no further work, and returns how long to wait before interrupting the claiming thread. An answer that is
+     * on its way would be lost by an interrupt, and with it an attempt of each item in it.
+     */
+    Duration stop() {
+        stopped = true;
+        return ANSWER_TIME.minusNanos(System.nanoTime() - lastRequestNanos);
+    }
+
+    private List<WorkItem> request(Set<String> wanted, int most, Duration wait) {
+        if (stopped) {
+            return List.of();
+        }
+        lastRequestNanos = System.nanoTime();
+        return queue.claim(wanted, most, wait);
+    }
+
     /** Declined items are held until the end, or they would hide the work behind them. */
     private List<WorkItem> claimOne(Set<String> ready, Duration wait) throws InterruptedException {
         List<WorkItem> declined = new ArrayList<>();
-        Optional<WorkItem> next = queue.claim(ready, 1, wait).stream().findFirst();
+        Optional<WorkItem> next = request(ready, 1, wait).stream().findFirst();
         try {
             while (next.isPresent() && isAtRisk(next.get())) {
                 declined.add(next.get());
@@ -74,12 +95,12 @@ final class Claimer {
                     declined.remove(next.get());
                     break;
                 }
-                next = queue.claim(ready, 1, Duration.ZERO).stream().findFirst();
+                next = request(ready, 1, Duration.ZERO).stream().findFirst();
             }
         } finally {
             declined.forEach(this::release);
         }
-        if (next.isEmpty() && !declined.isEmpty()) {
+        if (next.isEmpty() && !declined.isEmpty() && !stopped) {
             Thread.sleep(PAUSE_AFTER_DECLINING.toMillis());
         }
         return next.stream().toList();
@@ -106,6 +127,7 @@ final class Claimer {
 
     /** It is released even if the worker is being closed, which interrupts this thread. */
     private void release(WorkItem item) {
+        lastRequestNanos = System.nanoTime();
         Interrupts.deferred(() -> {
             try {
                 new WorkQueue(api.with(Patience.of(LONGEST_WAIT))).release(item);

@@ -28,6 +28,7 @@ public final class Worker implements AutoCloseable {
     private final int atOnce;
     private final Semaphore free;
     private final Backoff backoff = new Backoff();
+    private final Claimer claimer;
     /** Each piece of work in progress, and the thread that reports it. */
     private final Map<Attempt, Thread> underWay = new ConcurrentHashMap<>();
 
@@ -46,6 +47,7 @@ public final class Worker implements AutoCloseable {
         this.free = new Semaphore(builder.atOnce);
         this.grace = builder.grace;
         this.startsAfter = builder.startsAfter;
+        this.claimer = new Claimer(api, functions.keySet(), backoff, this::isInProgress);
     }
 
     /** The settings of a worker. Not safe for use by several threads. */
@@ -208,6 +210,7 @@ public final class Worker implements AutoCloseable {
             return;
         }
         stopping = true;
+        await(Set.of(claiming), claimer.stop());
         claiming.interrupt();
         await(Set.of(claiming), LAST_WORDS);
         underWay.keySet().stream().filter(Attempt::isHung).forEach(Attempt::abandon);
@@ -246,7 +249,6 @@ public final class Worker implements AutoCloseable {
     }
 
     private void claim() {
-        Claimer claimer = new Claimer(api, functions.keySet(), backoff, this::isInProgress);
         try {
             Log.write(
                     Level.INFO,
