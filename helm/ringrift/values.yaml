@@ -76,7 +76,7 @@ securityContext: {}
 resources:
   requests:
     cpu: 100m
-    memory: 128Mi
+    memory: 192Mi
   limits:
     memory: 256Mi
 

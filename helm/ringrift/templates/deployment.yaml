@@ -71,7 +71,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 3
           resources:
-            {{- toYaml .Values.resources | nindent 12 }}
+            {{- include "ringrift.resources" . | nindent 12 }}
           volumeMounts:
             - name: tmp
               mountPath: /tmp

@@ -24,7 +24,7 @@ spec:
       command: [/opt/ringrift/jre/bin/java, -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, -cp, /opt/ringrift/ringrift-operator.jar, io.ringrift.operator.SelfTest]
       args: ["http://{{ include "ringrift.fullname" . }}.{{ .Release.Namespace }}.svc:8080/q/health/ready"]
       resources:
-        {{- toYaml .Values.resources | nindent 8 }}
+        {{- include "ringrift.resources" . | nindent 8 }}
       volumeMounts:
         - name: tmp
           mountPath: /tmp

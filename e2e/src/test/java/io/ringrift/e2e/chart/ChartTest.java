@@ -467,6 +467,17 @@ class ChartTest {
     }
 
     @Test
+    void theDefaultMemoryRequestStaysBelowALowerLimit() {
+        Map.of("256Mi", "192Mi", "1Gi", "192Mi", "null", "192Mi", "160Mi", "128Mi", "200M", "128Mi")
+                .forEach((limit, request) -> assertThat(Rendered.of("resources: {limits: {memory: " + limit + "}}")
+                                .one("Deployment")
+                                .at("/spec/template/spec/containers/0/resources/requests/memory")
+                                .asText())
+                        .as(limit)
+                        .isEqualTo(request));
+    }
+
+    @Test
     void leavesToPrometheusWhatIsItsToFillIn() {
         assertThat(Rendered.stream(Rendered.of(EVERYTHING).one("PrometheusRule").at("/spec/groups/0/rules")))
                 .filteredOn(rule -> !rule.path("alert").asText().equals("RingRiftOperatorDown"))
