@@ -2,6 +2,7 @@
 # PORT is the first of the ports that they take, up to 22 above it: a second cluster beside them needs others, and a DIR of its own.
 
 TOKEN=bench-bench-bench-bench
+HOST=127.0.0.1
 PORT=29701
 STARTED=()
 
@@ -27,18 +28,38 @@ as_image() {                                                    # as_image [OPTI
   agents "${COMMAND[@]}"
 }
 
+with_tls() {                                                    # agents that start from now on encrypt as they do in a pod
+  mkdir -p "$DIR/tls"
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=bench -days 2 \
+    -keyout "$DIR/tls/tls.key" -out "$DIR/tls/tls.crt" 2>/dev/null
+  cp "$DIR/tls/tls.crt" "$DIR/tls/ca.crt"
+  openssl rand -base64 32 >"$DIR/tls/gossip"
+  export RINGRIFT_TLS_DIR=$DIR/tls RINGRIFT_GOSSIP_KEYS_FILE=$DIR/tls/gossip
+  HOST=127.0.0.2                                                # on 127.0.0.1, where the bench asks them, agents always speak plain HTTP
+}
+
+agent() {                                                       # agent NAME PORT COMMAND...: starts one; a, b and c are the voters
+  RINGRIFT_NODE_ID=$1 RINGRIFT_PEERS=a=$HOST:$PORT,b=$HOST:$((PORT + 10)),c=$HOST:$((PORT + 20)) \
+    RINGRIFT_BIND_ADDR=$HOST RINGRIFT_ADVERTISE_HOST=$HOST \
+    RINGRIFT_P2P_PORT=$2 RINGRIFT_SWIM_PORT=$(($2 + 1)) RINGRIFT_RAFT_PORT=$(($2 + 2)) \
+    RINGRIFT_MEMBERSHIP_MODE=swim RINGRIFT_CONSENSUS_MODE=raft RAFT_VOTERS=a,b,c RINGRIFT_CLUSTER_AUTH_TOKEN=$TOKEN \
+    RINGRIFT_DATA_DIR=${DISKS:-$DIR/agents}/$1 "${@:3}" >"$DIR/agents/$1.log" 2>&1 &
+  STARTED+=($!)
+}
+
 agents() {                                                      # agents COMMAND...: starts three, sets the LEADER's address, and AGENTS and PIDS with the leader first
-  local n leader a=127.0.0.1:$PORT b=127.0.0.1:$((PORT + 10)) c=127.0.0.1:$((PORT + 20))
-  local peers=a=$a,b=$b,c=$c first=${#STARTED[@]}
+  local first=${#STARTED[@]}
   rm -rf "$DIR/agents"; mkdir -p "$DIR/agents"
-  for n in "a:$PORT" "b:$((PORT + 10))" "c:$((PORT + 20))"; do
-    RINGRIFT_NODE_ID=${n%%:*} RINGRIFT_PEERS=$peers RINGRIFT_BIND_ADDR=127.0.0.1 RINGRIFT_ADVERTISE_HOST=127.0.0.1 \
-      RINGRIFT_P2P_PORT=${n##*:} RINGRIFT_SWIM_PORT=$((${n##*:} + 1)) RINGRIFT_RAFT_PORT=$((${n##*:} + 2)) \
-      RINGRIFT_MEMBERSHIP_MODE=swim RINGRIFT_CONSENSUS_MODE=raft RAFT_VOTERS=a,b,c RINGRIFT_CLUSTER_AUTH_TOKEN=$TOKEN \
-      RINGRIFT_DATA_DIR=${DISKS:-$DIR/agents}/${n%%:*} "$@" >"$DIR/agents/${n%%:*}.log" 2>&1 &
-    STARTED+=($!)
-  done
-  local pids=("${STARTED[@]:first}")
+  agent a "$PORT" "$@"
+  agent b $((PORT + 10)) "$@"
+  agent c $((PORT + 20)) "$@"
+  VOTERS=("${STARTED[@]:first}")
+  find_leader
+}
+
+find_leader() {                                                 # sets LEADER, AGENTS and PIDS again
+  local leader a=127.0.0.1:$PORT b=127.0.0.1:$((PORT + 10)) c=127.0.0.1:$((PORT + 20))
+  local pids=("${VOTERS[@]}")
   for _ in $(seq 150); do
     leader=$(curl -s http://$a/leader | sed -n 's/.*"leader":"\([abc]\)".*"source":"raft".*/\1/p' || true)
     case $leader in

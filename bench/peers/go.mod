@@ -2,7 +2,10 @@ module ringrift.io/bench/peers
 
 go 1.26
 
-require go.etcd.io/etcd/client/v3 v3.6.13
+require (
+	go.etcd.io/etcd/client/v3 v3.6.13
+	go.uber.org/zap v1.27.0
+)
 
 require (
 	github.com/coreos/go-semver v0.3.1 // indirect
@@ -13,7 +16,6 @@ require (
 	go.etcd.io/etcd/api/v3 v3.6.13 // indirect
 	go.etcd.io/etcd/client/pkg/v3 v3.6.13 // indirect
 	go.uber.org/multierr v1.11.0 // indirect
-	go.uber.org/zap v1.27.0 // indirect
 	golang.org/x/net v0.54.0 // indirect
 	golang.org/x/sys v0.45.0 // indirect
 	golang.org/x/text v0.37.0 // indirect
