@@ -12,6 +12,7 @@ import io.ringrift.client.Lock;
 import io.ringrift.client.LockLostException;
 import io.ringrift.client.NewWork;
 import io.ringrift.client.RingRift;
+import io.ringrift.client.WorkFailure;
 import io.ringrift.client.WorkItem;
 import io.ringrift.client.Worker;
 import java.io.File;
@@ -25,6 +26,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -212,6 +214,144 @@ class JavaClientIT {
         } finally {
             leader.start();
             cluster.awaitRaft(cluster.agents());
+        }
+    }
+
+    /** The healthy worker stays busy until the broken one could have used up every attempt of the oldest items. */
+    @Test
+    void aBrokenWorkerBesideABusyOneFailsNothingForGood() {
+        RingRift client = client("n-0");
+        CountDownLatch busy = new CountDownLatch(1);
+        Semaphore begun = new Semaphore(0);
+        List<WorkItem> added = client.work()
+                .submit(Stream.generate(
+                                () -> NewWork.of("shared").maxAttempts(2).retryAfter(Duration.ofSeconds(1)))
+                        .limit(4)
+                        .toList());
+        try (Worker healthy = client.worker()
+                .on("shared", _ -> {
+                    begun.release();
+                    return busy.await(1, TimeUnit.HOURS);
+                })
+                .start()) {
+            await().atMost(PATIENCE).until(begun::tryAcquire);
+            try (Worker broken = client("n-1")
+                    .worker()
+                    .on("shared", _ -> {
+                        throw new IllegalStateException("no GPU");
+                    })
+                    .start()) {
+                await().atMost(PATIENCE)
+                        .until(() -> client.work().get(added.get(1).id()).attempt() > 2);
+            } finally {
+                busy.countDown();
+            }
+            assertThat(added)
+                    .allSatisfy(item -> assertThat(
+                                    client.work().await(item.id(), PATIENCE).status())
+                            .isEqualTo("completed"));
+        }
+    }
+
+    @Test
+    void aLoneWorkerThatKeepsFailingStillUsesEveryAttempt() {
+        RingRift client = client("n-0");
+        NewWork poison = NewWork.of("poison").maxAttempts(2).retryAfter(Duration.ofSeconds(1));
+        List<WorkItem> added = client.work().submit(List.of(poison, poison));
+        try (Worker worker = client.worker()
+                .on("poison", _ -> {
+                    throw new IllegalStateException("bad input");
+                })
+                .start()) {
+            assertThat(added)
+                    .allSatisfy(item -> assertThat(
+                                    client.work().await(item.id(), PATIENCE).status())
+                            .isEqualTo("failed"));
+        }
+    }
+
+    @Test
+    void workThatIsGivenBackKeepsItsProgressAndItsOnlyAttempt() {
+        RingRift client = client("n-0");
+        String id = client.work().submit(NewWork.of("saved").maxAttempts(1)).id();
+        try (Worker worker = client.worker()
+                .on("saved", work -> {
+                    await().atMost(PATIENCE).until(work::stopping);
+                    work.progress(7);
+                    throw WorkFailure.retry("saved");
+                })
+                .start()) {
+            await().atMost(PATIENCE).until(() -> client.work().get(id).status().equals("running"));
+        }
+        try (Worker worker =
+                client.worker().on("saved", work -> work.earlierProgress()).start()) {
+            WorkItem done = client.work().await(id, PATIENCE);
+            assertThat(done.result().asInt()).isEqualTo(7);
+            assertThat(done.interruptions()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aCordonedNodeAndAPausedOrLimitedTypeGiveNoWork() {
+        RingRift client = client("laptop");
+        List<String> types = List.of("a/b c");
+        String type = types.getFirst();
+        String second = client.work()
+                .submit(List.of(NewWork.of(type), NewWork.of(type)))
+                .getLast()
+                .id();
+
+        assertThat(client.cordons().cordon("laptop").isCordoned()).isTrue();
+        assertThat(client.work().claim(types, 2, Duration.ZERO)).isEmpty();
+        assertThat(client.cordons().uncordon("laptop").isCordoned()).isFalse();
+
+        assertThat(client.work().types().pause(type).isPaused()).isTrue();
+        assertThat(client.work().claim(types, 2, Duration.ZERO)).isEmpty();
+        assertThat(client.work().get(second).pendingReason()).contains("paused");
+        client.work().types().resume(type);
+
+        assertThat(client.work().types().limit(type, 1).limit()).hasValue(1);
+        List<WorkItem> claimed = client.work().claim(types, 2, Duration.ZERO);
+        assertThat(claimed).hasSize(1);
+        assertThat(client.cordons().list())
+                .anyMatch(
+                        node -> node.workIds().equals(List.of(claimed.getFirst().id())));
+        assertThat(client.work().types().list())
+                .anyMatch(some -> some.name().equals(type) && some.count("claimed") == 1);
+        assertThat(client.work().types().removeLimit(type).limit()).isEmpty();
+
+        client.work().cancel(second);
+        assertThat(client.work().retry(second).status()).isEqualTo("pending");
+    }
+
+    @Test
+    void aWorkerRidesOutARestartOfItsAgent() {
+        AgentProcess leader = cluster.agent(cluster.awaitLeader().getString("leader"));
+        AgentProcess own = cluster.agents().stream()
+                .filter(agent -> agent != leader)
+                .findFirst()
+                .orElseThrow();
+        RingRift client = RingRift.builder()
+                .url("http://127.0.0.1:" + own.port())
+                .token(TOKEN)
+                .nodeId(own.nodeId())
+                .build();
+        CountDownLatch away = new CountDownLatch(1);
+        String id = client.work().submit(NewWork.of("steady").maxAttempts(1)).id();
+        try (Worker worker =
+                client.worker().on("steady", _ -> away.await(1, TimeUnit.HOURS)).start()) {
+            await().atMost(PATIENCE).until(() -> client.work().get(id).status().equals("running"));
+            own.kill();
+            try {
+                await().atMost(PATIENCE)
+                        .until(() -> client("n-0").members().stream()
+                                .anyMatch(member -> member.state().equals("FAILED")));
+            } finally {
+                away.countDown();
+                own.start();
+                cluster.awaitRaft(cluster.agents());
+            }
+            assertThat(client.work().await(id, PATIENCE).status()).isEqualTo("completed");
         }
     }
 
