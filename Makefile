@@ -1,6 +1,6 @@
 # Thin on purpose: what a target does stands in hack/, and each script can be run by itself.
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down check test test-all build images release e2e audit bench crd format lint setup clean
+.PHONY: help demo demo-down check test test-all build images release e2e audit bench crd docs format lint setup clean
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -37,6 +37,9 @@ bench: images ## memory and time to ready of agent and operator as their images 
 
 crd: ## regenerates crds/ and the chart's copy from the operator's types
 	@hack/crd
+
+docs: ## regenerates the REST reference from openapi.json
+	@hack/docs
 
 format: ## formats the Java sources
 	@hack/build format

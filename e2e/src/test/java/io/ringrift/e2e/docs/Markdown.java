@@ -29,16 +29,17 @@ public record Markdown(String text) {
     public Set<String> anchors() {
         Set<String> anchors = new HashSet<>();
         HEADING.matcher(prose()).results().forEach(heading -> {
-            String base = heading.group(1)
-                    .toLowerCase(Locale.ROOT)
-                    .replaceAll("[^a-z0-9 _-]", "")
-                    .replace(' ', '-');
+            String base = anchor(heading.group(1));
             String anchor = base;
             for (int repeat = 1; !anchors.add(anchor); repeat++) {
                 anchor = base + "-" + repeat;
             }
         });
         return anchors;
+    }
+
+    static String anchor(String heading) {
+        return heading.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9 _-]", "").replace(' ', '-');
     }
 
     /** The targets of links and images within the project. */
