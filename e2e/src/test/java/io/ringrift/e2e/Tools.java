@@ -58,7 +58,7 @@ public final class Tools {
     }
 
     /** Where e2e/kube keeps its programs and clusters. */
-    static Path kubeHome() {
+    public static Path kubeHome() {
         String home = System.getenv("RINGRIFT_KUBE_HOME");
         if (home != null) {
             return Path.of(home);

@@ -1,0 +1,44 @@
+package io.ringrift.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringrift.e2e.docs.Tutorial;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The tutorial works as written, and what it says about its two jobs is true. */
+@Tag("long")
+@OnKubernetes
+@Order(4)
+class TutorialIT {
+
+    @AfterAll
+    static void remove(Kubernetes kubernetes) {
+        kubernetes.kubectl("delete", "rrc", "worker", "--ignore-not-found");
+    }
+
+    @Test
+    void worksAsWritten(Kubernetes kubernetes, Release release, @TempDir Path scratch)
+            throws IOException, InterruptedException {
+        Tutorial.follow(kubernetes.kubeconfig(), scratch);
+
+        JsonNode interrupted = kubernetes.forwarded("default", "worker-0", 8770, "/work/first");
+        assertThat(interrupted.path("status").asText()).isEqualTo("completed");
+        assertThat(interrupted.path("attempts").asInt()).isOne();
+        assertThat(interrupted.path("interruptions").asInt()).isPositive();
+
+        JsonNode deployedUnder = kubernetes.forwarded("default", "worker-0", 8770, "/work/second");
+        assertThat(deployedUnder.path("status").asText()).isEqualTo("completed");
+        assertThat(deployedUnder.path("attempt").asInt()).isOne();
+        assertThat(kubernetes
+                        .kubectl("get", "pods", "-l", "version=2", "-o", "name")
+                        .ok())
+                .hasLineCount(3);
+    }
+}
