@@ -183,7 +183,12 @@ class UpgradeIT {
         JsonArray keys = get(client, "/kv?limit=1000").getJsonArray("items");
         all.add(keys);
         keys.forEach(key -> all.add(get(client, "/kv/" + ((JsonObject) key).getString("key"))));
-        all.add(get(client, "/work?limit=1000").getJsonArray("items"));
+        JsonArray work = get(client, "/work?limit=1000").getJsonArray("items");
+        // These are not stored by every version: they depend on which agent answers and which one leads.
+        work.forEach(item -> ((JsonObject) item)
+                .fieldNames()
+                .removeAll(List.of("interruptions", "pending_reason", "pending_message")));
+        all.add(work);
         JsonArray jobs = get(client, "/jobs?limit=1000").getJsonArray("items");
         all.add(jobs);
         jobs.forEach(job -> all.add(
