@@ -1,5 +1,6 @@
 package io.ringrift.agent.peers;
 
+import io.netty.channel.ConnectTimeoutException;
 import io.ringrift.agent.config.Secret;
 import io.ringrift.agent.config.keys.HostForm;
 import io.ringrift.agent.membership.Address;
@@ -21,6 +22,7 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.SocketAddress;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -216,6 +218,11 @@ public final class PeerTransport {
                     addresses.unanswered(to.host());
                     return Future.failedFuture(exchange.abandon() ? failed : unsent(failed, aimed.isComplete()));
                 });
+    }
+
+    /** Whether the host answered that nobody listens. */
+    public static boolean isRefused(Throwable failure) {
+        return failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
     }
 
     /** Closes every connection. */

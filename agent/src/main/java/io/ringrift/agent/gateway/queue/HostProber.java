@@ -1,6 +1,5 @@
 package io.ringrift.agent.gateway.queue;
 
-import io.netty.channel.ConnectTimeoutException;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
@@ -8,7 +7,6 @@ import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.state.HostWatch;
 import io.ringrift.agent.state.Housekeeping;
 import io.vertx.core.internal.ContextInternal;
-import java.net.ConnectException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,11 +52,7 @@ public final class HostProber {
     private void send(HostWatch.Probe probe) {
         transport
                 .exchange(Address.of(probe.address()), PeerTransport.Ask.get("/health/live"), HostWatch.INTERVAL)
-                .onComplete(result -> probed(probe, result.succeeded() || isRefused(result.cause())));
-    }
-
-    private static boolean isRefused(Throwable failure) {
-        return failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
+                .onComplete(result -> probed(probe, result.succeeded() || PeerTransport.isRefused(result.cause())));
     }
 
     private synchronized void probed(HostWatch.Probe probe, boolean hostIsThere) {

@@ -1,6 +1,5 @@
 package io.ringrift.agent.membership.swim.io;
 
-import io.netty.channel.ConnectTimeoutException;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.membership.swim.Endpoint;
 import io.ringrift.agent.membership.swim.SwimEffect;
@@ -15,7 +14,6 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
-import java.net.ConnectException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.function.Supplier;
@@ -49,7 +47,7 @@ public final class SwimTcp {
     Future<TcpOutcome> probe(SwimEffect.TcpProbe probe) {
         return run(() -> transport.exchange(address(probe.http()), Ask.get(INSTANCE), probe.timeout()))
                 .map(answer -> outcome(answer, probe))
-                .recover(failure -> isRefused(failure)
+                .recover(failure -> PeerTransport.isRefused(failure)
                         ? UdpKnock.isRefused(context, probe.gossip())
                                 .map(gone -> gone ? TcpOutcome.REFUSED : TcpOutcome.SILENT)
                         : Future.succeededFuture(TcpOutcome.SILENT));
@@ -87,10 +85,6 @@ public final class SwimTcp {
         } catch (DecodeException | ClassCastException notAnAgent) {
             return TcpOutcome.SILENT;
         }
-    }
-
-    private static boolean isRefused(Throwable failure) {
-        return failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
     }
 
     private static Address address(Endpoint http) {
