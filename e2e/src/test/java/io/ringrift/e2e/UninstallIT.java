@@ -65,7 +65,7 @@ class UninstallIT {
         cluster.awaitReconciliation();
         assertThat(cluster.lives()).isEqualTo(lives);
 
-        // As docs/internals/releases.md says.
+        // As docs/start/install.md says.
         kubernetes
                 .kubectl(
                         "delete",
