@@ -25,7 +25,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** Checks that everybody has the memory for a backup, and puts it into the log. On the REST event loop only. */
 final class Restorer {
-    /** How long it is asked whether a restore has ended. */
+    /** How long one piece is sent again. */
     private static final Duration RESTORING = Duration.ofMinutes(1);
 
     private static final String UNCHANGED = " Nothing was changed.";
@@ -89,7 +89,7 @@ final class Restorer {
     /** Completes {@code restored} itself, because a chain of a thousand futures would overflow the stack. */
     private void send(RestorePlan plan, long id, int number, Promise<Void> restored) {
         vertx.executeBlocking(() -> plan.next(id, number), false)
-                .compose(piece -> plan.isComplete() ? end(id, piece) : hand(piece))
+                .compose(piece -> handOnce("restore-" + id + "-" + number, piece))
                 .onFailure(restored::fail)
                 .onSuccess(taken -> {
                     if (plan.isComplete()) {
@@ -101,11 +101,11 @@ final class Restorer {
     }
 
     /**
-     * The last piece has every voter replace all that it holds, which can take the leader its lead, and longer than anybody waits for an answer: it is sent again
-     * under the same key until one comes.
+     * A large restore fills the voters' heaps, and a long collection can cost the leader its lead. So each piece is
+     * sent again under the same key until there is an answer.
      */
-    private Future<Void> end(long id, Command piece) {
-        Once key = new Once.Key("restore-" + id, false);
+    private Future<Void> handOnce(String name, Command piece) {
+        Once key = new Once.Key(name, false);
         StateRequest request = new StateRequest(Optional.of(key), OptionalLong.empty(), piece);
         return Retries.until(
                 vertx,
