@@ -20,7 +20,14 @@ import ringrift
 from .agents import until
 from .programs import MARK, RINGRIFT, Programs, alive, all_end
 
-_ON_TERMINAL = "import fcntl, os, termios; fcntl.ioctl(0, termios.TIOCSCTTY, 0); os.execvp('bash', ['bash', '--norc'])"
+# Tests that run in the background inherit ignored signals, which a shell at a terminal does not have.
+_ON_TERMINAL = """
+import fcntl, os, signal, termios
+for number in (signal.SIGINT, signal.SIGQUIT, signal.SIGTSTP, signal.SIGTTIN, signal.SIGTTOU):
+    signal.signal(number, signal.SIG_DFL)
+fcntl.ioctl(0, termios.TIOCSCTTY, 0)
+os.execvp("bash", ["bash", "--norc"])
+"""
 
 
 class Terminal:

@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 
 import ringrift
+from ringrift.worker import dispatcher
 
 from .agents import ROOT, until
 from .programs import Programs, make_worker, working
@@ -102,7 +103,12 @@ def test_the_next_work_comes_with_the_last_result_where_agents_know_that(
     assert asked.count("complete") == (11 if earlier else 10)
 
 
-def test_what_was_claimed_ahead_is_free_again_where_work_takes_longer(client: ringrift.Client) -> None:
+def test_what_was_claimed_ahead_is_free_again_where_work_takes_longer(
+    client: ringrift.Client, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # On a busy machine even an empty item is not brief, and nothing would be claimed ahead.
+    monkeypatch.setattr(dispatcher, "_BRIEF_SECONDS", 10)
+    monkeypatch.setattr(dispatcher, "_HELD_SECONDS", 2)
     slow = threading.Event()
 
     @client.worker("uneven")
