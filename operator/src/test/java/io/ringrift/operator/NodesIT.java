@@ -32,8 +32,8 @@ import org.junit.jupiter.api.TestMethodOrder;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NodesIT {
-    /** As many as Kubernetes supports. */
-    private static final int MOST_NODES = 5_000;
+    /** As many as Kubernetes supports. Creating them takes minutes; {@code -Dringrift.nodes=250} is quick. */
+    private static final int MOST_NODES = Integer.getInteger("ringrift.nodes", 5_000);
 
     private static KubeApi api;
     private static KubernetesClient client;
@@ -108,14 +108,15 @@ class NodesIT {
                         return !cluster.nodes.replaced().isEmpty();
                     });
             assertThat(cluster.nodes.replaced()).startsWith("demo-1");
-            System.out.println("operator beside 5,000 nodes: " + new Usage(operator.process.pid()).memory());
+            System.out.println(
+                    "operator beside " + MOST_NODES + " nodes: " + new Usage(operator.process.pid()).memory());
         }
     }
 
     private static TestCluster votersOnNodesOfTheirOwn(String namespace) {
         var cluster = new TestCluster(client, namespace, "demo");
         cluster.nodes.newPodsRunApart();
-        return cluster.create("{stage: 0, replicas: 3, consensus: {mode: raft}}")
+        return cluster.create("{stage: 0, replicas: 3, consensus: {mode: raft}, disruptionBudget: false}")
                 .run(3);
     }
 

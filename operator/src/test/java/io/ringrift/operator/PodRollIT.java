@@ -149,7 +149,7 @@ class PodRollIT {
     @Test
     void aPauseHoldsThePodsOfAStableCluster() {
         try (var cluster = new TestCluster(client, namespace, "paused")
-                .create("{stage: 0, replicas: 3}")
+                .create("{stage: 0, replicas: 3, disruptionBudget: false}")
                 .run(3)) {
             cluster.nodes.control(cluster.port);
             cluster.awaitCondition("Ready", "True");
