@@ -106,6 +106,33 @@ class StartIT {
     }
 
     @Test
+    void anAdoptedWorkloadStartsOnceItsVotersHaveAgentsAndKeepsThemWhenItsResourceIsOrphaned() {
+        client.resource("""
+                        apiVersion: apps/v1
+                        kind: StatefulSet
+                        metadata: {name: theirs, namespace: %s, annotations: {ringrift.io/inject: theirs}}
+                        spec:
+                          replicas: 3
+                          serviceName: theirs
+                          selector: {matchLabels: {app: theirs}}
+                          template: {metadata: {labels: {app: theirs}}, spec: {containers: [{name: w, image: app}]}}
+                        """.formatted(namespace)).create();
+        String spec = "{stage: 4, workloadRef: {name: theirs}, rollout: {verify: 1s}}";
+        try (var cluster = new TestCluster(client, namespace, "theirs").create(spec)) {
+            cluster.awaitCondition("WorkloadAccepted", "True");
+            assertThat(cluster.nodes.mounted()).containsEntry("RINGRIFT_RAFT_ENABLED", "false");
+            cluster.run(3);
+            cluster.awaitStatus("stage 4", status -> Integer.valueOf(4).equals(status.stage()));
+            long template = cluster.workload().get().getMetadata().getGeneration();
+
+            orphan(cluster);
+            cluster.create(spec);
+            assertResumed(cluster, 4);
+            assertThat(cluster.workload().get().getMetadata().getGeneration()).isEqualTo(template);
+        }
+    }
+
+    @Test
     void withoutItsConfigMapTheAgentsShowTheStageAndAHigherOneSoaks() {
         try (var cluster = running("asked", "{stage: 2, replicas: 3, security: {tls: true}, rollout: {verify: 0s}}")) {
             orphan(cluster);

@@ -146,7 +146,12 @@ public record ClusterModel(
 
     /** The ConfigMap with everything that may change while pods run. */
     public String runtimeConfigMap() {
-        return name + "-runtime";
+        return runtimeConfigMap(name);
+    }
+
+    /** The same for a resource whose spec may not be readable. */
+    public static String runtimeConfigMap(String clusterName) {
+        return clusterName + "-runtime";
     }
 
     /** The Secret with the bearer token. */

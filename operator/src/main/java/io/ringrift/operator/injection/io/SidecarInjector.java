@@ -1,5 +1,6 @@
 package io.ringrift.operator.injection.io;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -40,6 +41,9 @@ public final class SidecarInjector {
 
     /** Keeps a resource until its agent is out of the workload: the volumes that the sidecar mounts go with the resource. */
     static final String FINALIZER = RingRiftCluster.GROUP + "/workload";
+
+    /** Kubernetes' own finalizer, which stays until the garbage collector has orphaned the resource's objects. */
+    private static final String ORPHANING = "orphan";
 
     private static final Duration LOOK_AGAIN = Duration.ofSeconds(10);
 
@@ -99,17 +103,23 @@ public final class SidecarInjector {
     /**
      * Takes the agent out of the workload and lets the resource go. Returns why it could not be taken out; empty: the resource may go.
      *
+     * <p>After a delete with {@code --cascade=orphan} the agent stays, because what it mounts stays too.
+     *
      * @param patient whether to wait until the workload's controller has seen the change
      * @param news is told what becomes of {@link StuckPods}
      * @throws UnansweredException if that is not known yet
      */
     public Optional<String> release(RingRiftCluster cluster, boolean patient, Consumer<Transition> news) {
-        Optional<Obstacle> refused = isKept(cluster) ? takeOut(cluster) : Optional.empty();
+        if (cluster.getMetadata().getFinalizers().contains(ORPHANING)) {
+            throw new UnansweredException();
+        }
+        boolean takesOut = isKept(cluster) && !isOrphaned(cluster);
+        Optional<Obstacle> refused = takesOut ? takeOut(cluster) : Optional.empty();
         if (refused.filter(Obstacle::isUnanswered).isPresent()) {
             throw new UnansweredException();
         }
         if (isKept(cluster) && refused.isEmpty()) {
-            workload(cluster).ifPresent(found -> leaveNoneStuck(cluster, found, patient, news));
+            workload(cluster).filter(any -> takesOut).ifPresent(found -> leaveNoneStuck(cluster, found, patient, news));
             finalizers(
                     cluster,
                     cluster.getMetadata().getFinalizers().stream()
@@ -117,6 +127,17 @@ public final class SidecarInjector {
                             .toList());
         }
         return refused.map(Obstacle::words);
+    }
+
+    private boolean isOrphaned(RingRiftCluster cluster) {
+        String name = cluster.getMetadata().getName();
+        ConfigMap runtime = client.configMaps()
+                .inNamespace(cluster.getMetadata().getNamespace())
+                .withName(ClusterModel.runtimeConfigMap(name))
+                .get();
+        return runtime != null
+                && Labels.cluster(runtime.getMetadata()).filter(name::equals).isPresent()
+                && runtime.getMetadata().getOwnerReferences().isEmpty();
     }
 
     /** Nobody looks at them once the resource is gone. One that cannot be evicted does not keep it. */
