@@ -40,7 +40,7 @@ class NodesIT {
 
     @BeforeAll
     static void start() {
-        api = KubeApi.start();
+        api = KubeApi.start("oldest");
         api.installCrd();
         client = api.client();
         List.of(node("node-0", "a"), node("node-1", "a"), node("node-2", "b"))
