@@ -134,6 +134,10 @@ class KeyReused(ApiError, code="KEY_REUSED"):
     """The Idempotency-Key came with another request before."""
 
 
+class CursorExpired(ApiError, code="CURSOR_EXPIRED"):
+    """The changes of keys after this cursor are not known."""
+
+
 class StaleEpoch(ApiError, code="STALE_EPOCH"):
     """Another leads by now: stop acting for the cluster."""
 

@@ -3,18 +3,22 @@ package io.ringrift.agent.gateway;
 import io.ringrift.agent.state.forward.LongPollResult;
 import io.ringrift.agent.state.forward.StateBatch.How;
 import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.StateRequest;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * Clients that wait for work, a lock or a result. They ask when there may be something to be had, and again as long as there was nothing after all: waiting itself
+ * Clients that wait for work, a lock, a result or keys. They ask when there may be something to be had, and again as long as there was nothing after all: waiting itself
  * writes nothing to the log. On one event loop only.
  */
 final class LongPollRequests {
@@ -59,6 +63,11 @@ final class LongPollRequests {
 
     /** Fails with a {@link io.ringrift.agent.state.StateLogException} where too many wait already, and as asking does. */
     Future<byte[]> await(StateRequest request, Duration until, Future<Void> client) {
+        if (request.command() instanceof Command.WatchKeys watch) {
+            Promise<byte[]> answer = Promise.promise();
+            watch(request.epoch(), watch, until, client, answer);
+            return answer.future();
+        }
         return prospect(request, until, client)
                 .compose(longPollResult -> switch (longPollResult) {
                     case LongPollResult.InVain(byte[] answer) -> last(answer, request);
@@ -71,6 +80,44 @@ final class LongPollRequests {
                 .recover(failure -> failure instanceof RemoteLongPolls.EarlierVersion
                         ? ask.apply(How.AWAITED, request).compose(answer -> awaitMore(answer, request, until, client))
                         : Future.failedFuture(failure));
+    }
+
+    /**
+     * Reads the changes, and waits and reads again as long as there are none. The read comes first because an older
+     * leader would refuse a whole batch of waiting requests with this one in it.
+     */
+    private void watch(
+            OptionalLong epoch, Command.WatchKeys watch, Duration until, Future<Void> client, Promise<byte[]> result) {
+        ask.apply(How.COMMITTED, new StateRequest(Optional.empty(), epoch, watch))
+                .onFailure(result::fail)
+                .onSuccess(answer -> {
+                    Optional<Command.WatchKeys> next = continuation(watch, answer);
+                    if (next.isEmpty() || client.isComplete() || clock.get().compareTo(until) >= 0) {
+                        result.complete(answer);
+                        return;
+                    }
+                    prospect(new StateRequest(Optional.empty(), epoch, next.get()), until, client)
+                            .onComplete(told -> {
+                                if (told.failed() && !(told.cause() instanceof RemoteLongPolls.EarlierVersion)) {
+                                    result.fail(told.cause());
+                                } else {
+                                    watch(epoch, next.get(), until, client, result);
+                                }
+                            });
+                });
+    }
+
+    /** The request to wait with; empty if the answer is for the client. */
+    private static Optional<Command.WatchKeys> continuation(Command.WatchKeys watch, byte[] answer) {
+        try {
+            return watch.after().isPresent()
+                            && Answer.decode(answer) instanceof Answer.Changes page
+                            && page.changes().isEmpty()
+                    ? Optional.of(watch.from(page.cursor()))
+                    : Optional.empty();
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
     }
 
     private Future<byte[]> awaitMore(byte[] answer, StateRequest request, Duration until, Future<Void> client) {

@@ -449,7 +449,7 @@ public final class StateGateway implements StateApi {
     /** Lets the metrics read what is counted here. */
     public void observe(Metrics metrics) {
         counters.observe(metrics);
-        metrics.gauge("ringrift_state_waiting", "Requests that wait here for work or a lock.", waiters::size);
+        metrics.gauge("ringrift_state_waiting", "Requests that wait here for work, a lock or keys.", waiters::size);
         WorkMetrics.register(metrics, log);
     }
 

@@ -4,6 +4,7 @@ import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.LongPollResult;
 import io.ringrift.agent.state.forward.StateLogException;
+import io.ringrift.agent.state.kv.KeyWaiters;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.StateRequest;
 import io.vertx.core.Future;
@@ -20,7 +21,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Who waits, at the leader, for work or for a lock. The state is looked at every few milliseconds while anybody waits, and whoever may be lucky
+ * Who waits, at the leader, for work, a lock or keys. The state is looked at every few milliseconds while anybody waits, and whoever may be lucky
  * is told to ask: the answer comes from the log as ever, and waiting writes nothing there. Bounded. On one event loop only.
  */
 final class Waiters {
@@ -38,6 +39,7 @@ final class Waiters {
     private final Supplier<Duration> clock;
     private final WaitQueue<Waiter> waitQueue = new WaitQueue<>();
     private final LockQueue<Waiter> lockQueue = new LockQueue<>(2 * MOST);
+    private final KeyWaiters<Waiter> keyWaiters = new KeyWaiters<>();
     private Duration swept = Duration.ZERO;
     private long seen = -1;
     private boolean looking;
@@ -103,6 +105,8 @@ final class Waiters {
             lockQueue.add(acquire, waiter);
             // The lock may be free already, and kept for somebody who does not come.
             seen = -1;
+        } else if (wanted.request().command() instanceof Command.WatchKeys watch) {
+            keyWaiters.add(watch, waiter);
         } else {
             waitQueue.add(wanted.request().command(), waiter);
         }
@@ -115,7 +119,7 @@ final class Waiters {
     }
 
     private int waiting() {
-        return waitQueue.size() + lockQueue.size();
+        return waitQueue.size() + lockQueue.size() + keyWaiters.size();
     }
 
     /** Whether anybody has a place in the queue of a lock. */
@@ -143,6 +147,11 @@ final class Waiters {
     }
 
     private LongPollResult prospect(ReplicatedState state, Wanted wanted, Duration now) {
+        if (wanted.request().command() instanceof Command.WatchKeys watch) {
+            return now.compareTo(wanted.until()) < 0 && !state.journal().hasNews(watch)
+                    ? new LongPollResult.Open()
+                    : new LongPollResult.Ask();
+        }
         if (state.hasAnswered(wanted.request())) {
             return new LongPollResult.InVain(LongPollRequests.NOTHING);
         }
@@ -234,6 +243,7 @@ final class Waiters {
     private List<Waiter> remove(Predicate<Waiter> over) {
         List<Waiter> removed = new ArrayList<>(waitQueue.remove(over));
         removed.addAll(lockQueue.remove(over, clock.get()));
+        removed.addAll(keyWaiters.remove(over));
         return removed;
     }
 
@@ -244,6 +254,7 @@ final class Waiters {
         Predicate<Waiter> gone = waiter -> waiter.gone.isComplete();
         List<Waiter> called = new ArrayList<>(waitQueue.call(state, gone));
         called.addAll(lockQueue.call(state::isFree, gone, clock.get()));
+        called.addAll(keyWaiters.call(state.journal()));
         // Whoever was called may not ask after all: then it is the next one's turn.
         seen = called.isEmpty() && !lockQueue.hasFreeLock() ? state.entries() : -1;
         return called;

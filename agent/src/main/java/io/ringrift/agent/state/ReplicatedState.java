@@ -7,6 +7,7 @@ import io.ringrift.agent.state.codec.Source;
 import io.ringrift.agent.state.codec.TableReader;
 import io.ringrift.agent.state.dedup.Deduplicator;
 import io.ringrift.agent.state.jobs.JobTable;
+import io.ringrift.agent.state.kv.KeyJournal;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Answer.Code;
 import io.ringrift.agent.state.model.Budget;
@@ -38,6 +39,7 @@ public final class ReplicatedState {
 
     private Tables tables = new Tables();
     private Deduplicator deduplicator = new Deduplicator();
+    private KeyJournal journal = new KeyJournal();
     private Set<String> down = Set.of();
     private long epoch;
     private Optional<String> holder = Optional.empty();
@@ -165,6 +167,7 @@ public final class ReplicatedState {
         restoring = read.restoring;
         newestKind = read.newestKind;
         begun = read.begun;
+        journal = KeyJournal.afterSnapshot(now, epoch);
         entries++;
     }
 
@@ -209,6 +212,11 @@ public final class ReplicatedState {
     /** The queue, for reading only. */
     public WorkQueue work() {
         return tables.work;
+    }
+
+    /** The recent changes of keys, for reading only. */
+    public KeyJournal journal() {
+        return journal;
     }
 
     /** Whether claims of this node get nothing. */
@@ -337,6 +345,7 @@ public final class ReplicatedState {
         }
         epoch = next;
         holder = Optional.of(by);
+        journal.advance(now, epoch);
         begun = true;
         return applied(true, List.of());
     }
@@ -350,6 +359,7 @@ public final class ReplicatedState {
             return applied(false, List.of());
         }
         now = Math.max(now, time);
+        journal.advance(now, epoch);
         newestKind = Math.max(newestKind, kind);
         entries++;
         tables.follow(kind);
@@ -413,8 +423,8 @@ public final class ReplicatedState {
 
     private Answer execute(Command command) {
         return switch (command) {
-            case Command.PutKey(var key, var value, var version) -> tables.keys.put(key, value, version);
-            case Command.DeleteKey(var key, var version) -> tables.keys.delete(key, version);
+            case Command.PutKey(var key, var value, var version) -> changed(key, tables.keys.put(key, value, version));
+            case Command.DeleteKey(var key, var version) -> changed(key, tables.keys.delete(key, version));
             case Command.GetKey(var key) -> tables.keys.get(key);
             case Command.ListKeys(var prefix, var after, var limit) -> tables.keys.list(prefix, after, limit);
             case Command.AddWork(var items) -> tables.work.add(items, now);
@@ -465,9 +475,16 @@ public final class ReplicatedState {
         };
     }
 
+    /** A refused command throws before it gets here. */
+    private Answer changed(String key, Answer answer) {
+        journal.changed(key);
+        return answer;
+    }
+
     private Answer overview(Command.Overview overview, long at) {
         return switch (overview) {
             case Command.GetNode(var node) -> tables.work.cordons.get(node, at);
+            case Command.WatchKeys watch -> journal.read(watch, tables.keys);
             case Command.ListNodes() -> tables.work.cordons.list(at);
             case Command.CountTypes(var types) -> tables.work.types.count(types, at);
         };
@@ -492,6 +509,7 @@ public final class ReplicatedState {
             ReplicatedState backup = all.end(limits);
             backup.tables.continueFrom(tables);
             tables = backup.tables;
+            journal.restored();
             tables.advance(now);
         }
         return new Answer.Done();

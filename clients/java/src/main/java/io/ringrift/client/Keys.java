@@ -1,6 +1,7 @@
 package io.ringrift.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -58,6 +59,15 @@ public final class Keys {
      */
     public Stream<KeyValue> list(String prefix) {
         return api.items("/kv", Map.of("prefix", prefix)).map(KeyValue::of);
+    }
+
+    /**
+     * Every key with a prefix, and then each that is written or deleted. The stream has no end: it blocks, outlasts
+     * outages, and throws {@link java.util.concurrent.CancellationException} if its thread is interrupted. A key that
+     * changes twice in quick succession may be seen once. Agents that are too old for long polls are asked every second.
+     */
+    public Stream<KeyChange> changes(String prefix) {
+        return Stream.generate(new KeyFollower(api, prefix)::next).flatMap(List::stream);
     }
 
     private static String path(String key) {

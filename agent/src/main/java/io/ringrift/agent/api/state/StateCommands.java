@@ -3,7 +3,9 @@ package io.ringrift.agent.api.state;
 import io.ringrift.agent.http.message.JsonBytes;
 import io.ringrift.agent.http.message.RawJson;
 import io.ringrift.agent.http.message.Request;
+import io.ringrift.agent.http.validation.Problems;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.KeyCursor;
 import io.ringrift.agent.state.model.WorkItem;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -55,6 +57,19 @@ final class StateCommands {
 
     static Command listKeys(Request request) {
         return new Command.ListKeys(query(request, "prefix").orElse(""), query(request, "after"), limit(request));
+    }
+
+    static Command watchKeys(Request request) {
+        Optional<String> key = query(request, "key");
+        Optional<String> prefix = query(request, "prefix");
+        if (key.isPresent() && prefix.isPresent()) {
+            Problems.refuse("parameter", Map.of("prefix", "must be left out if key is given"));
+        }
+        return new Command.WatchKeys(
+                key.or(() -> prefix).orElse(""),
+                key.isPresent(),
+                query(request, "cursor").flatMap(KeyCursor::parse),
+                limit(request));
     }
 
     // ---- work

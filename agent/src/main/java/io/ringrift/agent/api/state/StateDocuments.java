@@ -78,6 +78,12 @@ final class StateDocuments {
                         values,
                         (to, all) -> to.many("items", all, StateDocuments::keyValue)
                                 .textOrNull("next", next(all, more, KeyValue::key))));
+            case Answer.Changes page ->
+                json(JsonBytes.object(
+                        page,
+                        (to, of) -> to.many("items", of.changes(), StateDocuments::change)
+                                .text("cursor", of.cursor().text())
+                                .flag("more", of.more())));
             case Answer.Added(var items) -> items(201, items);
             case Answer.Claimed(var items) -> items(200, items);
             case Answer.Work(var item) -> json(JsonBytes.object(item, work));
@@ -146,6 +152,11 @@ final class StateDocuments {
 
     private static void keyValue(JsonBytes to, KeyValue value) {
         to.text("key", value.key()).raw("value", value.value()).number("version", value.version());
+    }
+
+    private static void change(JsonBytes to, Answer.Change change) {
+        change.value().ifPresentOrElse(value -> keyValue(to, value), () -> to.text("key", change.key()));
+        to.flag("deleted", change.value().isEmpty());
     }
 
     private static void work(JsonBytes to, WorkItem item) {

@@ -26,6 +26,7 @@ import io.ringrift.agent.http.validation.Query;
 import io.ringrift.agent.http.validation.Shape;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.KeyCursor;
 import io.ringrift.agent.state.model.StateRequest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -60,6 +61,10 @@ public final class StateRoutes {
     private static final String ONCE = "Idempotency-Key";
     private static final Check CONSISTENCY = oneOf("linearizable", "stale");
     private static final Check LIMIT = digits(1, 1000);
+    private static final Check CURSOR = new Check(
+            "the cursor of an earlier answer",
+            value -> value instanceof String cursor && KeyCursor.parse(cursor).isPresent(),
+            false);
     private static final Check ATTEMPT = whole(1, Integer.MAX_VALUE);
     private static final Map<String, Check> FENCED = Map.of(EPOCH, digits(0, Long.MAX_VALUE));
     private static final Map<String, Check> FENCED_ONCE = Map.of(EPOCH, digits(0, Long.MAX_VALUE), ONCE, text(ID));
@@ -88,6 +93,16 @@ public final class StateRoutes {
                 read("/kv/{key}", Map.of(), StateCommands::getKey),
                 delete("/kv/{key}", Map.of("if_version", digits(1, Long.MAX_VALUE)), StateCommands::deleteKey),
                 read("/kv", page(Map.of("prefix", text(KEY), "after", text(KEY))), StateCommands::listKeys),
+                read(
+                        "/kv-changes",
+                        page(Map.of(
+                                "key", text(KEY),
+                                "prefix", text(KEY),
+                                "cursor", CURSOR,
+                                "wait_seconds", digits(0, MAX_WAIT_SECONDS),
+                                // Only the leader is sure to know the present cursor.
+                                "consistency", oneOf("linearizable"))),
+                        StateCommands::watchKeys),
                 change("POST", "/work", workItem().orMany(), StateCommands::addWork),
                 change(
                         "POST",
@@ -278,7 +293,7 @@ public final class StateRoutes {
 
     private static Route readRoute(String path, Map<String, Check> parameters, Handler handler) {
         Map<String, Check> known = new HashMap<>(parameters);
-        known.put("consistency", CONSISTENCY);
+        known.putIfAbsent("consistency", CONSISTENCY);
         return route("GET", path, Route.Access.OPEN, Body.NONE, new Query(known, FENCED, true), handler);
     }
 

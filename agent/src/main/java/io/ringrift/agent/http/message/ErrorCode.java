@@ -17,6 +17,7 @@ public enum ErrorCode {
     NOT_OWNER(409),
     ALREADY_EXISTS(409),
     KEY_REUSED(409),
+    CURSOR_EXPIRED(410),
     STALE_EPOCH(412),
     TOO_LARGE(413),
     URI_TOO_LONG(414),
@@ -48,6 +49,7 @@ public enum ErrorCode {
             case NOT_OWNER -> NOT_OWNER;
             case ALREADY_EXISTS -> ALREADY_EXISTS;
             case STALE_EPOCH -> STALE_EPOCH;
+            case CURSOR_EXPIRED -> CURSOR_EXPIRED;
             case KEY_REUSED -> KEY_REUSED;
             case LIMIT_EXCEEDED -> LIMIT_EXCEEDED;
             case INVALID_REQUEST -> INVALID_REQUEST;

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 
 /** Keys with versions. */
 public final class KeyValues {
-    private static final int PAGE_BYTES = 1 << 20;
+    static final int PAGE_BYTES = 1 << 20;
 
     private final Budget budget;
     private final NavigableMap<String, KeyValue> values = new TreeMap<>();
@@ -68,6 +68,10 @@ public final class KeyValues {
 
     public Answer get(String key) {
         return new Answer.Value(present(key));
+    }
+
+    Optional<KeyValue> find(String key) {
+        return Optional.ofNullable(values.get(key));
     }
 
     /** A page ends before its limit where its values grow large. */

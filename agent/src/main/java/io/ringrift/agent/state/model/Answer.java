@@ -3,6 +3,7 @@ package io.ringrift.agent.state.model;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** What became of one request on the replicated state. */
 public sealed interface Answer {
@@ -16,6 +17,17 @@ public sealed interface Answer {
 
     /** @param more whether there are keys behind the last one here */
     record Values(List<KeyValue> values, boolean more) implements Answer {}
+
+    /** A key that changed, with its present value; empty if it was deleted. */
+    record Change(String key, Optional<KeyValue> value) {}
+
+    /**
+     * One page of changed keys.
+     *
+     * @param cursor where the next request continues
+     * @param more whether further changes are known already
+     */
+    record Changes(List<Change> changes, KeyCursor cursor, boolean more) implements Answer {}
 
     record Added(List<WorkItem> items) implements Answer {}
 
@@ -97,7 +109,8 @@ public sealed interface Answer {
         LIMIT_EXCEEDED,
         INVALID_REQUEST,
         FORGOTTEN,
-        STALE_ATTEMPT
+        STALE_ATTEMPT,
+        CURSOR_EXPIRED
     }
 
     /** The lowest of the {@link Formats} whose readers can decode it. */

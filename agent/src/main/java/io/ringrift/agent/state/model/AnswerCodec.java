@@ -62,6 +62,10 @@ final class AnswerCodec {
                         .many(types, (to, type) -> type.write(to))
                         .number(more)
                         .many(totals, Encoder::number);
+            case Answer.Changes(var changes, var cursor, var more) -> {
+                cursor.write(out.tag(45).many(changes, AnswerCodec::writeChange));
+                out.tag(more ? 1 : 0);
+            }
             case Answer.Done() -> out.tag(12);
             case Answer.Refusal(var code, var message, var details) ->
                 out.tag(13)
@@ -145,6 +149,7 @@ final class AnswerCodec {
             case 42 -> new Answer.Nodes(in.many(NodeWork::read), in.number());
             case 43 -> new Answer.Type(TypeCounts.read(in));
             case 44 -> new Answer.Types(in.many(TypeCounts::read), in.number(), in.many(Decoder::number));
+            case 45 -> new Answer.Changes(in.many(AnswerCodec::change), KeyCursor.read(in), in.flag());
             default -> throw Decoder.malformed("answer " + tag);
         };
     }
@@ -156,6 +161,14 @@ final class AnswerCodec {
 
     private static JobState state(Decoder in) throws IOException {
         return new JobState(Job.read(in), in.flag());
+    }
+
+    private static void writeChange(Encoder out, Answer.Change change) throws IOException {
+        out.text(change.key()).many(change.value().stream().toList(), (to, value) -> value.write(to));
+    }
+
+    private static Answer.Change change(Decoder in) throws IOException {
+        return new Answer.Change(in.text(), in.many(KeyValue::read).stream().findFirst());
     }
 
     private static Code code(Decoder in) throws IOException {

@@ -71,6 +71,18 @@ public sealed interface Command {
         }
     }
 
+    /**
+     * Asks which keys changed after a cursor.
+     *
+     * @param exact whether {@code prefix} is a whole key
+     * @param after empty: asks only for the present cursor
+     */
+    record WatchKeys(String prefix, boolean exact, Optional<KeyCursor> after, int limit) implements Overview {
+        public WatchKeys from(KeyCursor cursor) {
+            return new WatchKeys(prefix, exact, Optional.of(cursor), limit);
+        }
+    }
+
     // ---------------------------------------------------------------- work
 
     /** All of them or none. */

@@ -122,6 +122,12 @@ final class CommandCodec {
             case Command.NodesGone(var nodes, var left, var restarting) ->
                 out.tag(71).texts(nodes).texts(left).texts(restarting);
             case Command.AdoptCordons() -> out.tag(72);
+            case Command.WatchKeys(var prefix, var exact, var after, var limit) ->
+                out.tag(79)
+                        .text(prefix)
+                        .tag(exact ? 1 : 0)
+                        .many(after.stream().toList(), (to, cursor) -> cursor.write(to))
+                        .number(limit);
             case Command.RestoreVersion3(var id, var piece, var last, var content) ->
                 piece(out.tag(73), id, piece, last, content);
         }
@@ -195,6 +201,9 @@ final class CommandCodec {
             case 71 -> new Command.NodesGone(set(in), set(in), set(in));
             case 72 -> new Command.AdoptCordons();
             case 73 -> new Command.RestoreVersion3(in.number(), in.number(Integer.MAX_VALUE), in.flag(), in.bytes());
+            case 79 ->
+                new Command.WatchKeys(
+                        in.text(), in.flag(), in.many(KeyCursor::read).stream().findFirst(), in.number(MAX_PAGE));
             default -> throw Decoder.malformed("command " + tag);
         };
     }
