@@ -607,8 +607,13 @@ spec:
                     default: true
                     description: "Creates a NetworkPolicy that admits SWIM and Raft\
                       \ only from the cluster's own pods. It admits pods of every\
-                      \ namespace to the agents' HTTP port, where reads need no token.\
-                      \ All other ports stay open."
+                      \ namespace to the agents' HTTP port. All other ports stay open."
+                    type: "boolean"
+                  protectReads:
+                    description: "Reading keys, work, jobs, locks and backups needs\
+                      \ the credential, except from loopback. A change restarts nothing.\
+                      \ If unset, reads are open, unless the chart's newClusters.protectReads\
+                      \ was true when the cluster was created."
                     type: "boolean"
                   tls:
                     default: true
@@ -4054,6 +4059,10 @@ spec:
                 - "Stable"
                 - "Verifying"
                 type: "string"
+              protectReadsByDefault:
+                description: "True if reads are protected while spec.security.protectReads\
+                  \ is unset."
+                type: "boolean"
               readyReplicas:
                 description: "Number of pods that are ready."
                 type: "integer"

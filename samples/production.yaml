@@ -7,6 +7,8 @@ metadata:
 spec:
   stage: 4
   replicas: 9
+  security:
+    protectReads: true  # other pods need the credential to read keys, work and backups
   agent:
     resources:
       requests:

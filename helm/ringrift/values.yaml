@@ -44,6 +44,11 @@ hooks:
   # CA certificates in PEM that https hooks may chain to, in addition to the public CAs: --set-file hooks.ca=ca.crt
   ca: ""
 
+newClusters:
+  # Clusters that are created from now on need the credential for reading their state, unless spec.security.protectReads is false.
+  # Existing clusters keep what they have.
+  protectReads: false
+
 crds:
   # The type RingRiftCluster: upgraded with the chart, left in place by `helm uninstall`. It is one for the whole cluster:
   # false where another release, or an administrator with `kubectl apply`, brings it.

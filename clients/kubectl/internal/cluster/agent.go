@@ -36,7 +36,9 @@ type AgentStatus struct {
 	Time     *time.Time `json:"time"`
 	Draining bool       `json:"draining"`
 	Reads    []string   `json:"reads"`
-	Config   struct {
+	// ProtectReads is nil if the agent is too old to protect reads.
+	ProtectReads *bool `json:"protect_reads"`
+	Config       struct {
 		Refused *struct {
 			Problems []string `json:"problems"`
 		} `json:"refused"`

@@ -84,6 +84,8 @@ func Examine(facts Facts) []Finding {
 	e.tcp()
 	e.disks()
 	e.memory()
+	e.reads()
+	e.credential()
 	slices.SortStableFunc(e.findings, func(a, b Finding) int {
 		return cmp.Compare(later(a, facts.Stage), later(b, facts.Stage))
 	})

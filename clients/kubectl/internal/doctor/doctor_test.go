@@ -33,6 +33,8 @@ func healthy(t *testing.T, stage int) Facts {
 		facts.Nodes[node] = Node{Zone: "zone-" + node}
 		agent := cluster.Agent{Member: member, AskedAt: now, Metrics: map[string]float64{"ringrift_process_resident_memory_bytes": 80 << 20}}
 		agent.Status.Version = "0.1.0"
+		protects := true
+		agent.Status.ProtectReads = &protects
 		agent.Status.Incarnation = now.Add(-time.Hour).UnixMilli()
 		agent.Status.UptimeSeconds = 3600
 		for _, other := range r.Members(nil) {
@@ -63,7 +65,8 @@ func TestAHealthyClusterAtStageZero(t *testing.T) {
 │  └─ kubectl ringrift doctor --shadow runs it beside what decides now, for a minute, and finds out.
 ├─ ✓ voters (from stage 3 on): 3 voters on 3 nodes in 3 zones.
 ├─ ✓ TCP 4321 (from stage 3 on): It gets through between all voters, though Raft does not run yet.
-└─ ✓ disks (from stage 3 on): Each agent has a volume of 1Gi.
+├─ ✓ disks (from stage 3 on): Each agent has a volume of 1Gi.
+└─ ✓ reads (from stage 3 on): Other pods need the credential to read the replicated state.
 `
 	if got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)

@@ -122,7 +122,7 @@ var badWhileTrue = []string{"Degraded", "DataLoss"}
 var unwatched = []string{"Progressing", "DataDurable"}
 
 // risks are conditions that say no of a cluster in which nothing is wrong.
-var risks = []string{"VotersSpread", "AgentsCurrent"}
+var risks = []string{"VotersSpread", "AgentsCurrent", "ReadsProtected", "CredentialCurrent"}
 
 // Troubled says whether anything is wrong, risks apart.
 func (s Summary) Troubled() bool {

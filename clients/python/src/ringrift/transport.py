@@ -192,7 +192,7 @@ class Transport:
     ) -> Any:
         url = self._url()
         token = self.settings.credential.read()
-        sent = {**headers, "Authorization": f"Bearer {token}"} if token and method != "GET" else headers
+        sent = {**headers, "Authorization": f"Bearer {token}"} if token else headers
         limits = aiohttp.ClientTimeout(total=within, sock_connect=_CONNECT_SECONDS)
         try:
             async with self._open().request(

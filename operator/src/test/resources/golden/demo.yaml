@@ -24,6 +24,29 @@ type: "Opaque"
 apiVersion: "v1"
 kind: "Secret"
 metadata:
+  labels:
+    app.kubernetes.io/instance: "demo"
+    app.kubernetes.io/managed-by: "ringrift-operator"
+    app.kubernetes.io/name: "ringrift"
+    app.kubernetes.io/part-of: "ringrift"
+    ringrift.io/cluster: "demo"
+  name: "demo-token-ring"
+  namespace: "games"
+  ownerReferences:
+  - apiVersion: "ringrift.io/v1alpha1"
+    kind: "RingRiftCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "demo"
+    uid: "5f5d6e3a-0000-4000-8000-000000000001"
+data:
+  ring: "cmV2aXNpb24gMQowMTIzNDU2Nzg5YWJjZGVmCg=="
+  token: "MDEyMzQ1Njc4OWFiY2RlZg=="
+type: "Opaque"
+---
+apiVersion: "v1"
+kind: "Secret"
+metadata:
   annotations:
     ringrift.io/gossip-since: "1970-01-01T00:00:00Z"
     ringrift.io/gossip-step: "REST"
@@ -121,6 +144,7 @@ data:
   RINGRIFT_LOG_LEVEL: "INFO"
   RINGRIFT_MEMBERSHIP_MODE: "http"
   RINGRIFT_PEERS: "demo-0=demo-0.demo-peers.games.svc,demo-1=demo-1.demo-peers.games.svc,demo-2=demo-2.demo-peers.games.svc,demo-3=demo-3.demo-peers.games.svc,demo-4=demo-4.demo-peers.games.svc"
+  RINGRIFT_PROTECT_READS: "true"
   RINGRIFT_RAFT_ENABLED: "false"
   RINGRIFT_RAFT_PROFILE: "default"
   RINGRIFT_RAFT_RECOVERY_GENERATION: "0"
@@ -410,6 +434,8 @@ spec:
           value: "/etc/ringrift/config"
         - name: "RINGRIFT_CLUSTER_AUTH_TOKEN_FILE"
           value: "/etc/ringrift/credential/token"
+        - name: "RINGRIFT_TOKEN_RING_FILE"
+          value: "/etc/ringrift/token-ring/ring"
         - name: "RINGRIFT_GOSSIP_KEYS_FILE"
           value: "/etc/ringrift/gossip/keys"
         - name: "RINGRIFT_TLS_DIR"
@@ -480,6 +506,9 @@ spec:
         - mountPath: "/etc/ringrift/credential"
           name: "ringrift-credential"
           readOnly: true
+        - mountPath: "/etc/ringrift/token-ring"
+          name: "ringrift-token-ring"
+          readOnly: true
         - mountPath: "/etc/ringrift/gossip"
           name: "ringrift-gossip"
           readOnly: true
@@ -504,6 +533,10 @@ spec:
         secret:
           defaultMode: 292
           secretName: "demo-credential"
+      - name: "ringrift-token-ring"
+        secret:
+          defaultMode: 292
+          secretName: "demo-token-ring"
       - name: "ringrift-gossip"
         secret:
           defaultMode: 292
@@ -548,8 +581,8 @@ spec:
     path: "/metrics"
     scheme: "https"
     tlsConfig:
+      serverName: "demo.games.svc"
       ca:
         secret:
           name: "demo-tls"
           key: "ca.crt"
-      serverName: "demo.games.svc"

@@ -76,6 +76,7 @@ final class Agent {
         AgentConfig config = configState.config();
         advertised = AdvertisedHost.of(config);
         credential = new Credential(config.security().authToken());
+        credential.replaceRing(config.security().tokenRing(), Duration.ZERO);
         configuration = new ConfigControl(vertx, configState, advertised, credential, logs);
     }
 

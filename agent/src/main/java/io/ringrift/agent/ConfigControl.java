@@ -116,6 +116,7 @@ final class ConfigControl {
         applied.reloaded().forEach(file -> log.log(Level.INFO, "[Config] {0} reloaded", file.token()));
         logs.apply(applied.config().logging());
         credential.replace(applied.config().security().authToken(), loop.now());
+        credential.replaceRing(applied.config().security().tokenRing(), loop.now());
         if (applied.reloaded().contains(ConfigDecision.SecretFile.GOSSIP_KEYS)) {
             state.gossipKeys().ifPresent(swim::rekey);
         }

@@ -59,6 +59,7 @@ class StageZeroIT {
                         "pod/demo-4",
                         "poddisruptionbudget.policy/demo",
                         "secret/demo-credential",
+                        "secret/demo-token-ring",
                         "secret/demo-gossip",
                         "secret/demo-tls",
                         "service/demo",

@@ -395,6 +395,30 @@ class ReconcileIT {
         }
     }
 
+    /** The fake agents know neither protected reads nor a ring of tokens, like those of version 0.1. */
+    @Test
+    void namesAgentsThatLeaveReadsOpenAndRevokesAnOldToken() {
+        String spec = "{stage: 0, replicas: 3, security: {protectReads: true}}";
+        try (var cluster = cluster("closed").create(spec).run(3)) {
+            cluster.awaitCondition("Ready", "True");
+            cluster.awaitCondition("ReadsProtected", "False");
+            assertThat(cluster.condition("ReadsProtected").getMessage()).contains("closed-0", "too old");
+
+            var secrets = client.secrets().inNamespace(namespace);
+            secrets.withName("closed-credential").delete();
+            cluster.annotate("example.com/look", "now");
+            cluster.awaitCondition("CredentialCurrent", "False");
+            assertThat(secrets.withName("closed-token-ring").get().getData().get("token"))
+                    .isEqualTo(secrets.withName("closed-credential")
+                            .get()
+                            .getData()
+                            .get("token"));
+
+            cluster.annotate("ringrift.io/revoke-old-tokens", "leaked");
+            cluster.awaitCondition("CredentialCurrent", "True");
+        }
+    }
+
     private static List<String> gossipKeys(TestCluster cluster) {
         String keys = client.secrets()
                 .inNamespace(namespace)

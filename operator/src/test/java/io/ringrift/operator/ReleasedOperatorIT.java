@@ -69,7 +69,7 @@ class ReleasedOperatorIT {
                 int next = stage++;
                 during(operator, "operator-" + next, home, () -> walk(cluster, next));
                 assertThat(pods(namespace)).as("stage %d", next).isEqualTo(pods);
-                assertThat(secrets(namespace)).as("stage %d", next).isEqualTo(secrets);
+                assertThat(secrets(namespace)).as("stage %d", next).containsAllEntriesOf(secrets);
             }
         }
     }

@@ -13,6 +13,7 @@ import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.http.validation.Check;
 import io.ringrift.agent.http.validation.Query;
 import io.ringrift.agent.http.validation.Shape;
+import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsWatch;
 import io.ringrift.agent.telemetry.Metrics;
 import io.vertx.core.Future;
@@ -47,6 +48,7 @@ final class AgentRoutes {
     private final Supplier<Future<Void>> drain;
     private final StateApi state;
     private final Optional<TlsWatch> tls;
+    private final Credential credential;
 
     AgentRoutes(RestServer.Dependencies dependencies, Documents documents, EventStreams events) {
         this.view = dependencies.view();
@@ -59,6 +61,7 @@ final class AgentRoutes {
         this.drain = dependencies.drain();
         this.state = dependencies.state();
         this.tls = dependencies.tls();
+        this.credential = dependencies.credential();
     }
 
     List<Route> table() {
@@ -109,12 +112,20 @@ final class AgentRoutes {
     }
 
     private JsonObject status(AgentView seen) {
-        return documents.status(
-                seen,
-                clock.get(),
-                Instant.now(),
-                state.use(),
-                tls.map(watch -> watch.current().notAfter()));
+        return documents
+                .status(
+                        seen,
+                        clock.get(),
+                        Instant.now(),
+                        state.use(),
+                        tls.map(watch -> watch.current().notAfter()))
+                .put("protect_reads", seen.config().security().protectReads())
+                .put(
+                        "token_ring",
+                        credential
+                                .ringReport(clock.get())
+                                .map(Documents::tokenRing)
+                                .orElse(null));
     }
 
     private static JsonObject ready(AgentView view) {

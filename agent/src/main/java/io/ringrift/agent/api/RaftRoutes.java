@@ -50,7 +50,7 @@ final class RaftRoutes {
                 new Route(
                         "GET",
                         "/raft/backup",
-                        Route.Access.OPEN,
+                        Route.Access.STATE,
                         Body.NONE,
                         new Query(Map.of("consistency", oneOf("linearizable", "stale")), Map.of(), true),
                         request -> raft.backup("stale".equals(request.query().get("consistency")), false)

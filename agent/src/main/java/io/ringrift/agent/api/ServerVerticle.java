@@ -68,7 +68,10 @@ final class ServerVerticle extends VerticleBase {
                 dependencies.clock());
         this.responder = new Responder(dependencies.metrics(), guard, dependencies.clock());
         this.dispatcher = new Dispatcher(
-                new AccessRules(dependencies.credential(), dependencies.knownPeer()),
+                new AccessRules(
+                        dependencies.credential(),
+                        dependencies.knownPeer(),
+                        () -> dependencies.view().get().config().security().protectReads()),
                 responder,
                 guard,
                 dependencies.clock(),

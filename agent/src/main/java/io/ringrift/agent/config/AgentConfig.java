@@ -118,8 +118,15 @@ public record AgentConfig(
      * @param authToken the cluster's credential; empty: changes are taken from loopback only
      * @param gossipKeysFile empty: gossip is not sealed
      * @param tlsDir empty: plain HTTP
+     * @param tokenRing empty: only {@code authToken} holds
+     * @param protectReads whether reading the replicated state needs the credential, except from loopback
      */
-    public record Security(Optional<Secret> authToken, Optional<Path> gossipKeysFile, Optional<Path> tlsDir) {}
+    public record Security(
+            Optional<Secret> authToken,
+            Optional<Path> gossipKeysFile,
+            Optional<Path> tlsDir,
+            Optional<TokenRing> tokenRing,
+            boolean protectReads) {}
 
     /** How and from which level on the agent logs. */
     public record Logging(LogFormat format, System.Logger.Level level) {}

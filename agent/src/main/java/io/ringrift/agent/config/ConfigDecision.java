@@ -28,6 +28,7 @@ public sealed interface ConfigDecision {
     /** The kinds of files that keys name. */
     enum SecretFile implements Token {
         AUTH_TOKEN,
+        TOKEN_RING,
         GOSSIP_KEYS,
         TLS
     }

@@ -1,45 +1,66 @@
 package io.ringrift.agent.http;
 
+import io.ringrift.agent.config.Secret;
 import io.ringrift.agent.security.Credential;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
  * Decides whether a request may do what it asks.
  *
  * @param knownPeer whether a literal address belongs to a configured or known peer
+ * @param protectReads whether {@link Route.Access#STATE} is protected now
  */
-public record AccessRules(Credential credential, Predicate<String> knownPeer) {
+public record AccessRules(Credential credential, Predicate<String> knownPeer, BooleanSupplier protectReads) {
     private static final String SCHEME = "bearer ";
+
+    /** Istio's proxy passes on the requests of other pods from this loopback address. */
+    private static final String MESH_PROXY = "127.0.0.6";
 
     /** @return why not, as a sentence; empty: go ahead */
     public Optional<String> refusal(Route.Access needed, MultiMap headers, String remoteHost, Duration now) {
-        if (needed == Route.Access.OPEN) {
+        if (needed == Route.Access.OPEN || (needed == Route.Access.STATE && mayReadFreely(remoteHost))) {
             return Optional.empty();
         }
         return credential.current().isPresent()
-                ? withCredential(headers, now)
+                ? withCredential(needed, headers, remoteHost, now)
                 : withoutCredential(needed, headers, remoteHost);
     }
 
-    private Optional<String> withCredential(MultiMap headers, Duration now) {
+    private boolean mayReadFreely(String remoteHost) {
+        return !protectReads.getAsBoolean() || (isLoopback(remoteHost) && !remoteHost.endsWith(MESH_PROXY));
+    }
+
+    private Optional<String> withCredential(Route.Access needed, MultiMap headers, String remoteHost, Duration now) {
         String header = headers.get(HttpHeaders.AUTHORIZATION);
         if (header == null) {
-            return Optional.of(
-                    "This request changes something and needs the cluster's credential: Authorization: Bearer TOKEN.");
+            String why = needed == Route.Access.STATE
+                    ? "Reads are protected (RINGRIFT_PROTECT_READS), so this request"
+                    : "This request changes something and";
+            return Optional.of(why + " needs the cluster's credential: Authorization: Bearer TOKEN.");
         }
         if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
             return Optional.of("The Authorization header must be: Bearer TOKEN.");
         }
-        return credential.accepts(header.substring(SCHEME.length()).strip(), now)
-                ? Optional.empty()
-                : Optional.of("The credential is not this cluster's.");
+        String token = header.substring(SCHEME.length()).strip();
+        if (!credential.accepts(token, now)) {
+            return Optional.of("The credential is not this cluster's.");
+        }
+        if (needed != Route.Access.PEER) {
+            credential.usage().sent(new Secret(token), isLoopback(remoteHost), now);
+        }
+        return Optional.empty();
     }
 
     private Optional<String> withoutCredential(Route.Access needed, MultiMap headers, String remoteHost) {
+        if (needed == Route.Access.STATE) {
+            return Optional.of("Reads are protected (RINGRIFT_PROTECT_READS) and this agent has no credential, so it"
+                    + " answers only loopback; set RINGRIFT_CLUSTER_AUTH_TOKEN or RINGRIFT_CLUSTER_AUTH_TOKEN_FILE.");
+        }
         if (headers.contains(HttpHeaders.ORIGIN)) {
             // Any web page can make the browser on this machine send to loopback.
             return Optional.of("This agent has no credential configured and takes no changes from a browser.");

@@ -19,8 +19,10 @@ public record Route(
 
     /** Who may call it. */
     public enum Access {
-        /** Reads are open inside the pod network. */
+        /** Anybody may read this. It must show no content of the replicated state. */
         OPEN,
+        /** Reads the replicated state. If reads are protected, it needs the credential except from loopback. */
+        STATE,
         /** Changes need the credential; where there is none they are taken from loopback only. */
         CHANGE,
         /** As {@link #CHANGE}, and where there is no credential also from the addresses of known peers. */

@@ -260,7 +260,7 @@ class RequestChecksTest {
                 "PEER, 127.0.0.1, true"
     })
     void whoMayDoWhatWithoutACredential(Route.Access access, String host, boolean allowed) {
-        AccessRules rules = new AccessRules(new Credential(Optional.empty()), "10.0.0.7"::equals);
+        AccessRules rules = new AccessRules(new Credential(Optional.empty()), "10.0.0.7"::equals, () -> false);
         assertThat(rules.refusal(access, MultiMap.caseInsensitiveMultiMap(), host, Duration.ZERO)
                         .isEmpty())
                 .isEqualTo(allowed);

@@ -285,7 +285,7 @@ final class TestAgent implements AutoCloseable {
                         0,
                         AgentConfig.KnownState.NONE),
                 Path.of("data"),
-                new AgentConfig.Security(Optional.empty(), Optional.empty(), Optional.empty()),
+                new AgentConfig.Security(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false),
                 new AgentConfig.Logging(AgentConfig.LogFormat.TEXT, System.Logger.Level.INFO));
     }
 

@@ -58,7 +58,7 @@ class GoodConfigurationTest {
                         new Bully(0, BullyQuorum.MAJORITY),
                         new Raft(false, List.of(), RaftProfile.DEFAULT, 0, KnownState.NONE),
                         Path.of("/work-dir/ringrift-data/host-7"),
-                        new Security(Optional.empty(), Optional.empty(), Optional.empty()),
+                        new Security(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false),
                         new Logging(LogFormat.TEXT, System.Logger.Level.INFO)));
     }
 
@@ -95,6 +95,7 @@ class GoodConfigurationTest {
                         "RINGRIFT_CLUSTER_AUTH_TOKEN_FILE=/etc/ringrift/token",
                         "RINGRIFT_GOSSIP_KEYS_FILE=/etc/ringrift/keys",
                         "RINGRIFT_TLS_DIR=/etc/tls",
+                        "RINGRIFT_PROTECT_READS=true",
                         "RINGRIFT_LOG_FORMAT=json",
                         "RINGRIFT_LOG_LEVEL=warn"))
                 .isEqualTo(new AgentConfig(
@@ -125,7 +126,9 @@ class GoodConfigurationTest {
                         new Security(
                                 Optional.of(new Secret(Inputs.TOKEN)),
                                 Optional.of(Path.of("/etc/ringrift/keys")),
-                                Optional.of(Path.of("/etc/tls"))),
+                                Optional.of(Path.of("/etc/tls")),
+                                Optional.empty(),
+                                true),
                         new Logging(LogFormat.JSON, System.Logger.Level.WARNING)));
     }
 

@@ -123,7 +123,7 @@ public record Configs(
                 bully,
                 raft,
                 Path.of("unused"),
-                new Security(Optional.empty(), Optional.empty(), Optional.empty()),
+                new Security(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false),
                 new Logging(LogFormat.TEXT, System.Logger.Level.INFO));
     }
 }

@@ -175,7 +175,7 @@ final class Transport {
         call.body().ifPresent(body -> request.header("Content-Type", "application/json"));
         call.key().ifPresent(key -> request.header("Idempotency-Key", key));
         call.epoch().ifPresent(epoch -> request.header("Ringrift-Epoch", epoch.toString()));
-        Optional<String> credential = call.method().equals("GET") ? Optional.empty() : settings.credential();
+        Optional<String> credential = credential(call);
         credential.ifPresent(token -> request.header("Authorization", "Bearer " + token));
 
         HttpResponse<byte[]> response = exchange(call, url, request.build(), limit);
@@ -184,6 +184,18 @@ final class Transport {
             throw explained(ApiException.of(response.statusCode(), answer), url, credential.isPresent());
         }
         return answer;
+    }
+
+    private Optional<String> credential(Call call) {
+        try {
+            return settings.credential();
+        } catch (ConfigurationException unreadable) {
+            // A read needs the credential only if the cluster protects reads, and then the agent says so.
+            if (call.method().equals("GET")) {
+                return Optional.empty();
+            }
+            throw unreadable;
+        }
     }
 
     private HttpResponse<byte[]> exchange(Call call, String url, HttpRequest request, Duration limit) {

@@ -88,7 +88,7 @@ class RingRiftTest {
             assertThat(client.leader().epoch()).isEqualTo(7);
             assertThat(agent.asked()).hasSize(2).allSatisfy(asked -> {
                 assertThat(asked.key()).isEmpty();
-                assertThat(asked.credential()).as("reads need none").isEmpty();
+                assertThat(asked.credential()).as("reads may be protected").contains("Bearer secret");
             });
         }
     }

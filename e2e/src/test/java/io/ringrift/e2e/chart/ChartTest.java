@@ -364,8 +364,10 @@ class ChartTest {
                 agent: {imagePullPolicy: Always, imagePullSecrets: [{name: pull}, {name: mirror}]}
                 metrics: {podMonitors: {labels: {release: prometheus, team: a}}}
                 page: {access: none}
+                newClusters: {protectReads: true}
                 """);
         assertThat(rendered.env("RINGRIFT_CLUSTER_DOMAIN")).isEqualTo("k8s.example.com");
+        assertThat(rendered.env("RINGRIFT_NEW_CLUSTERS_PROTECT_READS")).isEqualTo("true");
         assertThat(rendered.env("RINGRIFT_HOOK_HOSTS")).isEqualTo("ci.example.com,chat.example.com");
         assertThat(rendered.env("RINGRIFT_HOOK_CA")).isEqualTo("-----BEGIN CERTIFICATE-----\nMIIB\n");
         assertThat(rendered.env("RINGRIFT_AGENT_IMAGE_PULL_POLICY")).isEqualTo("Always");

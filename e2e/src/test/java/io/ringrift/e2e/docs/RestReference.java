@@ -40,7 +40,8 @@ final class RestReference {
     private void introduction() {
         page.append(text(api.path("info"))).append("\n\n");
         page.append("Routes marked *Token* need the header `Authorization: Bearer TOKEN`. ");
-        page.append("All others are [open](../operate/security.md).\n\n");
+        page.append("Those marked *State* need it if [reads are protected](../operate/security.md). ");
+        page.append("All others are open.\n\n");
         Stream<String> tags =
                 api.path("tags").valueStream().map(tag -> tag.path("name").asText());
         page.append(Stream.of(Stream.of("Errors", "Shared parameters"), tags, Stream.of("Schemas"))
@@ -76,8 +77,16 @@ final class RestReference {
         }
     }
 
+    /** An empty requirement makes the token optional. */
+    private static String access(JsonNode security) {
+        if (security.isMissingNode()) {
+            return "";
+        }
+        return security.valueStream().anyMatch(JsonNode::isEmpty) ? "*State.* " : "*Token.* ";
+    }
+
     private void route(String name, JsonNode operation) {
-        page.append("\n### `%s`\n\n%s".formatted(name, operation.has("security") ? "*Token.* " : ""));
+        page.append("\n### `%s`\n\n%s".formatted(name, access(operation.path("security"))));
         page.append((operation.path("summary").asText() + " " + text(operation)).strip())
                 .append('\n');
 

@@ -5,6 +5,7 @@ import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.AgentReport.AgentModes;
 import io.ringrift.operator.observation.AgentReport.RaftPeer;
 import io.ringrift.operator.observation.AgentReport.Refusal;
+import io.ringrift.operator.observation.AgentSecurity;
 import io.ringrift.operator.observation.RaftStanding;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -106,7 +108,32 @@ final class StatusDocument {
                         .map(String::valueOf)
                         .map(StatusDocument::shorten)
                         .map(StatusDocument::shared)
-                        .collect(Collectors.toUnmodifiableSet()));
+                        .collect(Collectors.toUnmodifiableSet()),
+                new AgentSecurity(
+                        Optional.ofNullable(status.getBoolean("protect_reads")),
+                        Optional.ofNullable(status.getJsonObject("token_ring")).map(StatusDocument::ring),
+                        array(status, "pools").stream()
+                                .anyMatch(pool -> pool instanceof JsonObject counts
+                                        && number(counts, "alive").orElse(0)
+                                                        + number(counts, "suspected")
+                                                                .orElse(0)
+                                                > 0)));
+    }
+
+    private static AgentSecurity.Ring ring(JsonObject ring) {
+        return new AgentSecurity.Ring(
+                number(ring, "revision").orElse(0),
+                Boolean.TRUE.equals(ring.getBoolean("lacks_credential")),
+                positions(array(ring, "used")),
+                positions(array(ring, "unused")));
+    }
+
+    private static Set<Integer> positions(JsonArray numbers) {
+        return numbers.stream()
+                .limit(MOST_FEATURES)
+                .filter(Integer.class::isInstance)
+                .map(Integer.class::cast)
+                .collect(Collectors.toSet());
     }
 
     private static AgentFigures figures(JsonObject status) {

@@ -62,6 +62,9 @@ public record RingRiftClusterStatus(
         @JsonPropertyDescription("The agent image that is used if spec.agent.image is unset.")
         String agentImage,
 
+        @JsonPropertyDescription("True if reads are protected while spec.security.protectReads is unset.")
+        Boolean protectReadsByDefault,
+
         @JsonPropertyDescription(
                 "Immutable fields of the spec that can still be corrected, because they are not in use yet.")
         List<String> correctable,
@@ -80,5 +83,5 @@ public record RingRiftClusterStatus(
 
     /** What is known of a cluster that was never looked at. */
     public static final RingRiftClusterStatus UNKNOWN = new RingRiftClusterStatus(
-            null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+            null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 }

@@ -1,16 +1,18 @@
 package io.ringrift.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.ValidationRule;
 
 /**
- * What protects the agents' traffic; no component is null.
+ * What protects the agents' traffic; only {@code protectReads} may be null.
  *
  * @param gossipEncryption seals SWIM's packets
  * @param tls HTTP and Raft between pods by TLS from the cluster's own CA
  * @param networkPolicy closes SWIM and Raft to all but members, HTTP to what is outside of this Kubernetes
+ * @param protectReads null: as the operator's installation decided when the cluster was new
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record SecuritySpec(
@@ -33,10 +35,17 @@ public record SecuritySpec(
 
         @JsonPropertyDescription(
                 "Creates a NetworkPolicy that admits SWIM and Raft only from the cluster's own pods. It"
-                        + " admits pods of every namespace to the agents' HTTP port, where reads need no token. All"
+                        + " admits pods of every namespace to the agents' HTTP port. All"
                         + " other ports stay open.")
         @Default("true")
-        Boolean networkPolicy) {
+        Boolean networkPolicy,
+
+        @JsonPropertyDescription(
+                "Reading keys, work, jobs, locks and backups needs the credential, except from loopback. A change"
+                        + " restarts nothing. If unset, reads are open, unless the chart's newClusters.protectReads was"
+                        + " true when the cluster was created.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        Boolean protectReads) {
     public SecuritySpec {
         gossipEncryption = gossipEncryption == null || gossipEncryption;
         tls = tls == null || tls;
@@ -44,5 +53,5 @@ public record SecuritySpec(
     }
 
     /** The defaults. */
-    static final SecuritySpec UNSET = new SecuritySpec(null, null, null);
+    static final SecuritySpec UNSET = new SecuritySpec(null, null, null, null);
 }

@@ -159,6 +159,16 @@ public record ClusterModel(
         return name + "-credential";
     }
 
+    /** The Secret with all tokens that hold, and the one that is to be sent. */
+    public String tokenRingSecret() {
+        return name + "-token-ring";
+    }
+
+    /** Whether reading the replicated state needs the credential. */
+    public boolean protectsReads() {
+        return Objects.requireNonNullElse(spec.security().protectReads(), platform.protectReads());
+    }
+
     /** The Secret with the gossip keyring. */
     public String gossipSecret() {
         return name + "-gossip";

@@ -1,6 +1,7 @@
 package io.ringrift.operator.model;
 
 import io.ringrift.operator.api.ImagePullPolicy;
+import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.secrets.pki.HostNames;
 import java.util.List;
 import java.util.Map;
@@ -15,21 +16,31 @@ import java.util.TreeMap;
  * @param imagePullSecrets names of Secrets that every pod pulls with, beside its template's own
  * @param imagePullPolicy of agents whose resource names none
  * @param podMonitorLabels what Prometheus selects PodMonitors by
+ * @param protectReads what holds if a resource does not set {@code security.protectReads}
  */
 public record Platform(
         boolean assignsUserIds,
         String clusterDomain,
         List<String> imagePullSecrets,
         ImagePullPolicy imagePullPolicy,
-        Map<String, String> podMonitorLabels) {
+        Map<String, String> podMonitorLabels,
+        boolean protectReads) {
 
     /** A Kubernetes without anything special. */
     public static final Platform PLAIN =
-            new Platform(false, HostNames.USUAL_DOMAIN, List.of(), ImagePullPolicy.IF_NOT_PRESENT, Map.of());
+            new Platform(false, HostNames.USUAL_DOMAIN, List.of(), ImagePullPolicy.IF_NOT_PRESENT, Map.of(), false);
 
     public Platform {
         imagePullSecrets = List.copyOf(imagePullSecrets);
         podMonitorLabels = Map.copyOf(podMonitorLabels);
+    }
+
+    /** The same with the defaults that a cluster got when it was first seen, which is when it got its agent image. */
+    public Platform asRecordedIn(RingRiftClusterStatus status) {
+        boolean protects =
+                status.agentImage() == null ? protectReads : Boolean.TRUE.equals(status.protectReadsByDefault());
+        return new Platform(
+                assignsUserIds, clusterDomain, imagePullSecrets, imagePullPolicy, podMonitorLabels, protects);
     }
 
     /** Labels of an object with those of the user's choice, of which none can replace what the operator finds its objects by. */

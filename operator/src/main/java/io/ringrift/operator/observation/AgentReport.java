@@ -21,6 +21,7 @@ import java.util.Set;
  * @param viewHash equal where two agents hold the same members in the same states
  * @param view state by node id of every member that it knows, itself among them
  * @param reads what of the replicated state it reads that the first version does not, in words
+ * @param security whether it protects reads, and which tokens it holds
  */
 @RecordBuilder
 public record AgentReport(
@@ -37,7 +38,8 @@ public record AgentReport(
         List<String> fallbacks,
         String viewHash,
         Map<String, String> view,
-        Set<String> reads)
+        Set<String> reads,
+        AgentSecurity security)
         implements AgentReportBuilder.With {
     public AgentReport {
         fallbacks = List.copyOf(fallbacks);

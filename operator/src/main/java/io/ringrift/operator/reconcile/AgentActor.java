@@ -33,7 +33,7 @@ final class AgentActor {
                 secrets,
                 member -> shared.computeIfAbsent(
                         documents.of(member),
-                        config -> new AgentDocument(secrets.token(), config.generation(), config.keys())));
+                        config -> new AgentDocument(secrets.tokenToSend(), config.generation(), config.keys())));
         if (!observed.complete() && isUrgent(observed)) {
             agents.prefer(observed.id());
         }
@@ -42,7 +42,7 @@ final class AgentActor {
     /** Goes on polling the agents, and leaves their configuration as it is. */
     void pollOnly(ClusterModel model, ClusterObservation seen, ClusterSecrets secrets) {
         agents.underWay(ClusterObserver.id(model), false);
-        follow(model, seen, secrets, member -> AgentDocument.credentialOnly(secrets.token()));
+        follow(model, seen, secrets, member -> AgentDocument.credentialOnly(secrets.tokenToSend()));
     }
 
     private void follow(

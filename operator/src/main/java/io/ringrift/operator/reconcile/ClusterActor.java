@@ -33,7 +33,9 @@ final class ClusterActor {
             leader.moveLabel(observed, context);
             return new Outcome(applied, Optional.empty());
         }
-        return new Outcome(applied, Optional.of(pods.update(observed, plan, context)));
+        return new Outcome(
+                applied,
+                Optional.of(pods.update(observed, plan, applied.secrets().rotation(), context)));
     }
 
     /** Does the part that needs no plan, so that a failed step leaves the cluster with a leader that can be found. */

@@ -63,7 +63,11 @@ public final class ClusterObjects {
      */
     public Supplier<Map<String, Secret>> secrets(ClusterModel model) {
         List<CompletableFuture<Optional<Secret>>> reading = Stream.of(
-                        model.credentialSecret(), model.gossipSecret(), model.authoritySecret(), model.tlsSecret())
+                        model.credentialSecret(),
+                        model.tokenRingSecret(),
+                        model.gossipSecret(),
+                        model.authoritySecret(),
+                        model.tlsSecret())
                 .map(name -> CompletableFuture.supplyAsync(() -> secret(model, name), Thread::startVirtualThread))
                 .toList();
         return () -> reading.stream()

@@ -83,7 +83,7 @@ final class ClusterObserver {
 
     ClusterModel model(RingRiftCluster cluster, Context<RingRiftCluster> context) {
         return ClusterModel.of(cluster, agentImage(cluster, context))
-                .on(platform.get())
+                .on(platform.get().asRecordedIn(cluster.knownStatus()))
                 .with(ownWorkload(cluster, context));
     }
 

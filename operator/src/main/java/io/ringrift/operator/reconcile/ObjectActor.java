@@ -14,6 +14,7 @@ import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.secrets.ClusterSecrets;
 import io.ringrift.operator.secrets.GossipAnnotation;
 import io.ringrift.operator.secrets.KnownCertificates;
+import io.ringrift.operator.secrets.TokenHolders;
 import io.ringrift.operator.storage.io.StorageCorrector;
 import io.ringrift.operator.storage.io.StorageCorrector.Volumes;
 import io.ringrift.operator.workload.io.PodMonitors;
@@ -126,7 +127,13 @@ final class ObjectActor {
             ClusterObservation seen,
             Instant now) {
         return ClusterSecrets.decide(
-                model, stored, GossipAnnotation.occasion(cluster, model, seen), certificates, now, random);
+                model,
+                stored,
+                GossipAnnotation.occasion(cluster, model, seen),
+                TokenHolders.of(cluster, model, seen),
+                certificates,
+                now,
+                random);
     }
 
     /** Publishes an Event for each Secret that was made or replaced, unless the API server has refused one. */

@@ -50,7 +50,8 @@ record Plan(
         int stage = decision.assignment().decidingStage();
         return new Plan(
                 decision,
-                StatusReport.decided(cluster, decision, rollout, model.state(), seen, observed.agentImage(), now),
+                StatusReport.decided(cluster, decision, rollout, model.state(), seen, observed.agentImage(), now)
+                        .withProtectReadsByDefault(model.platform().protectReads() ? true : null),
                 RolloutPlanner.documents(model, decision.assignment()),
                 observed.complete()
                         ? Optional.of(Electorates.of(model, stage, seen, pods.outdatedMembers()))

@@ -8,6 +8,7 @@ import io.ringrift.operator.injection.io.SidecarInjector;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.model.Transition;
+import io.ringrift.operator.secrets.TokenRotation;
 import io.ringrift.operator.work.io.WorkGuard;
 import io.ringrift.operator.workload.io.PodPatch;
 import io.ringrift.operator.workload.io.PodPatcher;
@@ -60,7 +61,7 @@ final class PodActor {
             Optional<String> stuck) {}
 
     /** Reads pods and replies again: most agents have answered the push since the observe step. */
-    Result update(Observation observed, Plan plan, Context<RingRiftCluster> context) {
+    Result update(Observation observed, Plan plan, Optional<TokenRotation> rotation, Context<RingRiftCluster> context) {
         ClusterModel model = observed.model();
         Consumer<Transition> news = transition -> events.publish(observed.cluster(), transition);
         List<Pod> pods = ClusterObserver.pods(context);
@@ -72,6 +73,7 @@ final class PodActor {
                 clock.instant());
         List<PodPatch> due = new ArrayList<>(patches.now());
         due.addAll(PodPatch.votes(model, pods.stream()));
+        rotation.ifPresent(known -> due.addAll(PodPatch.tokens(known, pods.stream())));
         Optional<Obstacle> unpatched = patcher.patch(model.namespace(), due);
 
         RollActor.Result rolled = rolls.step(observed, plan, news, context);

@@ -42,6 +42,12 @@ final class Requeue {
             if (!outcome.objects().obstacles().isEmpty() || pods.stuck().isPresent()) {
                 due.add(FOR_OBSTACLES);
             }
+            // An annotation that hurries the kubelet may have met a conflict, and a revocation has a deadline.
+            outcome.objects()
+                    .secrets()
+                    .rotation()
+                    .filter(rotation -> !rotation.behind().isEmpty())
+                    .ifPresent(rotation -> due.add(FOR_OBSTACLES));
             forStartingPods(observed.seen()).ifPresent(due::add);
             PodFailures.recheck(observed.seen(), observed.now()).ifPresent(due::add);
             StatusReport.recheck(reported.knownStatus()).ifPresent(due::add);

@@ -13,6 +13,7 @@ import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.rollout.io.RolloutAnnotation;
 import io.ringrift.operator.status.CorrectableFields;
 import io.ringrift.operator.status.Facts;
+import io.ringrift.operator.status.SecurityConditions;
 import io.ringrift.operator.status.StatusReport;
 import io.ringrift.operator.status.io.StatusRecorder;
 import io.ringrift.operator.status.io.StatusWriter.StaleException;
@@ -71,6 +72,11 @@ final class StatusReporter {
                         observed.seen(),
                         outcome.objects().volumes().lacking(),
                         SidecarInjector.isKept(observed.cluster())));
+        status = SecurityConditions.addedTo(
+                status,
+                facts,
+                observed.model().protectsReads(),
+                outcome.objects().secrets().rotation());
         RingRiftCluster reported = statuses.write(recorded, status, context);
         metrics.silent(observed.id(), observed.seen().silent().size());
         acknowledgeDirective(plan, reported);

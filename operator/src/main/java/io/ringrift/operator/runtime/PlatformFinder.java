@@ -40,7 +40,8 @@ final class PlatformFinder implements Supplier<Platform> {
                     config.clusterDomain().orElseGet(() -> searchedDomain(resolver())),
                     config.agentImagePullSecrets().orElse(List.of()),
                     pullPolicy(config.agentImagePullPolicy()),
-                    labels(config.podMonitorLabels().orElse(List.of())));
+                    labels(config.podMonitorLabels().orElse(List.of())),
+                    config.newClustersProtectReads());
         }
         return found;
     }

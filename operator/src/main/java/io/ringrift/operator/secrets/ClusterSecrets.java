@@ -27,6 +27,7 @@ import java.util.TreeMap;
  * changes nothing.
  *
  * @param token the bearer token of the agents' REST API; empty where a Secret without one is in the way
+ * @param rotation the ring of tokens that hold; empty while there is no valid token, or its name is taken
  * @param gossip the keyring; empty when gossip is not sealed
  * @param authority text of the Secret with the certificate authority; empty without TLS or when it is to be left alone
  * @param agents text of the Secret with the agents' certificate; empty likewise
@@ -39,6 +40,7 @@ import java.util.TreeMap;
  */
 public record ClusterSecrets(
         String token,
+        Optional<TokenRotation> rotation,
         Optional<GossipRing> gossip,
         Map<String, String> authority,
         Map<String, String> agents,
@@ -75,8 +77,10 @@ public record ClusterSecrets(
      * Decides on all secrets of a cluster.
      *
      * @param stored the cluster's Secrets that exist, by name: {@link ClusterModel#credentialSecret()},
+     *     {@link ClusterModel#tokenRingSecret()},
      *     {@link ClusterModel#gossipSecret()}, {@link ClusterModel#authoritySecret()}, {@link ClusterModel#tlsSecret()}
      * @param occasion for another gossip key
+     * @param holders for the next step of a rotation of the credential
      * @param known decides on certificates
      * @param now wall-clock time, for certificates and the age of keys
      */
@@ -84,10 +88,16 @@ public record ClusterSecrets(
             ClusterModel model,
             Map<String, Secret> stored,
             GossipRing.Occasion occasion,
+            TokenHolders holders,
             KnownCertificates known,
             Instant now,
             SecureRandom random) {
-        return new SecretsDecision(new StoredSecrets(model, stored), occasion, known, now, random).decide();
+        return new SecretsDecision(new StoredSecrets(model, stored), occasion, holders, known, now, random).decide();
+    }
+
+    /** The token that every agent accepts. During a rotation the credential itself may be too new for some. */
+    public String tokenToSend() {
+        return rotation.map(known -> known.ring().first()).orElse(token);
     }
 
     /** PEM of the authority that the agents' certificates chain to; empty without TLS or where it is to be left alone. */
@@ -102,6 +112,7 @@ public record ClusterSecrets(
         if (!token.isEmpty()) {
             secrets.add(secret(model, model.credentialSecret(), "Opaque", Map.of(TOKEN, token)));
         }
+        rotation.ifPresent(known -> secrets.add(tokenRing(model, known.ring())));
         gossip.ifPresent(ring -> secrets.add(gossip(model, ring)));
         if (!authority.isEmpty()) {
             secrets.add(secret(model, model.authoritySecret(), "Opaque", authority));
@@ -138,6 +149,14 @@ public record ClusterSecrets(
         } catch (DateTimeParseException e) {
             return Optional.empty();
         }
+    }
+
+    private static Secret tokenRing(ClusterModel model, TokenRing ring) {
+        return new SecretBuilder(secret(model, model.tokenRingSecret(), "Opaque", ring.data()))
+                .editMetadata()
+                .addToAnnotations(ring.annotations())
+                .endMetadata()
+                .build();
     }
 
     private static Secret gossip(ClusterModel model, GossipRing ring) {

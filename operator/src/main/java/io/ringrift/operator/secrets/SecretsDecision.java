@@ -23,6 +23,7 @@ final class SecretsDecision {
     private final ClusterModel model;
     private final StoredSecrets stored;
     private final GossipRing.Occasion occasion;
+    private final TokenHolders holders;
     private final KnownCertificates known;
     private final Instant now;
     private final SecureRandom random;
@@ -36,12 +37,14 @@ final class SecretsDecision {
     SecretsDecision(
             StoredSecrets stored,
             GossipRing.Occasion occasion,
+            TokenHolders holders,
             KnownCertificates known,
             Instant now,
             SecureRandom random) {
         this.model = stored.model();
         this.stored = stored;
         this.occasion = occasion;
+        this.holders = holders;
         this.known = known;
         this.now = now;
         this.random = random;
@@ -49,10 +52,12 @@ final class SecretsDecision {
 
     ClusterSecrets decide() {
         String token = token();
+        Optional<TokenRotation> rotation = rotation(token);
         Optional<GossipRing> gossip = model.spec().security().gossipEncryption() ? gossip() : Optional.empty();
         Certificates certificates = model.spec().security().tls() ? certificates() : Certificates.NONE;
         return new ClusterSecrets(
                 token,
+                rotation,
                 gossip,
                 certificates.authority(),
                 certificates.agents(),
@@ -82,12 +87,32 @@ final class SecretsDecision {
         if (token.length() < SHORTEST_TOKEN) {
             problems.add("Secret " + name + ", key " + ClusterSecrets.TOKEN + ": has " + token.length()
                     + " characters, at least " + SHORTEST_TOKEN + " are needed; empty it to have a new one made");
+        } else if (!TokenRing.isToken(token)) {
+            problems.add("Secret " + name + ", key " + ClusterSecrets.TOKEN + ": is not a token; allowed are "
+                    + SHORTEST_TOKEN + " to 4096 visible ASCII characters without spaces");
         }
         boolean users = isGiven(name);
         if (!token.equals(found)) {
             trim(name, token, users);
         }
         return token;
+    }
+
+    private Optional<TokenRotation> rotation(String credential) {
+        String name = model.tokenRingSecret();
+        Optional<String> stranger = stored.stranger(name);
+        if (stranger.isPresent()) {
+            obstacles.add(new Obstacle("Secret", name, true, stranger.get()));
+            return Optional.empty();
+        }
+        Optional<TokenRing> ring = TokenRing.read(
+                stored.text(name).getOrDefault(TokenRing.KEY, ""),
+                stored.get(name)
+                        .map(secret -> secret.getMetadata().getAnnotations())
+                        .orElse(Map.of()));
+        Optional<TokenRotation> rotation = TokenRotation.next(ring, credential, holders, now);
+        rotation.flatMap(TokenRotation::change).ifPresent(changes::add);
+        return rotation;
     }
 
     /** A workload puts the token into a header as it finds it in its environment, and no header may hold a line break. */
@@ -145,13 +170,16 @@ final class SecretsDecision {
 
     private Certificates certificates() {
         String authoritySecret = model.authoritySecret();
-        Map<String, String> authority = stored.text(authoritySecret);
+        Map<String, String> authority = stored.authority();
         boolean complete =
                 authority.keySet().containsAll(Set.of(ClusterTls.AUTHORITY_CERTIFICATE, ClusterTls.AUTHORITY_KEY));
-        if (!complete && isInTheWay(authoritySecret, ClusterTls.AUTHORITY_KEY)) {
+        if (!complete && isInTheWay(authoritySecret, "pair ca.crt and ca.key, or tls.crt and tls.key")) {
             return Certificates.NONE;
         }
-        boolean users = isGiven(authoritySecret);
+        if (stored.hasIssuedAuthority()) {
+            given.add(authoritySecret);
+        }
+        boolean users = isGiven(authoritySecret) || stored.hasIssuedAuthority();
         Optional<String> stranger = stored.stranger(model.tlsSecret());
         if (stranger.isPresent()) {
             obstacles.add(new Obstacle("Secret", model.tlsSecret(), true, stranger.get()));

@@ -3,6 +3,7 @@ package io.ringrift.operator.secrets;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Ownership;
+import io.ringrift.operator.secrets.pki.ClusterTls;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
@@ -35,6 +36,23 @@ record StoredSecrets(ClusterModel model, Map<String, Secret> byName) {
                 .filter(secret -> !Ownership.isOfNamesake(model, secret))
                 .map(Secret::getData)
                 .ifPresent(data -> data.forEach((key, value) -> text.put(key, decoded(value))));
+        return text;
+    }
+
+    /** Whether the authority's Secret has cert-manager's layout, in which {@code ca.crt} is the authority's issuer. */
+    boolean hasIssuedAuthority() {
+        return text(model.authoritySecret()).keySet().containsAll(Set.of(ClusterTls.CERTIFICATE, ClusterTls.KEY));
+    }
+
+    /** The authority's certificate and key as {@code ca.crt} and {@code ca.key}, whichever layout its Secret has. */
+    Map<String, String> authority() {
+        Map<String, String> text = text(model.authoritySecret());
+        if (hasIssuedAuthority()) {
+            return Map.of(
+                    ClusterTls.AUTHORITY_CERTIFICATE, text.get(ClusterTls.CERTIFICATE),
+                    ClusterTls.AUTHORITY_KEY, text.get(ClusterTls.KEY));
+        }
+        text.keySet().retainAll(Set.of(ClusterTls.AUTHORITY_CERTIFICATE, ClusterTls.AUTHORITY_KEY));
         return text;
     }
 

@@ -86,6 +86,8 @@ final class ClusterConditions {
                         DisksCondition.TYPE,
                         VotersCondition.TYPE,
                         MeshCondition.TYPE,
+                        SecurityConditions.READS_PROTECTED,
+                        SecurityConditions.CREDENTIAL_CURRENT,
                         DataLossCondition.TYPE)
                 .forEach(conditions::keep);
         return conditions.list();

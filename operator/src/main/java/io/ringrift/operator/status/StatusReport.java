@@ -52,6 +52,7 @@ public final class StatusReport {
                 selector(facts.cluster()),
                 facts.decision().state().lastGoodStage(),
                 facts.agentImage(),
+                previous.protectReadsByDefault(),
                 previous.correctable(),
                 withFirstStage(facts, previous),
                 conditions);

@@ -22,6 +22,7 @@ import io.ringrift.operator.model.PodAgent;
 import io.ringrift.operator.model.ServerDefaults;
 import io.ringrift.operator.rollout.config.RuntimeConfig;
 import io.ringrift.operator.secrets.ClusterSecrets;
+import io.ringrift.operator.secrets.TokenRing;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -100,6 +101,7 @@ public final class AgentContainer {
         environment.add(value("RINGRIFT_CONFIG_DIR", AgentVolumes.CONFIG_PATH));
         environment.add(
                 value("RINGRIFT_CLUSTER_AUTH_TOKEN_FILE", AgentVolumes.CREDENTIAL_PATH + "/" + ClusterSecrets.TOKEN));
+        environment.add(value("RINGRIFT_TOKEN_RING_FILE", AgentVolumes.TOKEN_RING_PATH + "/" + TokenRing.KEY));
         if (model.spec().security().gossipEncryption()) {
             environment.add(
                     value("RINGRIFT_GOSSIP_KEYS_FILE", AgentVolumes.GOSSIP_PATH + "/" + ClusterSecrets.GOSSIP_KEYS));

@@ -25,6 +25,7 @@ public final class AgentVolumes {
 
     static final String CONFIG_PATH = "/etc/ringrift/config";
     static final String CREDENTIAL_PATH = "/etc/ringrift/credential";
+    static final String TOKEN_RING_PATH = "/etc/ringrift/token-ring";
     static final String GOSSIP_PATH = "/etc/ringrift/gossip";
     static final String TLS_PATH = "/etc/ringrift/tls";
     static final String DATA_PATH = "/var/lib/ringrift";
@@ -34,26 +35,29 @@ public final class AgentVolumes {
 
     private static final String CONFIG = "ringrift-config";
     private static final String CREDENTIAL = "ringrift-credential";
+    private static final String TOKEN_RING = "ringrift-token-ring";
     private static final String GOSSIP = "ringrift-gossip";
     private static final String TLS = "ringrift-tls";
     public static final String DATA = "ringrift-data";
     private static final String TMP = "ringrift-tmp";
     private static final String NO_TOKEN = "ringrift-no-token";
 
-    /** Readable by all and writable by nobody: only the agent mounts them, and it is not root. */
+    /** Readable by all and writable by nobody: the containers that mount them may run as any user. */
     private static final int READ_ONLY = 0444;
 
     private AgentVolumes() {}
 
     /** Whether the operator adds a volume of that name to some pod. */
     public static boolean isOurs(String volume) {
-        return Set.of(CONFIG, CREDENTIAL, GOSSIP, TLS, DATA, TMP, NO_TOKEN).contains(volume);
+        return Set.of(CONFIG, CREDENTIAL, TOKEN_RING, GOSSIP, TLS, DATA, TMP, NO_TOKEN)
+                .contains(volume);
     }
 
     static List<VolumeMount> mounts(ClusterModel model) {
         var mounts = new ArrayList<VolumeMount>();
         mounts.add(readOnly(CONFIG, CONFIG_PATH));
         mounts.add(readOnly(CREDENTIAL, CREDENTIAL_PATH));
+        mounts.add(tokenRing());
         if (model.spec().security().gossipEncryption()) {
             mounts.add(readOnly(GOSSIP, GOSSIP_PATH));
         }
@@ -67,6 +71,11 @@ public final class AgentVolumes {
         return mounts;
     }
 
+    /** The workload mounts this too, so it never has a token before its own agent. */
+    static VolumeMount tokenRing() {
+        return readOnly(TOKEN_RING, TOKEN_RING_PATH);
+    }
+
     public static List<Volume> volumes(ClusterModel model) {
         var volumes = new ArrayList<Volume>();
         volumes.add(new VolumeBuilder()
@@ -77,6 +86,7 @@ public final class AgentVolumes {
                 .endConfigMap()
                 .build());
         volumes.add(secret(CREDENTIAL, model.credentialSecret()));
+        volumes.add(secret(TOKEN_RING, model.tokenRingSecret()));
         if (model.spec().security().gossipEncryption()) {
             volumes.add(secret(GOSSIP, model.gossipSecret()));
         }

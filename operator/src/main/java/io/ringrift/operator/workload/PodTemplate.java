@@ -41,6 +41,9 @@ public final class PodTemplate {
     /** Kubernetes' own default. */
     private static final long GRACE_SECONDS = 30;
 
+    private static final String TOKEN = "RINGRIFT_CLUSTER_AUTH_TOKEN";
+    private static final String TOKEN_FILE = "RINGRIFT_CLUSTER_AUTH_TOKEN_FILE";
+
     private PodTemplate() {}
 
     public static PodTemplateSpec of(ClusterModel model) {
@@ -159,7 +162,27 @@ public final class PodTemplate {
                 .map(container -> new ContainerBuilder(container)
                         .withEnv(environment(model, container.getEnv()))
                         .build())
+                .map(container -> takesTokenFile(model, container) ? withTokenFile(container) : container)
                 .toList();
+    }
+
+    /**
+     * Clients prefer the file, so it would override a token that the user has set. A mount of the user's above ours may
+     * be read-only, and the container would not start.
+     */
+    private static boolean takesTokenFile(ClusterModel model, Container container) {
+        return container.getEnv().contains(token(model))
+                && container.getEnv().stream().noneMatch(variable -> TOKEN_FILE.equals(variable.getName()))
+                && container.getVolumeMounts().stream()
+                        .map(mount -> String.valueOf(mount.getMountPath()).replaceAll("/*$", "/"))
+                        .noneMatch(path -> (AgentVolumes.TOKEN_RING_PATH + "/").startsWith(path));
+    }
+
+    private static Container withTokenFile(Container container) {
+        return new ContainerBuilder(container)
+                .addToEnv(0, new EnvVar(TOKEN_FILE, AgentVolumes.TOKEN_RING_PATH + "/" + ClusterSecrets.TOKEN, null))
+                .addToVolumeMounts(AgentVolumes.tokenRing())
+                .build();
     }
 
     /** How the workload reaches its agent, and which member it is: before the user's own variables, so that those may refer to it. */
@@ -182,7 +205,7 @@ public final class PodTemplate {
 
     private static EnvVar token(ClusterModel model) {
         return new EnvVarBuilder()
-                .withName("RINGRIFT_CLUSTER_AUTH_TOKEN")
+                .withName(TOKEN)
                 .withNewValueFrom()
                 .withNewSecretKeyRef()
                 .withName(model.credentialSecret())

@@ -8,6 +8,8 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.budget.Electorate;
 import io.ringrift.operator.secrets.ClusterSecrets;
+import io.ringrift.operator.secrets.TokenRing;
+import io.ringrift.operator.secrets.TokenRotation;
 import io.ringrift.operator.secrets.pki.GossipRing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -76,6 +78,7 @@ public final class Clusters {
         boolean tls = model.spec().security().tls();
         return new ClusterSecrets(
                 "0123456789abcdef",
+                Optional.of(TokenRotation.atRest(new TokenRing(List.of("0123456789abcdef"), 1, Optional.empty()))),
                 model.spec().security().gossipEncryption() ? Optional.of(GOSSIP) : Optional.empty(),
                 tls ? Map.of("ca.crt", "a certificate", "ca.key", "a key") : Map.of(),
                 tls ? Map.of("tls.crt", "a certificate", "tls.key", "a key", "ca.crt", "an authority") : Map.of(),

@@ -40,7 +40,8 @@ public final class Reports {
                 List.of(),
                 "v",
                 view,
-                Set.of());
+                Set.of(),
+                AgentSecurity.UNKNOWN);
     }
 
     /** The same agent, which has refused a configuration. */

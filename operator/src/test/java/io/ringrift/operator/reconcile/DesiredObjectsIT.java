@@ -16,6 +16,7 @@ import io.ringrift.operator.rollout.config.RuntimeConfig;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
 import io.ringrift.operator.secrets.ClusterSecrets;
 import io.ringrift.operator.secrets.KnownCertificates;
+import io.ringrift.operator.secrets.TokenHolders;
 import io.ringrift.operator.secrets.pki.GossipRing;
 import io.ringrift.operator.testing.KubeApi;
 import io.ringrift.operator.testing.SharedKubeApi;
@@ -141,7 +142,13 @@ class DesiredObjectsIT {
     private static void assertStable(RingRiftCluster cluster) {
         ClusterModel model = ClusterModel.of(cluster, Clusters.IMAGE);
         var secrets = ClusterSecrets.decide(
-                model, Map.of(), GossipRing.Occasion.NONE, new KnownCertificates(), Instant.now(), new SecureRandom());
+                model,
+                Map.of(),
+                GossipRing.Occasion.NONE,
+                TokenHolders.NONE,
+                new KnownCertificates(),
+                Instant.now(),
+                new SecureRandom());
         var runtime = RuntimeDocuments.of(
                 new RuntimeConfig(1, RuntimeConfig.keysAt(model, model.spec().modesAt(0), model.voters())));
         List<HasMetadata> wanted = DesiredObjects.of(

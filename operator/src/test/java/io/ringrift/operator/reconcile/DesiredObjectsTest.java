@@ -75,6 +75,7 @@ class DesiredObjectsTest {
         assertThat(names(objects(model(""), true).wanted()))
                 .containsExactly(
                         "Secret demo-credential",
+                        "Secret demo-token-ring",
                         "Secret demo-gossip",
                         "Secret demo-ca",
                         "Secret demo-tls",

@@ -38,7 +38,8 @@ class ClusterSecretsTest {
         assertThat(made.changes()).hasSize(4);
         assertThat(made.problems()).isEmpty();
         assertThat(made.renewAt()).isPresent();
-        assertThat(stored(made)).containsOnlyKeys("demo-credential", "demo-gossip", "demo-ca", "demo-tls");
+        assertThat(stored(made))
+                .containsOnlyKeys("demo-credential", "demo-token-ring", "demo-gossip", "demo-ca", "demo-tls");
         assertThat(stored(made).get("demo-tls").getType()).isEqualTo("kubernetes.io/tls");
         assertThat(stored(made).get("demo-gossip").getData().get("keys"))
                 .isEqualTo(base64(made.gossip().orElseThrow().text()));
@@ -49,7 +50,7 @@ class ClusterSecretsTest {
         ClusterSecrets made = decide(model, Map.of());
 
         ClusterSecrets again = ClusterSecrets.decide(
-                model, stored(made), Occasion.NONE, known, NOW.plus(Duration.ofDays(100)), random);
+                model, stored(made), Occasion.NONE, TokenHolders.NONE, known, NOW.plus(Duration.ofDays(100)), random);
 
         assertThat(again.changes()).isEmpty();
         assertThat(again.secrets(model)).isEqualTo(made.secrets(model));
@@ -67,10 +68,11 @@ class ClusterSecretsTest {
         assertThat(decide(model, other).changes()).singleElement().asString().contains("authority");
 
         Instant due = made.renewAt().orElseThrow();
-        assertThat(ClusterSecrets.decide(model, stored, Occasion.NONE, known, due.minusMillis(1), random)
+        assertThat(ClusterSecrets.decide(
+                                model, stored, Occasion.NONE, TokenHolders.NONE, known, due.minusMillis(1), random)
                         .changes())
                 .isEmpty();
-        assertThat(ClusterSecrets.decide(model, stored, Occasion.NONE, known, due, random)
+        assertThat(ClusterSecrets.decide(model, stored, Occasion.NONE, TokenHolders.NONE, known, due, random)
                         .changes())
                 .hasSize(1);
     }
@@ -80,7 +82,13 @@ class ClusterSecretsTest {
         ClusterSecrets made = decide(model, Map.of());
 
         ClusterSecrets renewed = ClusterSecrets.decide(
-                model, stored(made), Occasion.NONE, known, made.renewAt().orElseThrow(), random);
+                model,
+                stored(made),
+                Occasion.NONE,
+                TokenHolders.NONE,
+                known,
+                made.renewAt().orElseThrow(),
+                random);
 
         assertThat(renewed.changes()).hasSize(1);
         assertThat(renewed.token()).isEqualTo(made.token());
@@ -95,7 +103,7 @@ class ClusterSecretsTest {
 
         ClusterSecrets made = decide(plain, Map.of());
 
-        assertThat(stored(made)).containsOnlyKeys("demo-credential");
+        assertThat(stored(made)).containsOnlyKeys("demo-credential", "demo-token-ring");
         assertThat(made.renewAt()).isEmpty();
     }
 
@@ -116,7 +124,7 @@ class ClusterSecretsTest {
         Map<String, Secret> stored = stored(made);
         Instant now = NOW;
         for (int keys : List.of(2, 2, 1, 1)) {
-            ClusterSecrets next = ClusterSecrets.decide(model, stored, asked, known, now, random);
+            ClusterSecrets next = ClusterSecrets.decide(model, stored, asked, TokenHolders.NONE, known, now, random);
             assertThat(next.gossip().orElseThrow().text().lines()).hasSize(keys);
             assertThat(next.token()).isEqualTo(made.token());
             stored = stored(next);
@@ -169,7 +177,7 @@ class ClusterSecretsTest {
         assertThat(used.token()).isEqualTo("a-token-of-my-own");
         assertThat(used.gossip().orElseThrow().text()).isEqualTo(keys);
         assertThat(used.authority()).isEqualTo(authority);
-        assertThat(stored(used)).containsOnlyKeys("demo-tls");
+        assertThat(stored(used)).containsOnlyKeys("demo-token-ring", "demo-tls");
         assertThat(used.obstacles()).isEmpty();
         assertThat(used.corrections()).isEmpty();
     }
@@ -242,7 +250,7 @@ class ClusterSecretsTest {
     }
 
     private ClusterSecrets decide(ClusterModel of, Map<String, Secret> stored) {
-        return ClusterSecrets.decide(of, stored, Occasion.NONE, known, NOW, random);
+        return ClusterSecrets.decide(of, stored, Occasion.NONE, TokenHolders.NONE, known, NOW, random);
     }
 
     private Map<String, Secret> stored(ClusterSecrets secrets) {

@@ -111,11 +111,18 @@ class PodTemplateTest {
         assertThat(trainer)
                 .extracting(EnvVar::getName)
                 .as("before the user's, which refer to it")
-                .containsExactly("RINGRIFT_URL", "RINGRIFT_CLUSTER_AUTH_TOKEN", "RINGRIFT_NODE_ID", "MY_URL");
-        assertThat(trainer.getFirst().getValue()).isEqualTo("http://127.0.0.1:8770");
-        assertThat(trainer.get(1).getValueFrom().getSecretKeyRef().getName()).isEqualTo("demo-credential");
-        assertThat(trainer.get(1).getValueFrom().getSecretKeyRef().getKey()).isEqualTo("token");
-        assertThat(trainer.get(2).getValueFrom().getFieldRef().getFieldPath()).isEqualTo("metadata.name");
+                .containsExactly(
+                        "RINGRIFT_CLUSTER_AUTH_TOKEN_FILE",
+                        "RINGRIFT_URL",
+                        "RINGRIFT_CLUSTER_AUTH_TOKEN",
+                        "RINGRIFT_NODE_ID",
+                        "MY_URL");
+        assertThat(trainer.getFirst().getValue()).isEqualTo("/etc/ringrift/token-ring/token");
+        assertThat(pod.getContainers().getFirst().getVolumeMounts()).contains(AgentVolumes.tokenRing());
+        assertThat(trainer.get(1).getValue()).isEqualTo("http://127.0.0.1:8770");
+        assertThat(trainer.get(2).getValueFrom().getSecretKeyRef().getName()).isEqualTo("demo-credential");
+        assertThat(trainer.get(2).getValueFrom().getSecretKeyRef().getKey()).isEqualTo("token");
+        assertThat(trainer.get(3).getValueFrom().getFieldRef().getFieldPath()).isEqualTo("metadata.name");
         assertThat(pod.getContainers().get(1).getEnv())
                 .filteredOn(variable -> variable.getName().equals("RINGRIFT_URL"))
                 .singleElement()
@@ -124,6 +131,23 @@ class PodTemplateTest {
         assertThat(pod.getInitContainers().get(1).getEnv())
                 .extracting(EnvVar::getName)
                 .contains("RINGRIFT_URL");
+    }
+
+    @Test
+    void aWorkloadWithItsOwnTokenOrMountGetsNoTokenFile() {
+        for (String own : List.of(
+                "env: [{name: RINGRIFT_CLUSTER_AUTH_TOKEN, value: mine}]",
+                "env: [{name: RINGRIFT_CLUSTER_AUTH_TOKEN_FILE, value: /mine}]",
+                "volumeMounts: [{name: mine, mountPath: /etc/ringrift}]")) {
+            PodSpec pod = pod("{stage: 0, template: {spec: {containers: [{name: w, image: w, " + own + "}]}}}");
+
+            assertThat(pod.getContainers().getFirst().getVolumeMounts())
+                    .as(own)
+                    .doesNotContain(AgentVolumes.tokenRing());
+            assertThat(pod.getContainers().getFirst().getEnv())
+                    .extracting(EnvVar::getValue)
+                    .doesNotContain("/etc/ringrift/token-ring/token");
+        }
     }
 
     @Test
@@ -143,6 +167,7 @@ class PodTemplateTest {
                         Map.entry("RINGRIFT_DATA_DIR", "/var/lib/ringrift"),
                         Map.entry("RINGRIFT_CONFIG_DIR", "/etc/ringrift/config"),
                         Map.entry("RINGRIFT_CLUSTER_AUTH_TOKEN_FILE", "/etc/ringrift/credential/token"),
+                        Map.entry("RINGRIFT_TOKEN_RING_FILE", "/etc/ringrift/token-ring/ring"),
                         Map.entry("RINGRIFT_GOSSIP_KEYS_FILE", "/etc/ringrift/gossip/keys"),
                         Map.entry("RINGRIFT_TLS_DIR", "/etc/ringrift/tls"),
                         Map.entry("JDK_JAVA_OPTIONS", "-XX:AOTCache=/opt/ringrift/agent-tls.aot -Xms6m")));
@@ -325,11 +350,11 @@ class PodTemplateTest {
 
         assertThat(container.getPorts().get(0).getProtocol()).isEqualTo("TCP");
         assertThat(container.getPorts().get(1).getProtocol()).isEqualTo("UDP");
-        assertThat(container.getEnv().get(3).getValueFrom().getFieldRef().getApiVersion())
+        assertThat(container.getEnv().get(4).getValueFrom().getFieldRef().getApiVersion())
                 .isEqualTo("v1");
         assertThat(container
                         .getEnv()
-                        .get(4)
+                        .get(5)
                         .getValueFrom()
                         .getResourceFieldRef()
                         .getDivisor()

@@ -294,7 +294,7 @@ public final class StateRoutes {
     private static Route readRoute(String path, Map<String, Check> parameters, Handler handler) {
         Map<String, Check> known = new HashMap<>(parameters);
         known.putIfAbsent("consistency", CONSISTENCY);
-        return route("GET", path, Route.Access.OPEN, Body.NONE, new Query(known, FENCED, true), handler);
+        return route("GET", path, Route.Access.STATE, Body.NONE, new Query(known, FENCED, true), handler);
     }
 
     private Route delete(String path, Map<String, Check> parameters, Parse parse) {

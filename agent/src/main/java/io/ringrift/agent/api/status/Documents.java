@@ -11,6 +11,7 @@ import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.raft.DiskUse;
 import io.ringrift.agent.raft.RaftRole;
+import io.ringrift.agent.security.TokenUsage;
 import io.ringrift.agent.state.StateMemory;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.tables.StateUse;
@@ -123,6 +124,14 @@ public record Documents(WallClock times, String version) {
         return new JsonObject()
                 .put("generation", orNull(status.generation()))
                 .put("refused", status.refused().map(Documents::refusal).orElse(null));
+    }
+
+    public static JsonObject tokenRing(TokenUsage.Report report) {
+        return new JsonObject()
+                .put("revision", orNull(report.revision()))
+                .put("lacks_credential", report.lacksCredential())
+                .put("used", new JsonArray(report.used()))
+                .put("unused", new JsonArray(report.unused()));
     }
 
     public static JsonObject refusal(ConfigStatus.Refusal refusal) {

@@ -169,6 +169,17 @@ public final class Keys {
                     "none",
                     "A watched file with the token. If both are set, they must agree.")
             .shown(Key.Shown.ABSOLUTE_PATH_ONLY);
+    public static final Key<Path> TOKEN_RING_FILE = Key.fixed(
+                    "RINGRIFT_TOKEN_RING_FILE",
+                    Values.FILE,
+                    "none",
+                    "A watched file with up to 16 more tokens, one on each line. The agent accepts all, and sends the first.")
+            .shown(Key.Shown.ABSOLUTE_PATH_ONLY);
+    public static final Key<Boolean> PROTECT_READS = Key.live(
+            "RINGRIFT_PROTECT_READS",
+            Values.BOOLEAN,
+            "false",
+            "Whether reading keys, work, jobs, locks and backups needs the token, except from loopback.");
     public static final Key<Path> GOSSIP_KEYS_FILE = Key.fixed(
             "RINGRIFT_GOSSIP_KEYS_FILE",
             Values.FILE,
@@ -219,6 +230,8 @@ public final class Keys {
             DATA_DIR,
             AUTH_TOKEN,
             AUTH_TOKEN_FILE,
+            TOKEN_RING_FILE,
+            PROTECT_READS,
             GOSSIP_KEYS_FILE,
             TLS_DIR,
             LOG_FORMAT,

@@ -148,6 +148,11 @@ final class ConfigParser {
         SecretFiles secretFiles = new SecretFiles(settings, fixed, files, findings);
         secretFiles.checkGossipKeys();
         secretFiles.checkTls();
-        return new Security(secretFiles.authToken(), fixed.gossipKeysFile(), fixed.tlsDir());
+        return new Security(
+                secretFiles.authToken(),
+                fixed.gossipKeysFile(),
+                fixed.tlsDir(),
+                secretFiles.tokenRing(),
+                settings.value(Keys.PROTECT_READS));
     }
 }

@@ -23,6 +23,7 @@ public record Fixed(
         Network network,
         Path dataDir,
         Optional<Path> tokenFile,
+        Optional<Path> tokenRingFile,
         Optional<Path> gossipKeysFile,
         Optional<Path> tlsDir) {
 
@@ -48,6 +49,7 @@ public record Fixed(
                         .orElseGet(
                                 () -> workingDirectory.resolve("ringrift-data").resolve(nodeId)),
                 settings.get(Keys.AUTH_TOKEN_FILE).map(workingDirectory::resolve),
+                settings.get(Keys.TOKEN_RING_FILE).map(workingDirectory::resolve),
                 settings.get(Keys.GOSSIP_KEYS_FILE).map(workingDirectory::resolve),
                 settings.get(Keys.TLS_DIR).map(workingDirectory::resolve));
     }
@@ -56,6 +58,7 @@ public record Fixed(
     List<Path> namedFiles() {
         List<Path> files = new ArrayList<>();
         tokenFile.ifPresent(files::add);
+        tokenRingFile.ifPresent(files::add);
         gossipKeysFile.ifPresent(files::add);
         tlsDir.ifPresent(directory -> TLS_FILES.forEach(name -> files.add(directory.resolve(name))));
         return List.copyOf(files);
@@ -65,6 +68,9 @@ public record Fixed(
     SecretFile kindOf(Path file) {
         if (tokenFile.filter(file::equals).isPresent()) {
             return SecretFile.AUTH_TOKEN;
+        }
+        if (tokenRingFile.filter(file::equals).isPresent()) {
+            return SecretFile.TOKEN_RING;
         }
         return gossipKeysFile.filter(file::equals).isPresent() ? SecretFile.GOSSIP_KEYS : SecretFile.TLS;
     }
@@ -84,6 +90,7 @@ public record Fixed(
                 new Part(Keys.RAFT_PORT, fixed -> fixed.network().raftPort()),
                 new Part(Keys.DATA_DIR, Fixed::dataDir),
                 new Part(Keys.AUTH_TOKEN_FILE, Fixed::tokenFile),
+                new Part(Keys.TOKEN_RING_FILE, Fixed::tokenRingFile),
                 new Part(Keys.GOSSIP_KEYS_FILE, Fixed::gossipKeysFile),
                 new Part(Keys.TLS_DIR, Fixed::tlsDir));
     }

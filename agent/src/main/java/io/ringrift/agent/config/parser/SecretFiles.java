@@ -2,15 +2,19 @@ package io.ringrift.agent.config.parser;
 
 import io.ringrift.agent.config.Problem;
 import io.ringrift.agent.config.Secret;
+import io.ringrift.agent.config.TokenRing;
 import io.ringrift.agent.config.keys.InvalidValue;
 import io.ringrift.agent.config.keys.Key;
 import io.ringrift.agent.config.keys.Keys;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Checks what is in the files that keys name. Their content never stands in a problem. */
@@ -24,6 +28,9 @@ final class SecretFiles {
 
     /** A line of an env file; what base64 fills up with = is none. */
     private static final Pattern ASSIGNMENT = Pattern.compile("[A-Z][A-Z0-9]*_[A-Z0-9_]*=[^=].*");
+
+    /** No token has a space, so this line cannot be mistaken for one. */
+    private static final Pattern REVISION = Pattern.compile("revision ([0-9]{1,18})");
 
     private final Settings settings;
     private final Fixed fixed;
@@ -71,6 +78,43 @@ final class SecretFiles {
                 return Optional.empty();
             }
         });
+    }
+
+    Optional<TokenRing> tokenRing() {
+        return fixed.tokenRingFile()
+                .flatMap(file -> text(Keys.TOKEN_RING_FILE, file, "the file"))
+                .flatMap(this::ringIn);
+    }
+
+    private Optional<TokenRing> ringIn(String text) {
+        List<String> lines = text.lines().map(String::strip).toList();
+        Set<Secret> tokens = new LinkedHashSet<>();
+        OptionalLong revision = OptionalLong.empty();
+        for (int i = 0; i < lines.size() && tokens.size() <= TokenRing.MAX_TOKENS; i++) {
+            Matcher numbered = REVISION.matcher(lines.get(i));
+            if (numbered.matches()) {
+                revision = OptionalLong.of(Long.parseLong(numbered.group(1)));
+            } else if (!lines.get(i).isEmpty()) {
+                try {
+                    tokens.add(Keys.AUTH_TOKEN.type().parse(lines.get(i)));
+                } catch (InvalidValue e) {
+                    return badRing("line %d of the file %s".formatted(i + 1, e.getMessage()));
+                }
+            }
+        }
+        if (tokens.isEmpty() || tokens.size() > TokenRing.MAX_TOKENS) {
+            return badRing(tokens.isEmpty() ? "the file holds no token" : "the file holds too many tokens");
+        }
+        return Optional.of(new TokenRing(List.copyOf(tokens), revision));
+    }
+
+    private Optional<TokenRing> badRing(String problem) {
+        wrong(
+                Keys.TOKEN_RING_FILE,
+                problem,
+                "1 to %d lines, each of %s"
+                        .formatted(TokenRing.MAX_TOKENS, Keys.AUTH_TOKEN.type().allowed()));
+        return Optional.empty();
     }
 
     void checkGossipKeys() {

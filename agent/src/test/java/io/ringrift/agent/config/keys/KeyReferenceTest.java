@@ -50,6 +50,7 @@ class KeyReferenceTest {
                 Keys.DATA_DIR,
                 Keys.AUTH_TOKEN,
                 Keys.AUTH_TOKEN_FILE,
+                Keys.TOKEN_RING_FILE,
                 Keys.GOSSIP_KEYS_FILE,
                 Keys.TLS_DIR);
     }

@@ -170,6 +170,7 @@ class ConfigStateTest {
                 "RINGRIFT_RAFT_PORT=9999",
                 "RINGRIFT_DATA_DIR=/elsewhere",
                 "RINGRIFT_CLUSTER_AUTH_TOKEN_FILE=/elsewhere",
+                "RINGRIFT_TOKEN_RING_FILE=/elsewhere",
                 "RINGRIFT_GOSSIP_KEYS_FILE=/elsewhere",
                 "RINGRIFT_TLS_DIR=/elsewhere"
             })

@@ -56,6 +56,9 @@ public record RuntimeConfig(long generation, SortedMap<String, String> keys) {
         keys.put(CONSENSUS_MODE, modes.consensus().token());
         keys.put("RINGRIFT_PEERS", model.peers());
         keys.put("RINGRIFT_LOG_LEVEL", model.spec().agent().logLevel().name());
+        if (model.protectsReads()) {
+            keys.put("RINGRIFT_PROTECT_READS", "true");
+        }
         membership(keys, model.spec().membership());
         consensus(keys, model.spec().consensus(), voters);
         if (model.state() != null) {

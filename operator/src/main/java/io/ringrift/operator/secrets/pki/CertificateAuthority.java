@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
+import org.wildfly.security.asn1.DERDecoder;
 import org.wildfly.security.x500.GeneralName;
 import org.wildfly.security.x500.X500;
 import org.wildfly.security.x500.cert.AuthorityKeyIdentifierExtension;
@@ -32,7 +33,7 @@ import org.wildfly.security.x500.cert.util.KeyUtil;
 /**
  * The private certificate authority of one cluster: whoever holds a certificate from it is an agent of that cluster.
  *
- * <p>Keys are EC P-256. Signing uses the JDK's own providers; no security provider is registered.
+ * <p>Keys that it makes are EC P-256; a user's authority may be RSA or EC. Signing uses the JDK's own providers; no security provider is registered.
  */
 public final class CertificateAuthority {
 
@@ -42,7 +43,7 @@ public final class CertificateAuthority {
     /** How long an agent's certificate holds. */
     public static final Duration CERTIFICATE_LIFE = Duration.ofDays(365);
 
-    private static final String SIGNATURE = "SHA256withECDSA";
+    private static final String SUBJECT_KEY_IDENTIFIER = "2.5.29.14";
 
     private static final int NO_PATH = -1;
 
@@ -58,7 +59,8 @@ public final class CertificateAuthority {
     public static CertificateAuthority create(String namespace, String name, Instant now, SecureRandom random) {
         KeyPair keys = newKeys(random);
         var subject = new X500Principal("CN=" + name + ",OU=" + namespace + ",O=RingRift CA");
-        return selfSigned(subject, keys.getPublic(), keys.getPrivate(), now, random);
+        return selfSigned(
+                subject, keys.getPublic(), KeyUtil.getKeyIdentifier(keys.getPublic()), keys.getPrivate(), now, random);
     }
 
     /**
@@ -82,7 +84,8 @@ public final class CertificateAuthority {
      * new certificate and new ones under the old, so that agents may take it over in any order.
      */
     public CertificateAuthority renew(Instant now, SecureRandom random) {
-        return selfSigned(certificate.getSubjectX500Principal(), certificate.getPublicKey(), key, now, random);
+        return selfSigned(
+                certificate.getSubjectX500Principal(), certificate.getPublicKey(), keyIdentifier(), key, now, random);
     }
 
     /** A certificate with a new key, for serving and for calling; it never outlives the authority. */
@@ -91,8 +94,8 @@ public final class CertificateAuthority {
         Validity validity = Validity.startingAt(now, CERTIFICATE_LIFE).within(validity());
         // The subject names nobody by host: names belong into the SAN, where no length limit bites.
         var subject = new X500Principal("CN=ringrift-agent,O=RingRift");
-        X509Certificate issued =
-                sign(builder(certificate.getSubjectX500Principal(), subject, keys.getPublic(), validity, random)
+        X509Certificate issued = sign(
+                builder(certificate.getSubjectX500Principal(), subject, keys.getPublic(), validity, random)
                         .addExtension(new BasicConstraintsExtension(true, false, NO_PATH))
                         .addExtension(new KeyUsageExtension(true, KeyUsage.digitalSignature))
                         .addExtension(new ExtendedKeyUsageExtension(
@@ -103,10 +106,17 @@ public final class CertificateAuthority {
                                         .<GeneralName>map(GeneralName.DNSName::new)
                                         .toList()))
                         // By key alone, never by issuer and serial number: it must survive renew().
-                        .addExtension(new AuthorityKeyIdentifierExtension(
-                                KeyUtil.getKeyIdentifier(certificate.getPublicKey()), List.of(), null))
-                        .setSigningKey(key));
+                        .addExtension(new AuthorityKeyIdentifierExtension(keyIdentifier(), List.of(), null)),
+                key);
         return new Identity(Pem.encode(issued), Pem.encode(keys.getPrivate()), Validity.of(issued));
+    }
+
+    /** Tools derive it from the key in different ways, and verifiers look for the one in the authority's certificate. */
+    private byte[] keyIdentifier() {
+        byte[] extension = certificate.getExtensionValue(SUBJECT_KEY_IDENTIFIER);
+        return extension == null
+                ? KeyUtil.getKeyIdentifier(certificate.getPublicKey())
+                : new DERDecoder(new DERDecoder(extension).decodeOctetString()).decodeOctetString();
     }
 
     /** Whether this authority, or the one it was renewed from, signed that certificate. */
@@ -138,11 +148,11 @@ public final class CertificateAuthority {
     static boolean matches(PublicKey publicKey, PrivateKey privateKey) {
         byte[] probe = {1, 2, 3};
         try {
-            var signer = Signature.getInstance(SIGNATURE);
+            var signer = Signature.getInstance(signature(privateKey));
             signer.initSign(privateKey);
             signer.update(probe);
             byte[] signature = signer.sign();
-            var verifier = Signature.getInstance(SIGNATURE);
+            var verifier = Signature.getInstance(signature(privateKey));
             verifier.initVerify(publicKey);
             verifier.update(probe);
             return verifier.verify(signature);
@@ -152,14 +162,20 @@ public final class CertificateAuthority {
     }
 
     private static CertificateAuthority selfSigned(
-            X500Principal subject, PublicKey publicKey, PrivateKey key, Instant now, SecureRandom random) {
+            X500Principal subject,
+            PublicKey publicKey,
+            byte[] keyIdentifier,
+            PrivateKey key,
+            Instant now,
+            SecureRandom random) {
         Validity validity = Validity.startingAt(now, AUTHORITY_LIFE);
         return new CertificateAuthority(
-                sign(builder(subject, subject, publicKey, validity, random)
-                        .addExtension(new BasicConstraintsExtension(true, true, 0))
-                        .addExtension(new KeyUsageExtension(true, KeyUsage.keyCertSign, KeyUsage.cRLSign))
-                        .addExtension(new SubjectKeyIdentifierExtension(KeyUtil.getKeyIdentifier(publicKey)))
-                        .setSigningKey(key)),
+                sign(
+                        builder(subject, subject, publicKey, validity, random)
+                                .addExtension(new BasicConstraintsExtension(true, true, 0))
+                                .addExtension(new KeyUsageExtension(true, KeyUsage.keyCertSign, KeyUsage.cRLSign))
+                                .addExtension(new SubjectKeyIdentifierExtension(keyIdentifier)),
+                        key),
                 key);
     }
 
@@ -172,15 +188,20 @@ public final class CertificateAuthority {
                 .setNotValidBefore(validity.notBefore().atZone(ZoneOffset.UTC))
                 .setNotValidAfter(validity.notAfter().atZone(ZoneOffset.UTC))
                 .setSubjectDn(subject)
-                .setPublicKey(key)
-                .setSignatureAlgorithmName(SIGNATURE);
+                .setPublicKey(key);
     }
 
-    private static X509Certificate sign(X509CertificateBuilder builder) {
+    private static String signature(PrivateKey key) {
+        return key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
+    }
+
+    private static X509Certificate sign(X509CertificateBuilder builder, PrivateKey key) {
         try {
-            return builder.build();
+            return builder.setSignatureAlgorithmName(signature(key))
+                    .setSigningKey(key)
+                    .build();
         } catch (CertificateException | IllegalArgumentException e) {
-            throw new IllegalStateException("this JVM cannot sign certificates with " + SIGNATURE, e);
+            throw new IllegalStateException("this JVM cannot sign certificates with " + signature(key), e);
         }
     }
 

@@ -100,6 +100,10 @@ public final class ClusterTls {
                     "Secret " + name + "-ca: " + e.getMessage()
                             + "; put the right content back, or delete the Secret to have every certificate of the cluster made anew");
         }
+        // A user's authority may be in another format, which is no reason to write it again.
+        Map<String, String> authorityText = changes.isEmpty()
+                ? storedAuthority
+                : Map.of(AUTHORITY_CERTIFICATE, authority.certificatePem(), AUTHORITY_KEY, authority.privateKeyPem());
         HostNames names = HostNames.of(namespace, name, domain);
         Optional<String> reason = reasonToReplace(storedAgents, authority, names, now);
         Identity identity = reason.isPresent() ? authority.issue(names, now, random) : stored(storedAgents);
@@ -107,9 +111,7 @@ public final class ClusterTls {
         Instant renewAt =
                 earlier(identity.validity().renewAt(), authority.validity().renewAt());
         return new Outcome.Ready(
-                Map.of(
-                        AUTHORITY_CERTIFICATE, authority.certificatePem(),
-                        AUTHORITY_KEY, authority.privateKeyPem()),
+                authorityText,
                 Map.of(
                         CERTIFICATE, identity.certificatePem(),
                         KEY, identity.privateKeyPem(),

@@ -31,9 +31,9 @@ final class Pem {
         return first(pem, X509Certificate.class, "a certificate (BEGIN CERTIFICATE)");
     }
 
-    /** @throws InvalidPemException when the first object of the text is not a private key; never quotes the text */
+    /** @throws InvalidPemException when the text holds no private key; never quotes the text */
     static PrivateKey privateKey(String pem) throws InvalidPemException {
-        return first(pem, PrivateKey.class, "a private key (PKCS #8, BEGIN PRIVATE KEY)");
+        return PrivateKeys.read(pem);
     }
 
     private static <T> T first(String pem, Class<T> kind, String wanted) throws InvalidPemException {

@@ -6,6 +6,7 @@ import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.rollout.Assignment;
+import io.ringrift.operator.secrets.TokenRotation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -136,6 +137,20 @@ public sealed interface PodPatch {
                         patches.accept(new MarkVoter(PodObservation.of(pod), votes));
                     }
                 })
+                .toList();
+    }
+
+    /** Annotates the pods that lack the newest ring of tokens, so that their kubelets deliver it now. */
+    static List<PodPatch> tokens(TokenRotation rotation, Stream<Pod> pods) {
+        String key = Labels.PREFIX + "token-ring";
+        String revision = Long.toString(rotation.ring().revision());
+        return pods.filter(pod -> rotation.behind().contains(pod.getMetadata().getName()))
+                .filter(pod -> pod.getMetadata().getAnnotations() == null
+                        || !revision.equals(pod.getMetadata().getAnnotations().get(key)))
+                .<PodPatch>map(pod -> new Annotate(
+                        PodObservation.of(pod),
+                        pod.getMetadata().getResourceVersion(),
+                        Map.of(key, Optional.of(revision))))
                 .toList();
     }
 

@@ -1,0 +1,37 @@
+package doctor
+
+import "strings"
+
+// reads warns while strangers can read the replicated state. It believes the agents, not the spec.
+func (e *examination) reads() {
+	const stage = 3
+	var open, old []string
+	for _, agent := range e.answered {
+		switch protects := agent.Status.ProtectReads; {
+		case protects == nil:
+			old = append(old, agent.Member)
+		case !*protects:
+			open = append(open, agent.Member)
+		}
+	}
+	const exposed = "Any pod in any namespace can read keys, work and backups without the credential"
+	protect := "kubectl patch rrc -n " + e.resource.Namespace + " " + e.resource.Name + ` --type=merge -p '{"spec":{"security":{"protectReads":true}}}'`
+	switch {
+	case len(old) > 0:
+		e.find(stage, Warning, "reads", exposed+". The agents of "+strings.Join(old, ", ")+" are too old to prevent that",
+			"Set spec.agent.image to version 0.2 or later, and spec.security.protectReads to true.")
+	case len(open) > 0:
+		e.find(stage, Warning, "reads", exposed, protect)
+	case len(e.answered) > 0:
+		e.find(stage, Good, "reads", "Other pods need the credential to read the replicated state", "")
+	}
+}
+
+// credential passes on what a rotation waits for.
+func (e *examination) credential() {
+	for _, c := range e.resource.Status.Conditions {
+		if c.Type == "CredentialCurrent" && c.Status == "False" {
+			e.findings = append(e.findings, Finding{Subject: "credential", Level: Warning, Words: c.Message})
+		}
+	}
+}

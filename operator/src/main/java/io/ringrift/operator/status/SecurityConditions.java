@@ -1,0 +1,117 @@
+package io.ringrift.operator.status;
+
+import io.fabric8.kubernetes.api.model.Condition;
+import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.rollout.UnreachableMembers;
+import io.ringrift.operator.secrets.TokenHolders;
+import io.ringrift.operator.secrets.TokenRotation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Says whether reads are closed, and who still depends on an old token. */
+public final class SecurityConditions {
+    static final String READS_PROTECTED = "ReadsProtected";
+    static final String CREDENTIAL_CURRENT = "CredentialCurrent";
+
+    private SecurityConditions() {}
+
+    /** Adds {@code ReadsProtected} while that is asked for, and {@code CredentialCurrent} from the first rotation on. */
+    public static RingRiftClusterStatus addedTo(
+            RingRiftClusterStatus status, Facts facts, boolean protectReads, Optional<TokenRotation> rotation) {
+        List<Condition> previous = facts.cluster().knownStatus().conditions();
+        var conditions = new Conditions(previous, facts.resourceGeneration(), facts.now());
+        if (protectReads) {
+            reads(conditions, facts.observation());
+        }
+        boolean shown = previous.stream().anyMatch(known -> CREDENTIAL_CURRENT.equals(known.getType()));
+        rotation.filter(known -> shown || known.overlaps())
+                .ifPresent(known -> credential(
+                        conditions, known, facts.cluster().getMetadata().getName()));
+        return status.withConditions(Stream.concat(status.conditions().stream(), conditions.list().stream())
+                .toList());
+    }
+
+    static void reads(Conditions conditions, ClusterObservation seen) {
+        List<String> old = membersSaying(seen, Optional.empty());
+        List<String> open = membersSaying(seen, Optional.of(false));
+        if (!old.isEmpty()) {
+            conditions.put(
+                    READS_PROTECTED,
+                    false,
+                    "OlderAgents",
+                    "Anybody can read the replicated state at " + UnreachableMembers.names(old)
+                            + ", because these agents are too old to protect reads. Set spec.agent.image to version 0.2"
+                            + " or later.");
+        } else if (!open.isEmpty()) {
+            conditions.put(
+                    READS_PROTECTED,
+                    false,
+                    "ConfigurationSpreading",
+                    "Reads are still open at " + UnreachableMembers.names(open) + ".");
+        } else if (seen.reports().isEmpty()) {
+            conditions.put(READS_PROTECTED, null, "NoAnswer", "No agent has answered yet.");
+        } else {
+            conditions.put(
+                    READS_PROTECTED,
+                    true,
+                    "CredentialRequired",
+                    "Reading the replicated state needs the credential, except from loopback.");
+        }
+    }
+
+    private static List<String> membersSaying(ClusterObservation seen, Optional<Boolean> protects) {
+        return seen.members().stream()
+                .filter(member -> seen.report(member)
+                        .map(AgentReport::security)
+                        .filter(security -> security.protectsReads().equals(protects))
+                        .isPresent())
+                .toList();
+    }
+
+    static void credential(Conditions conditions, TokenRotation rotation, String cluster) {
+        List<String> dependants = new ArrayList<>();
+        if (!rotation.lockedOut().isEmpty()) {
+            dependants.add("The workloads of " + UnreachableMembers.names(rotation.lockedOut())
+                    + " started with an old token, and their agents are too old to go on accepting it.");
+        }
+        if (!rotation.senders().isEmpty()) {
+            dependants.add("Clients last sent an old token at " + UnreachableMembers.names(rotation.senders()) + ".");
+        }
+        String revoke = " To end the old tokens now: kubectl annotate rrc " + cluster + " --overwrite "
+                + TokenHolders.REVOKE + "=$(date +%s)";
+        if (!dependants.isEmpty()) {
+            conditions.put(
+                    CREDENTIAL_CURRENT,
+                    false,
+                    "OldTokenInUse",
+                    String.join(" ", dependants) + " Restart these clients, or let them read the token from its file."
+                            + revoke);
+        } else if (!rotation.behind().isEmpty()) {
+            conditions.put(
+                    CREDENTIAL_CURRENT,
+                    false,
+                    "Spreading",
+                    "Waiting until the agents of " + UnreachableMembers.names(rotation.behind())
+                            + " confirm the change of tokens.");
+        } else if (rotation.heldForPools()) {
+            conditions.put(
+                    CREDENTIAL_CURRENT,
+                    false,
+                    "PoolsMayUseOldToken",
+                    "Old tokens hold while pool members run, because the operator cannot see which token their"
+                            + " workloads send. Those that read the token from its file have the new one." + revoke);
+        } else if (rotation.overlaps()) {
+            conditions.put(
+                    CREDENTIAL_CURRENT,
+                    false,
+                    "OldTokenHolds",
+                    "An old token holds until no client has sent it for five minutes." + revoke);
+        } else {
+            conditions.put(CREDENTIAL_CURRENT, true, "OneToken", "The old tokens have ended.");
+        }
+    }
+}

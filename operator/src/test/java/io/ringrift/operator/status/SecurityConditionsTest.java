@@ -1,0 +1,88 @@
+package io.ringrift.operator.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Condition;
+import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Clusters;
+import io.ringrift.operator.model.Platform;
+import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.AgentSecurity;
+import io.ringrift.operator.observation.Reports;
+import io.ringrift.operator.rollout.config.RuntimeConfig;
+import io.ringrift.operator.secrets.TokenRing;
+import io.ringrift.operator.secrets.TokenRotation;
+import io.ringrift.operator.workload.TemplateDigest;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class SecurityConditionsTest {
+    private static final String KEY = "RINGRIFT_PROTECT_READS";
+
+    @Test
+    void namesTheAgentsThatLeaveReadsOpen() {
+        assertThat(reads(Optional.empty()).getMessage()).contains("at demo-1,", "too old");
+        assertThat(reads(Optional.empty()).getStatus()).isEqualTo("False");
+        assertThat(reads(Optional.of(false)).getMessage()).contains("still open at demo-1.");
+        assertThat(reads(Optional.of(true)).getStatus()).isEqualTo("True");
+    }
+
+    @Test
+    void namesThePodsThatDependOnAnOldTokenAndTheWayToEndIt() {
+        var ring = new TokenRing(List.of("secret-new", "secret-old"), 1, Optional.empty());
+        var rotation =
+                new TokenRotation(ring, Optional.empty(), List.of(), List.of("demo-0"), List.of("demo-2"), false);
+
+        Condition condition = only(conditions -> SecurityConditions.credential(conditions, rotation, "demo"));
+
+        assertThat(condition.getReason()).isEqualTo("OldTokenInUse");
+        assertThat(condition.getMessage())
+                .contains("demo-0", "demo-2", "revoke-old-tokens")
+                .doesNotContain("secret-");
+    }
+
+    @Test
+    void theChartsDefaultHoldsForNewClustersOnlyAndTheSpecWins() {
+        var chart = new Platform(false, "cluster.local", List.of(), Platform.PLAIN.imagePullPolicy(), Map.of(), true);
+        RingRiftClusterStatus existing = RingRiftClusterStatus.UNKNOWN.withAgentImage("agent");
+        Platform forNew = chart.asRecordedIn(RingRiftClusterStatus.UNKNOWN);
+        ClusterModel unset = Clusters.model("");
+
+        assertThat(keys(unset.on(forNew))).containsEntry(KEY, "true");
+        assertThat(keys(unset.on(chart.asRecordedIn(existing)))).doesNotContainKey(KEY);
+        assertThat(keys(unset.on(Platform.PLAIN.asRecordedIn(existing.withProtectReadsByDefault(true)))))
+                .containsKey(KEY);
+        assertThat(keys(Clusters.model("{stage: 0, security: {protectReads: false}}")
+                        .on(forNew)))
+                .doesNotContainKey(KEY);
+
+        ClusterModel set = Clusters.model("{stage: 0, security: {protectReads: true}}");
+        assertThat(keys(set)).containsEntry(KEY, "true");
+        assertThat(TemplateDigest.of(set)).isEqualTo(TemplateDigest.of(unset));
+    }
+
+    private static Map<String, String> keys(ClusterModel model) {
+        return RuntimeConfig.keysAt(model, model.spec().modesAt(0), model.voters());
+    }
+
+    private static Condition reads(Optional<Boolean> second) {
+        var seen = Reports.three(
+                report("demo-0", Optional.of(true)), report("demo-1", second), report("demo-2", Optional.of(true)));
+        return only(conditions -> SecurityConditions.reads(conditions, seen));
+    }
+
+    private static AgentReport report(String node, Optional<Boolean> protects) {
+        return Reports.healthy(node, 1, "demo-2", 1).withSecurity(new AgentSecurity(protects, Optional.empty(), false));
+    }
+
+    private static Condition only(Consumer<Conditions> put) {
+        var conditions = new Conditions(List.of(), 1, Instant.EPOCH);
+        put.accept(conditions);
+        return conditions.list().getFirst();
+    }
+}
