@@ -113,7 +113,7 @@ def test_keys_that_change_are_told(client: ringrift.Client) -> None:
     seen: list[tuple[str, object]] = []
 
     def follow() -> None:
-        for change in itertools.islice(client.kv.changes("watched/", every=0.05), 4):
+        for change in itertools.islice(client.kv.changes("watched/", every=3600), 4):
             seen.append((change.key, change.value))
 
     client.kv.put("watched/a", 1)

@@ -49,6 +49,12 @@ def test_released_agents_do_what_they_can(
             interrupted = client.work.submit("old", {"waits": True})
             assert began.wait(60)
 
+        client.kv.put("polled", 1)
+        changes = client.kv.changes("polled", every=0.05)
+        assert next(changes).value == 1
+        client.kv.delete("polled")
+        assert next(changes).version is None
+
         after = client.work.get(interrupted.work_id)
         assert (after.status, after.error) == ("pending", "its worker was ended")
         with pytest.raises(ringrift.UpgradePending):

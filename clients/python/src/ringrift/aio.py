@@ -8,6 +8,7 @@ from typing import Any, TypeVar
 
 from . import changes
 from .errors import NotFound
+from .key_changes import KeyFollower
 from .leadership import Lead
 from .locks import AsyncLock
 from .model import KeyValue, Leader, Member, read
@@ -75,9 +76,11 @@ class AsyncKeys:
     def changes(self, prefix: str = "", every: float = 1.0) -> AsyncIterator[KeyValue]:
         """Every key, and then each that is written or deleted (its version is None then), without end.
 
-        :param every: seconds between two looks; what changes twice in between is seen once
+        A key that changes twice in quick succession may be seen once.
+
+        :param every: seconds between two lists, with agents that are too old for long polls
         """
-        return changes.key_changes(lambda stale: self.list(prefix, stale), every)
+        return KeyFollower(self._request, lambda stale: self.list(prefix, stale), prefix, every).changes()
 
 
 class AsyncClient:

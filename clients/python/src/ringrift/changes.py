@@ -1,11 +1,11 @@
-"""What changes in a cluster, as it happens: leader, members and keys."""
+"""What changes in a cluster, as it happens: leader and members."""
 
 from __future__ import annotations
 
 import asyncio
 import json
 import logging
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator
 from dataclasses import dataclass
 from typing import Any
 
@@ -97,34 +97,6 @@ def _differs(known: dict[str, Leader | Member], change: Leader | Member) -> bool
     if isinstance(before, Leader) and isinstance(change, Leader):
         return (before.leader, before.epoch) != (change.leader, change.epoch)
     return True
-
-
-async def key_changes(pages: Callable[[bool], AsyncIterator[KeyValue]], every: float) -> AsyncIterator[KeyValue]:
-    """Every key there is, and then each that was written or deleted since the last look; what changes twice in between is seen once.
-
-    :param pages: lists the keys; True: as the agent at hand has them, which costs no other agent anything
-    :param every: seconds between two looks
-    """
-    known: dict[str, KeyValue] = {}
-    while True:
-        try:
-            now = {key.key: key async for key in pages(True)}
-            if not known.keys() <= now.keys() or any(
-                (now[name].version or 0) < (key.version or 0) for name, key in known.items()
-            ):
-                # Deleted, or not yet seen by an agent that is behind: the leader knows.
-                now = {key.key: key async for key in pages(False)}
-        except RingRiftError as error:
-            log.warning("Keys cannot be read: %s", error)
-        else:
-            for name in known.keys() - now.keys():
-                del known[name]
-                yield KeyValue(name, None, None)
-            for name, key in now.items():
-                if known.get(name) != key:
-                    known[name] = key
-                    yield key
-        await asyncio.sleep(every)
 
 
 def value_of(document: Any) -> KeyValue:
