@@ -1,4 +1,5 @@
-// Kills a leader and prints the milliseconds until one of its followers has acknowledged a write.
+// Kills or freezes a leader and prints the milliseconds until one of its followers has acknowledged a write.
+// For agents it adds how long one request took that was sent at that moment, and when all knew the leader FAILED.
 // Both systems are treated alike: a new write starts every 25 ms, so the result does not depend on a client's timeout.
 package main
 
@@ -6,6 +7,7 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"io"
 	"log"
 	"net/http"
 	"strings"
@@ -31,6 +33,7 @@ func main() {
 	followers := flag.String("followers", "", "host:port of each follower, separated by commas")
 	leader := flag.Int("leader", 0, "the leader's process id")
 	token := flag.String("token", "", "the agent's bearer token")
+	frozen := flag.Bool("frozen", false, "send SIGSTOP, which looks like a lost host, instead of SIGKILL")
 	flag.Parse()
 	if *leader <= 0 {
 		log.Fatalf("-leader is %d: it must be a process id", *leader)
@@ -48,11 +51,52 @@ func main() {
 		}
 		time.Sleep(interval)
 	}
+	signal := syscall.SIGKILL
+	if *frozen {
+		signal = syscall.SIGSTOP
+	}
 	killed := time.Now()
-	if err := syscall.Kill(*leader, syscall.SIGKILL); err != nil {
+	if err := syscall.Kill(*leader, signal); err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(firstAcknowledged(ctx, writes).Sub(killed).Milliseconds())
+	if *target != "agent" {
+		fmt.Println(firstAcknowledged(ctx, writes).Sub(killed).Milliseconds())
+		return
+	}
+	single := measure(killed, func() error { return writes[0](ctx) })
+	known := measure(killed, func() error { return allKnowFailed(ctx, strings.Split(*followers, ",")) })
+	fmt.Println(firstAcknowledged(ctx, writes).Sub(killed).Milliseconds(), <-single, <-known)
+}
+
+func measure(since time.Time, do func() error) <-chan int64 {
+	milliseconds := make(chan int64, 1)
+	go func() {
+		if err := do(); err != nil {
+			log.Fatal(err)
+		}
+		milliseconds <- time.Since(since).Milliseconds()
+	}()
+	return milliseconds
+}
+
+func allKnowFailed(ctx context.Context, agents []string) error {
+	for len(agents) > 0 && ctx.Err() == nil {
+		time.Sleep(interval)
+		for len(agents) > 0 && knowsFailed(agents[0]) {
+			agents = agents[1:]
+		}
+	}
+	return ctx.Err()
+}
+
+func knowsFailed(agent string) bool {
+	response, err := http.Get("http://" + agent + "/members")
+	if err != nil {
+		return false
+	}
+	defer response.Body.Close()
+	members, err := io.ReadAll(response.Body)
+	return err == nil && strings.Contains(string(members), `"FAILED"`)
 }
 
 func connect(target, endpoint, token string) write {
