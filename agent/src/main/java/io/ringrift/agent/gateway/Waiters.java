@@ -29,6 +29,10 @@ final class Waiters {
     static final int MOST = 16_384;
 
     private static final Duration LOOK = Duration.ofMillis(10);
+
+    /** While anybody waits for keys: a change should reach a client of another agent within 20 ms. */
+    private static final Duration LOOK_FOR_KEYS = Duration.ofMillis(4);
+
     private static final Duration SWEEP = Duration.ofMillis(100);
 
     /** The more wait, the rarer each is looked at: a millisecond for so many. */
@@ -185,7 +189,7 @@ final class Waiters {
         size = waiting();
         if (!looking && (size > 0 || hasLockQueue())) {
             looking = true;
-            vertx.setTimer(LOOK.toMillis(), fired -> look());
+            vertx.setTimer((keyWaiters.size() > 0 ? LOOK_FOR_KEYS : LOOK).toMillis(), fired -> look());
         }
     }
 
