@@ -18,6 +18,11 @@ annotations:
       name: ringriftclusters.ringrift.io
       displayName: RingRift cluster
       description: A cluster of workers with a RingRift agent in every pod, and the stage it should be in
+    - kind: RingRiftPool
+      version: v1alpha1
+      name: ringriftpools.ringrift.io
+      displayName: RingRift pool
+      description: Worker pods that join a cluster without voting, and follow its work queue
   artifacthub.io/crdsExamples: |
     - apiVersion: ringrift.io/v1alpha1
       kind: RingRiftCluster

@@ -186,10 +186,10 @@ Where nobody can be asked (`helm template`, GitOps tools, which may well say wha
 {{/* What the operator may do where it looks after clusters: the same for all namespaces (ClusterRole) and for some (a Role in each). */}}
 {{- define "ringrift.rules" -}}
 - apiGroups: [ringrift.io]
-  resources: [ringriftclusters]
+  resources: [ringriftclusters, ringriftpools]
   verbs: [get, list, watch, patch]
 - apiGroups: [ringrift.io]
-  resources: [ringriftclusters/status]
+  resources: [ringriftclusters/status, ringriftpools/status]
   verbs: [patch]
 # What it makes blocks its owner's deletion, which some clusters (OpenShift) allow only to who may do this.
 - apiGroups: [ringrift.io]
@@ -202,9 +202,10 @@ Where nobody can be asked (`helm template`, GitOps tools, which may well say wha
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get, create, patch]
+# It creates the pods of pools itself, and removes them by eviction.
 - apiGroups: [""]
   resources: [pods]
-  verbs: [get, list, watch, patch]
+  verbs: [get, list, watch, create, patch]
 # Pods make way for a new template one by one, as far as disruption budgets allow.
 - apiGroups: [""]
   resources: [pods/eviction]

@@ -10,10 +10,10 @@ metadata:
   {{- include "ringrift.metadata" (dict "root" . "name" (printf "%s-edit" $name) "labels" (merge (dict) $admin $edit)) | nindent 2 }}
 rules:
   - apiGroups: [ringrift.io]
-    resources: [ringriftclusters]
+    resources: [ringriftclusters, ringriftpools]
     verbs: [create, update, patch, delete, deletecollection]
   - apiGroups: [ringrift.io]
-    resources: [ringriftclusters/scale]
+    resources: [ringriftclusters/scale, ringriftpools/scale]
     verbs: [get, update, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -22,6 +22,6 @@ metadata:
   {{- include "ringrift.metadata" (dict "root" . "name" (printf "%s-view" $name) "labels" (merge (dict) $admin $edit $view)) | nindent 2 }}
 rules:
   - apiGroups: [ringrift.io]
-    resources: [ringriftclusters, ringriftclusters/status]
+    resources: [ringriftclusters, ringriftclusters/status, ringriftpools, ringriftpools/status]
     verbs: [get, list, watch]
 {{- end }}

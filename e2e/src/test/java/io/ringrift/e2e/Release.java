@@ -138,7 +138,7 @@ final class Release implements AutoCloseable {
     @Override
     public void close() {
         kubernetes.helm("uninstall", NAME, "--namespace", NAMESPACE, "--ignore-not-found", "--wait");
-        kubernetes.kubectl("delete", "crd", TYPE, "--ignore-not-found");
+        kubernetes.kubectl("delete", "crd", TYPE, "ringriftpools.ringrift.io", "--ignore-not-found");
         kubernetes.kubectl("delete", "namespace", NAMESPACE, "--ignore-not-found");
     }
 

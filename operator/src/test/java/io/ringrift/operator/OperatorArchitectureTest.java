@@ -26,6 +26,7 @@ class OperatorArchitectureTest {
         "io.ringrift.operator.model",
         "io.ringrift.operator.observation",
         "io.ringrift.operator.podupdate",
+        "io.ringrift.operator.pool",
         "io.ringrift.operator.rollout",
         "io.ringrift.operator.rollout.config",
         "io.ringrift.operator.secrets",

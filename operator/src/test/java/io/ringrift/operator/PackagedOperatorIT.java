@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import io.ringrift.operator.api.RingRiftPool;
 import io.ringrift.operator.testing.FreePorts;
 import io.ringrift.operator.testing.KubeApi;
 import io.ringrift.operator.testing.TlsHook;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.Test;
 /** The jar as it is shipped, as processes, with no more rights than the chart gives. */
 class PackagedOperatorIT {
     private static final Duration START = Duration.ofMinutes(4);
+    private static final String POOL = "metadata: {name: gpu}\nspec: {cluster: ours, replicas: 0}";
 
     /** The lease of a dead operator, and the time until the next one looks. */
     private static final Duration TAKE_OVER = Duration.ofMinutes(4);
@@ -255,6 +258,12 @@ class PackagedOperatorIT {
             awaitReady(operator);
             ours.create("{stage: 0, replicas: 1}").run(1);
             ours.awaitCondition("Ready", "True");
+            client.resource(Serialization.unmarshal(POOL, RingRiftPool.class))
+                    .inNamespace(watched)
+                    .create();
+            await("the pool is looked after")
+                    .atMost(START)
+                    .until(() -> operator.body("/q/metrics").contains("ringrift_cluster_pool_desired_pods"));
             assertThat(foreign.get().getStatus()).isNull();
             assertThat(foreign.workload().get()).isNull();
         }

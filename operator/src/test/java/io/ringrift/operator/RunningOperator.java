@@ -2,9 +2,12 @@ package io.ringrift.operator;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.Operator;
+import io.javaoperatorsdk.operator.processing.Controller;
 import io.ringrift.operator.agents.AgentSync;
+import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.metrics.ClusterMetrics;
 import io.ringrift.operator.model.Platform;
+import io.ringrift.operator.pool.io.PoolController;
 import io.ringrift.operator.reconcile.RingRiftClusterReconciler;
 import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.status.io.FormerClusters;
@@ -24,6 +27,7 @@ final class RunningOperator implements AutoCloseable {
     private final Vertx vertx = Vertx.vertx();
     private final KubernetesClient client;
     private final Operator operator;
+    private final PoolController pools;
 
     private RunningOperator(
             KubernetesClient client, String agentImage, Duration period, InstantSource clock, String... namespaces) {
@@ -40,8 +44,10 @@ final class RunningOperator implements AutoCloseable {
                 () -> Platform.PLAIN,
                 new FormerClusters(client, namespaces[0], "former-clusters", clock),
                 clock);
-        operator.register(reconciler, override -> override.settingNamespaces(namespaces));
+        var clusters = operator.register(reconciler, override -> override.settingNamespaces(namespaces));
         operator.start();
+        this.pools = new PoolController(client, agents, () -> Platform.PLAIN, clock);
+        pools.start((Controller<RingRiftCluster>) clusters, () -> true);
     }
 
     static RunningOperator in(KubeApi api, String... namespaces) {
@@ -69,6 +75,7 @@ final class RunningOperator implements AutoCloseable {
 
     @Override
     public void close() {
+        pools.close();
         operator.stop();
         client.close();
         vertx.close().toCompletionStage().toCompletableFuture().join();

@@ -66,6 +66,7 @@ class ChartTest {
                         "ClusterRoleBinding /ringrift-operator",
                         "ClusterRoleBinding /ringrift-operator-nodes",
                         "CustomResourceDefinition /ringriftclusters.ringrift.io",
+                        "CustomResourceDefinition /ringriftpools.ringrift.io",
                         "Deployment ringrift-system/ringrift-operator",
                         "Pod ringrift-system/ringrift-operator-test",
                         "Role ringrift-system/ringrift-operator-lease",
@@ -416,7 +417,7 @@ class ChartTest {
 
     @Test
     void keepsTheTypeOnUninstallAndBringsTheOneThatWasGenerated() throws IOException {
-        var crd = Rendered.of("").one("CustomResourceDefinition");
+        var crd = Rendered.of("").all("CustomResourceDefinition").getFirst();
         assertThat(crd.at("/metadata/annotations")
                         .path("helm.sh/resource-policy")
                         .asText())

@@ -18,6 +18,7 @@ class VersionsTest {
         "helm/ringrift/Chart.yaml, 'image: ringrift/\\w+:(.*)$'",
         "clients/python/pyproject.toml, '^version = \\\"(.*)\\\"$'",
         "clients/python/Dockerfile, '/worker:(\\S+)'",
+        "samples/pools.yaml, '/worker:(\\S+)'",
         "samples/worker.yaml, '/worker:(\\S+)'",
         "agent/src/main/resources/io/ringrift/agent/api/openapi.json, '^  \\\"version\\\": \\\"(.*)\\\"'"
     })

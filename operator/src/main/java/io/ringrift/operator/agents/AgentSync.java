@@ -188,6 +188,11 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
         return onLoop(cluster, sync -> sync.syncQueue(cordons, now));
     }
 
+    /** Makes a pool's request of a cluster's work queue. The message of a failure is a phrase for the status. */
+    public <T> CompletionStage<T> atQueue(ResourceID cluster, Function<PoolRequests, Future<T>> request) {
+        return onLoop(cluster, sync -> sync.atQueue(request));
+    }
+
     private <T> CompletionStage<T> onLoop(ResourceID cluster, Function<ClusterSync, Future<T>> request) {
         Promise<T> answer = Promise.promise();
         loop.runOnContext(now -> {

@@ -203,14 +203,26 @@ final class ClusterSync {
 
     /** Reads the work queue and keeps these cordons, through the leader if it answers, or else through any agent. */
     Future<QueueObservation> syncQueue(Map<String, String> cordons, Instant now) {
+        return queueAgent()
+                .map(agent ->
+                        new QueueSync(client, agent, wanted.get(agent.member()).token(), cordons, endpoints, now).run())
+                .orElseGet(() -> Future.succeededFuture(new QueueObservation.Unreadable("no agent answers")));
+    }
+
+    /** Makes a pool's request of the work queue. */
+    <T> Future<T> atQueue(Function<PoolRequests, Future<T>> request) {
+        return queueAgent()
+                .map(agent -> request.apply(new PoolRequests(
+                        client, agent, wanted.get(agent.member()).token())))
+                .orElseGet(() -> Future.failedFuture(new AgentException("no agent answers")));
+    }
+
+    private Optional<AgentEndpoint> queueAgent() {
         return endpoints.values().stream()
                 .filter(endpoint ->
                         replies.get(endpoint.member()) instanceof Reported && wanted.containsKey(endpoint.member()))
                 .min(Comparator.comparing((AgentEndpoint endpoint) -> !isLeader(endpoint.member()))
-                        .thenComparing(AgentEndpoint::member))
-                .map(agent ->
-                        new QueueSync(client, agent, wanted.get(agent.member()).token(), cordons, endpoints, now).run())
-                .orElseGet(() -> Future.succeededFuture(new QueueObservation.Unreadable("no agent answers")));
+                        .thenComparing(AgentEndpoint::member));
     }
 
     void close() {
@@ -281,6 +293,9 @@ final class ClusterSync {
     private final class Events implements FollowedAgents.Listener {
         @Override
         public void happened(String member, String name, String data) {
+            if (MemberEvent.NAME.equals(name) && MemberEvent.isOfPool(data)) {
+                return;
+            }
             if (LeaderEvent.NAME.equals(name)) {
                 LeaderEvent.read(data).ifPresent(elected -> note(member, elected));
             } else if (StateEvent.NAME.equals(name)) {

@@ -8,6 +8,15 @@ import java.util.Optional;
 record MemberEvent(String member, boolean alive) {
     static final String NAME = "member";
 
+    /** Whether the event is about a pool member. Those come and go without changing anything in the cluster. */
+    static boolean isOfPool(String data) {
+        try {
+            return new JsonObject(data).getValue("pool") != null;
+        } catch (DecodeException e) {
+            return false;
+        }
+    }
+
     /**
      * Empty where it is not what agents send.
      *

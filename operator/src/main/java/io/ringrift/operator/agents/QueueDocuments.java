@@ -1,6 +1,7 @@
 package io.ringrift.operator.agents;
 
 import io.ringrift.operator.observation.HeldWork;
+import io.ringrift.operator.observation.QueueLoad;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.HttpURLConnection;
@@ -79,6 +80,34 @@ final class QueueDocuments {
                                 .map(QueueDocuments::holder)
                                 .toList(),
                         Optional.ofNullable(json.getString("next"))));
+    }
+
+    /** Sums up these work types in the answer of {@code GET /work/stats?by=type}. */
+    static QueueLoad.Demand demand(AgentClient.Answer answer, List<String> workTypes) {
+        return read(
+                answer,
+                json -> workTypes.stream()
+                        .distinct()
+                        .map(json.getJsonObject("types")::getJsonObject)
+                        .filter(Objects::nonNull)
+                        .map(QueueDocuments::demand)
+                        .reduce(QueueLoad.Demand.NONE, QueueLoad.Demand::plus));
+    }
+
+    private static QueueLoad.Demand demand(JsonObject type) {
+        long held = type.getLong("held");
+        long allowed = type.getBoolean("paused")
+                ? 0
+                : Objects.requireNonNullElse(type.getLong("limit"), Long.MAX_VALUE) - held;
+        return new QueueLoad.Demand(
+                Math.clamp(allowed, 0, type.getLong("claimable").longValue()),
+                held,
+                type.getLong("completed") + type.getLong("failed"));
+    }
+
+    /** True for a successful answer; any other is a {@link BadAnswerException}. */
+    static boolean isDone(AgentClient.Answer answer) {
+        return read(answer, json -> true);
     }
 
     static boolean hasCode(AgentClient.Answer answer, String code) {

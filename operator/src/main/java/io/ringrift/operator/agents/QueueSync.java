@@ -200,7 +200,7 @@ final class QueueSync {
         return client.request(agent, HttpMethod.GET, path, token, Optional.empty());
     }
 
-    private static String cordonPath(String node) {
+    static String cordonPath(String node) {
         return "/members/" + encoded(node) + "/cordon";
     }
 

@@ -109,6 +109,7 @@ final class StatusDocument {
                         .map(StatusDocument::shorten)
                         .map(StatusDocument::shared)
                         .collect(Collectors.toUnmodifiableSet()),
+                status.containsKey("pools"),
                 new AgentSecurity(
                         Optional.ofNullable(status.getBoolean("protect_reads")),
                         Optional.ofNullable(status.getJsonObject("token_ring")).map(StatusDocument::ring),

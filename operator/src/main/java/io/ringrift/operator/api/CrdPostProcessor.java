@@ -35,32 +35,53 @@ public final class CrdPostProcessor implements CRDPostProcessor {
     public HasMetadata process(HasMetadata resource, String crdSpecVersion) {
         if (resource instanceof CustomResourceDefinition crd) {
             crd.getMetadata().setLabels(Map.of("app.kubernetes.io/part-of", "ringrift"));
-            crd.getSpec().getVersions().forEach(CrdPostProcessor::complete);
+            boolean isPool = crd.getSpec().getNames().getKind().equals(RingRiftPool.KIND);
+            crd.getSpec()
+                    .getVersions()
+                    .forEach(isPool ? CrdPostProcessor::completePool : CrdPostProcessor::completeCluster);
         }
         return resource;
     }
 
-    private static void complete(CustomResourceDefinitionVersion version) {
+    private static void completeCluster(CustomResourceDefinitionVersion version) {
         version.setAdditionalPrinterColumns(columns());
         JSONSchemaProps root = version.getSchema().getOpenAPIV3Schema();
         Map<String, JSONSchemaProps> spec = root.getProperties().get("spec").getProperties();
-        boundName(root);
         addDefault(property(spec, "membership", "http"));
         SECTIONS_WITH_DEFAULTS.forEach(section -> addDefault(spec.get(section)));
         property(spec, "consensus", "voterNames").setXKubernetesListType("set");
         property(spec, "rollout", "steps").setXKubernetesListType("atomic");
         boundStep(property(spec, "rollout", "steps").getItems().getSchema());
         takeWholeNumbers(property(spec, "storage", "size"));
+        boundCorrectable(root.getProperties().get("status").getProperties().get("correctable"));
+        root.setDescription("A cluster of workers with failure detection, a leader and replicated state.");
+        root.getProperties().get("spec").setDescription("The desired state. Only stage is required.");
+        root.getProperties().get("status").setDescription("The observed state, and the next step of the operator.");
+        completeAny(root);
+    }
+
+    private static void completePool(CustomResourceDefinitionVersion version) {
+        version.setAdditionalPrinterColumns(poolColumns());
+        JSONSchemaProps root = version.getSchema().getOpenAPIV3Schema();
+        JSONSchemaProps types = property(root.getProperties().get("spec").getProperties(), "scaling", "workTypes");
+        types.setXKubernetesListType("set");
+        types.getItems().getSchema().setMinLength(1L);
+        types.getItems().getSchema().setMaxLength(128L);
+        root.setDescription("Worker pods that join a RingRiftCluster without voting, and can follow its work queue.");
+        root.getProperties().get("spec").setDescription("The desired state: cluster, and either replicas or scaling.");
+        root.getProperties().get("status").setDescription("The observed state, and the last decision of the operator.");
+        completeAny(root);
+    }
+
+    private static void completeAny(JSONSchemaProps root) {
+        Map<String, JSONSchemaProps> spec = root.getProperties().get("spec").getProperties();
+        boundName(root);
         // Go writes it into every template that it generates, and server-side apply refuses a null that is not allowed.
         property(spec, "template", "metadata")
                 .getProperties()
                 .get("creationTimestamp")
                 .setNullable(true);
-        boundCorrectable(root.getProperties().get("status").getProperties().get("correctable"));
         conditionsByType(root.getProperties().get("status").getProperties().get("conditions"));
-        root.setDescription("A cluster of workers with failure detection, a leader and replicated state.");
-        root.getProperties().get("spec").setDescription("The desired state. Only stage is required.");
-        root.getProperties().get("status").setDescription("The observed state, and the next step of the operator.");
         eachRuleOnce(root);
         eachQuantity(root);
     }
@@ -199,6 +220,20 @@ public final class CrdPostProcessor implements CRDPostProcessor {
                 column("Voters", "string", ".status.consensus.voters", 1),
                 column("Phase", "string", ".status.phase", 1),
                 column("Message", "string", ".status.rollout.message", 1));
+    }
+
+    private static List<CustomResourceColumnDefinition> poolColumns() {
+        return List.of(
+                column("Cluster", "string", ".spec.cluster", 0),
+                column("Desired", "integer", ".status.desiredReplicas", 0),
+                column("Pods", "integer", ".status.replicas", 0),
+                column("Ready", "integer", ".status.readyReplicas", 0),
+                column("Busy", "integer", ".status.busy", 0),
+                column("Idle", "integer", ".status.idle", 0),
+                column("Status", "string", ".status.conditions[?(@.type==\"Ready\")].reason", 0),
+                column("Age", "date", ".metadata.creationTimestamp", 0),
+                column("Claimable", "integer", ".status.claimable", 1),
+                column("Decision", "string", ".status.decision", 1));
     }
 
     private static CustomResourceColumnDefinition column(String name, String type, String path, int priority) {

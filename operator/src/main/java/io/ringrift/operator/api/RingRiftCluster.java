@@ -50,13 +50,13 @@ public class RingRiftCluster extends CustomResource<RingRiftClusterSpec, RingRif
         return super.getSpec();
     }
 
-    @JsonDeserialize(using = LenientSpec.class)
+    @JsonDeserialize(using = Lenient.ClusterSpec.class)
     @Override
     public void setSpec(RingRiftClusterSpec spec) {
         super.setSpec(spec);
     }
 
-    @JsonDeserialize(using = LenientStatus.class)
+    @JsonDeserialize(using = Lenient.ClusterStatus.class)
     @Override
     public void setStatus(RingRiftClusterStatus status) {
         super.setStatus(status);

@@ -2,6 +2,7 @@ package io.ringrift.operator.events;
 
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -42,7 +43,7 @@ public final class EventRecorder {
 
     /**
      * @param client with the rights to create and patch Events
-     * @param listener hears of each as well, and does not wait
+     * @param listener hears of those of clusters as well, and does not wait
      */
     public EventRecorder(
             KubernetesClient client, InstantSource clock, BiConsumer<RingRiftCluster, Transition> listener) {
@@ -52,7 +53,7 @@ public final class EventRecorder {
     }
 
     /** Logs one transition of that resource and has it published, without waiting for that. */
-    public void publish(RingRiftCluster cluster, Transition transition) {
+    public void publish(HasMetadata cluster, Transition transition) {
         LOG.log(
                 transition.warning() ? System.Logger.Level.WARNING : System.Logger.Level.INFO,
                 "{0}/{1} {2}: {3}",
@@ -60,7 +61,9 @@ public final class EventRecorder {
                 cluster.getMetadata().getName(),
                 transition.reason(),
                 transition.message());
-        listener.accept(cluster, transition);
+        if (cluster instanceof RingRiftCluster followed) {
+            listener.accept(followed, transition);
+        }
         var key = new Key(cluster.getMetadata().getUid(), transition);
         Event event = event(cluster, transition);
         if (!queue.offer(cluster.getMetadata().getNamespace(), () -> send(key, event))) {
@@ -125,7 +128,7 @@ public final class EventRecorder {
         }
     }
 
-    private Event event(RingRiftCluster cluster, Transition transition) {
+    private Event event(HasMetadata cluster, Transition transition) {
         Instant now = clock.instant();
         String message = transition.message();
         String name = cluster.getMetadata().getName() + "."

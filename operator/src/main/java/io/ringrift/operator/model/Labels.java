@@ -12,6 +12,12 @@ public final class Labels {
     /** On everything that is made for a cluster, and on its pods: the resource's name. Pods are selected by it alone. */
     public static final String CLUSTER = "ringrift.io/cluster";
 
+    /** On the pods of a pool, instead of {@link #CLUSTER}: the pool's name. */
+    public static final String POOL = "ringrift.io/pool";
+
+    /** On the pods of a pool: the name of its cluster. */
+    public static final String POOL_OF = "ringrift.io/pool-of";
+
     /** On the leader's pod, kept up to date by the operator; never part of a template. */
     public static final String ROLE = "ringrift.io/role";
 

@@ -21,6 +21,7 @@ import java.util.Set;
  * @param viewHash equal where two agents hold the same members in the same states
  * @param view state by node id of every member that it knows, itself among them
  * @param reads what of the replicated state it reads that the first version does not, in words
+ * @param knowsPools false for an agent that would count pool members towards a majority
  * @param security whether it protects reads, and which tokens it holds
  */
 @RecordBuilder
@@ -39,6 +40,7 @@ public record AgentReport(
         String viewHash,
         Map<String, String> view,
         Set<String> reads,
+        boolean knowsPools,
         AgentSecurity security)
         implements AgentReportBuilder.With {
     public AgentReport {

@@ -1,8 +1,10 @@
 package io.ringrift.operator.page;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.api.RingRiftPool;
 import io.ringrift.operator.observation.AgentFigures;
 import io.ringrift.operator.observation.AgentFigures.State;
 import io.ringrift.operator.observation.AgentReply;
@@ -60,18 +62,23 @@ public record ClusterList(List<Brief> clusters, int total) {
             Integer stage,
             RingRiftClusterStatus status,
             List<MemberBrief> members,
-            Map<String, Long> work) {
+            Map<String, Long> work,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<PoolBrief> pools) {
 
         /** Of what the resource says, and the agents. */
         public static Detail of(
-                RingRiftCluster cluster, Map<String, AgentReply> replies, Collection<AgentFigures> figures) {
+                RingRiftCluster cluster,
+                Map<String, AgentReply> replies,
+                Collection<AgentFigures> figures,
+                List<RingRiftPool> pools) {
             return new Detail(
                     cluster.getMetadata().getNamespace(),
                     cluster.getMetadata().getName(),
                     cluster.getSpec() == null ? null : cluster.getSpec().stage(),
                     cluster.knownStatus(),
                     MemberBrief.of(replies),
-                    AgentFigures.newest(figures).map(State::work).orElse(null));
+                    AgentFigures.newest(figures).map(State::work).orElse(null),
+                    PoolBrief.of(cluster, pools));
         }
     }
 }

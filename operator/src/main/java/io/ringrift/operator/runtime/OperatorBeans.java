@@ -10,7 +10,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheus.PrometheusMeterRegistry;
 import io.ringrift.operator.agents.AgentSync;
 import io.ringrift.operator.metrics.ClusterMetrics;
+import io.ringrift.operator.metrics.PoolMetrics;
 import io.ringrift.operator.model.Platform;
+import io.ringrift.operator.pool.io.PoolController;
 import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.status.io.FormerClusters;
 import io.vertx.core.Vertx;
@@ -54,6 +56,19 @@ final class OperatorBeans {
         ClusterMetrics metrics = new ClusterMetrics(agents::figures);
         // Not by Micrometer's gauges: 40 objects for each cluster would stay in the heap, and outlive it.
         return metrics.register(registry.getPrometheusRegistry());
+    }
+
+    @Produces
+    @Singleton
+    PoolController pools(
+            KubernetesClient client,
+            AgentSync agents,
+            Supplier<Platform> platform,
+            InstantSource clock,
+            PrometheusMeterRegistry registry) {
+        var pools = new PoolController(client, agents, platform, clock);
+        new PoolMetrics(pools::pools).register(registry.getPrometheusRegistry());
+        return pools;
     }
 
     @Produces

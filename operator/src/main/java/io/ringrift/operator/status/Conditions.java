@@ -12,7 +12,7 @@ import java.util.Map;
  * Builds the next list of conditions from the one before: the time of a transition stays where the status stays, so that
  * nothing is written while nothing changes.
  */
-final class Conditions {
+public final class Conditions {
     /** The API server takes no longer message. */
     private static final int LONGEST_MESSAGE = 4_096;
 
@@ -25,7 +25,7 @@ final class Conditions {
      * @param generation of the resource that all of this is about
      * @param now for conditions that change
      */
-    Conditions(List<Condition> previous, long generation, Instant now) {
+    public Conditions(List<Condition> previous, long generation, Instant now) {
         this.previous = previous;
         this.generation = generation;
         this.now = now;
@@ -36,7 +36,7 @@ final class Conditions {
      * @param reason one word
      * @param message a sentence
      */
-    void put(String type, Boolean status, String reason, String message) {
+    public void put(String type, Boolean status, String reason, String message) {
         String word = status == null ? "Unknown" : status ? "True" : "False";
         String since = previous.stream()
                 .filter(condition -> type.equals(condition.getType()) && word.equals(condition.getStatus()))
@@ -72,7 +72,7 @@ final class Conditions {
                 .forEach(condition -> next.put(type, condition));
     }
 
-    List<Condition> list() {
+    public List<Condition> list() {
         return List.copyOf(next.values());
     }
 

@@ -34,7 +34,11 @@ public final class SpecValidator {
 
     private final List<String> problems = new ArrayList<>();
 
-    private SpecValidator() {}
+    SpecValidator() {}
+
+    List<String> found() {
+        return List.copyOf(problems);
+    }
 
     /**
      * Everything that is wrong with a resource.
@@ -50,7 +54,7 @@ public final class SpecValidator {
         } else {
             validator.spec(cluster, spec);
         }
-        return List.copyOf(validator.problems);
+        return validator.found();
     }
 
     private void spec(RingRiftCluster cluster, RingRiftClusterSpec spec) {
@@ -98,7 +102,7 @@ public final class SpecValidator {
                 "spec.workloadRef.name is missing: it must name a StatefulSet of the same namespace");
     }
 
-    private void name(String name) {
+    void name(String name) {
         require(
                 name.length() <= RingRiftCluster.MAX_NAME_LENGTH
                         && NAME.matcher(name).matches(),
@@ -233,7 +237,7 @@ public final class SpecValidator {
         return time(path, text, Duration.ofNanos(1), LONGEST_AGENT_TIME);
     }
 
-    private Optional<Duration> time(String path, String text, Duration shortest, Duration longest) {
+    Optional<Duration> time(String path, String text, Duration shortest, Duration longest) {
         try {
             Duration time = Durations.parse(text);
             if (time.compareTo(shortest) >= 0 && time.compareTo(longest) <= 0) {
@@ -260,13 +264,13 @@ public final class SpecValidator {
         }
     }
 
-    private void range(String path, Integer value, int least, int most) {
+    void range(String path, Integer value, int least, int most) {
         require(
                 value == null || (value >= least && value <= most),
                 path + " is " + value + ": it must be from " + least + " to " + most);
     }
 
-    private void require(boolean holds, String problem) {
+    void require(boolean holds, String problem) {
         if (!holds) {
             problems.add(problem);
         }

@@ -1,12 +1,14 @@
 package io.ringrift.operator.workload;
 
 import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRule;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRuleBuilder;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeerBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPortBuilder;
 import io.ringrift.operator.api.PortsSpec;
@@ -14,6 +16,7 @@ import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.ServerDefaults;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,17 +39,24 @@ public final class DesiredNetworkPolicy {
     private DesiredNetworkPolicy() {}
 
     public static NetworkPolicy of(ClusterModel model) {
+        return of(model, model.metadata(model.name()), model.selector(), List.of(model.selector()));
+    }
+
+    /** The policy for the pods with these labels. Pods with the labels of one of the peers reach gossip and Raft. */
+    public static NetworkPolicy of(
+            ClusterModel model, ObjectMeta metadata, Map<String, String> pods, List<Map<String, String>> peers) {
         PortsSpec ports = model.spec().ports();
         return new NetworkPolicyBuilder()
-                .withMetadata(model.metadata(model.name()))
+                .withMetadata(metadata)
                 .withNewSpec()
                 .withNewPodSelector()
-                .withMatchLabels(model.selector())
+                .withMatchLabels(pods)
                 .endPodSelector()
                 .withPolicyTypes("Ingress")
-                .withIngress(
-                        Stream.concat(declared(model).stream(), Stream.of(workload(ports), http(ports), members(model)))
-                                .toList())
+                .withIngress(Stream.concat(
+                                declared(model).stream(),
+                                Stream.of(workload(ports), http(ports), members(model, peers)))
+                        .toList())
                 .endSpec()
                 .build();
     }
@@ -91,15 +101,17 @@ public final class DesiredNetworkPolicy {
                 .build();
     }
 
-    private static NetworkPolicyIngressRule members(ClusterModel model) {
+    private static NetworkPolicyIngressRule members(ClusterModel model, List<Map<String, String>> peers) {
         PortsSpec ports = model.spec().ports();
         return new NetworkPolicyIngressRuleBuilder()
                 .withPorts(port("UDP", ports.swim()), port("TCP", ports.raft()))
-                .addNewFrom()
-                .withNewPodSelector()
-                .withMatchLabels(model.selector())
-                .endPodSelector()
-                .endFrom()
+                .withFrom(peers.stream()
+                        .map(labels -> new NetworkPolicyPeerBuilder()
+                                .withNewPodSelector()
+                                .withMatchLabels(labels)
+                                .endPodSelector()
+                                .build())
+                        .toList())
                 .build();
     }
 

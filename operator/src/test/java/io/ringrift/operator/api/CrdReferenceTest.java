@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 
 /** docs/reference/resource.md is what the CRD says, for people who read rather than explain. */
 class CrdReferenceTest {
-    private static final Path CRD = Path.of("..", "crds", "ringriftclusters.ringrift.io.yaml");
     private static final Path REFERENCE = Path.of("..", "docs/reference/resource.md");
     private static final String HEAD = """
             # The custom resource
@@ -21,10 +20,16 @@ class CrdReferenceTest {
             `RingRiftCluster`, `ringrift.io/v1alpha1`, short name `rrc`. `make crd` generates this page from the CRD. `kubectl explain rrc.spec` shows the same text.
             The pod template has the standard Kubernetes schema, which is not repeated here.
             """;
+    private static final String POOL_HEAD = """
+
+            # The pool
+
+            `RingRiftPool`, `ringrift.io/v1alpha1`, short name `rrp`. [Pools](../use/pools.md) explains how it is used.
+            """;
 
     @Test
     void isTheOneCheckedIn() throws IOException {
-        String made = reference(new ObjectMapper(new YAMLFactory()).readTree(CRD.toFile()));
+        String made = HEAD + reference("ringriftclusters", "") + POOL_HEAD + reference("ringriftpools", "pool ");
         if (Boolean.getBoolean("ringrift.crd.update")) {
             Files.writeString(REFERENCE, made);
         }
@@ -34,12 +39,14 @@ class CrdReferenceTest {
                 .isEqualTo(made);
     }
 
-    private static String reference(JsonNode crd) {
+    private static String reference(String plural, String prefix) throws IOException {
+        JsonNode crd = new ObjectMapper(new YAMLFactory())
+                .readTree(Path.of("..", "crds", plural + ".ringrift.io.yaml").toFile());
         JsonNode schema = crd.at("/spec/versions/0/schema/openAPIV3Schema");
-        var out = new StringBuilder(HEAD);
+        var out = new StringBuilder();
         for (String part : new String[] {"spec", "status"}) {
             JsonNode root = schema.path("properties").path(part);
-            out.append("\n## ").append(part).append("\n\n");
+            out.append("\n## ").append(prefix).append(part).append("\n\n");
             out.append(text(root)).append("\n\n| field | type | default | |\n|---|---|---|---|\n");
             rows(root, "", out);
             if (part.equals("spec")) {

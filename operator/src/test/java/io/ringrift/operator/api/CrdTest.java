@@ -6,54 +6,64 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.fabric8.crdv2.generator.CRDGenerator;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The CRD that is checked in is the one that the types stand for. */
+/** The CRDs that are checked in are those that the types stand for. */
+@ParameterizedClass
+@MethodSource("resources")
 class CrdTest {
-    private static final Path CHECKED_IN = Path.of("..", "crds", "ringriftclusters.ringrift.io.yaml");
-    private static final Path IN_CHART = Path.of("..", "helm", "ringrift", "files", "crd.yaml");
     private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
 
-    @TempDir
-    static Path directory;
+    private final Path checkedIn;
+    private final Path inChart;
+    private final String generated;
+    private final JsonNode crd;
 
-    private static String generated;
-    private static JsonNode crd;
+    CrdTest(String name, String chartFile, String generated) throws IOException {
+        this.checkedIn = Path.of("..", "crds", name + ".yaml");
+        this.inChart = Path.of("..", "helm", "ringrift", "files", chartFile);
+        this.generated = generated;
+        this.crd = YAML.readTree(generated);
+        if (Boolean.getBoolean("ringrift.crd.update")) {
+            Files.writeString(checkedIn, generated);
+            Files.writeString(inChart, generated);
+        }
+    }
 
-    @BeforeAll
-    static void generate() throws IOException {
+    static List<Arguments> resources() throws IOException {
+        return List.of(generate(RingRiftCluster.class, "crd.yaml"), generate(RingRiftPool.class, "pool-crd.yaml"));
+    }
+
+    private static Arguments generate(Class<? extends HasMetadata> type, String chartFile) throws IOException {
+        String name = HasMetadata.getFullResourceName(type);
+        Path directory = Files.createDirectories(Path.of("target", "generated-crds"));
         new CRDGenerator()
-                .customResourceClasses(RingRiftCluster.class)
+                .customResourceClasses(type)
                 .withPostProcessor(new CrdPostProcessor())
                 .inOutputDir(directory.toFile())
                 .detailedGenerate();
-        try (var files = Files.list(directory)) {
-            generated = Files.readString(files.findFirst().orElseThrow());
-        }
-        crd = YAML.readTree(generated);
-        if (Boolean.getBoolean("ringrift.crd.update")) {
-            Files.writeString(CHECKED_IN, generated);
-            Files.writeString(IN_CHART, generated);
-        }
+        return Arguments.argumentSet(name, name, chartFile, Files.readString(directory.resolve(name + "-v1.yml")));
     }
 
     @Test
     void isTheOneCheckedIn() throws IOException {
-        assertThat(Files.readString(CHECKED_IN))
+        assertThat(Files.readString(checkedIn))
                 .as("run `make crd` after a change of the types")
                 .isEqualTo(generated);
     }
 
     @Test
     void isTheOneInTheChart() throws IOException {
-        assertThat(Files.readString(IN_CHART))
+        assertThat(Files.readString(inChart))
                 .as("run `make crd` after a change of the types")
                 .isEqualTo(generated);
     }
@@ -83,7 +93,7 @@ class CrdTest {
         assertThat(unbounded).isEmpty();
     }
 
-    private static JsonNode schema() {
+    private JsonNode schema() {
         return crd.at("/spec/versions/0/schema/openAPIV3Schema");
     }
 

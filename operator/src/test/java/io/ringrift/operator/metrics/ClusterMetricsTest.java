@@ -34,7 +34,8 @@ import org.junit.jupiter.api.Test;
 /** What Prometheus gets of the clusters, through the registry that Quarkus exports. */
 class ClusterMetricsTest {
     private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
-    private static final Pattern DOCUMENTED = Pattern.compile("^\\| `(ringrift_cluster_\\w+)", Pattern.MULTILINE);
+    private static final Pattern DOCUMENTED =
+            Pattern.compile("^\\| `(ringrift_cluster_(?!pool_)\\w+)", Pattern.MULTILINE);
 
     /** As many as the operator sets. */
     private static final List<Condition> CONDITIONS = IntStream.range(0, 15)

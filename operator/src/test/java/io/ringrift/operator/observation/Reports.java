@@ -41,6 +41,7 @@ public final class Reports {
                 "v",
                 view,
                 Set.of(),
+                true,
                 AgentSecurity.UNKNOWN);
     }
 

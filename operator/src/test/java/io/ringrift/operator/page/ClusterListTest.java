@@ -43,7 +43,7 @@ class ClusterListTest {
         RingRiftCluster unseen = cluster(null);
         assertThat(json(Brief.of(unseen))).isEqualTo(JSON.readTree("""
                 {"namespace": "games", "name": "demo", "phase": null, "stage": null, "alive": null, "leader": null, "epoch": null}"""));
-        assertThat(json(Detail.of(unseen, Map.of(), List.of()))).isEqualTo(JSON.readTree("""
+        assertThat(json(Detail.of(unseen, Map.of(), List.of(), List.of()))).isEqualTo(JSON.readTree("""
                 {"namespace": "games", "name": "demo", "stage": null, "status": {}, "members": [], "work": null}"""));
     }
 

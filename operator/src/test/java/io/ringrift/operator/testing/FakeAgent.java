@@ -33,6 +33,7 @@ public final class FakeAgent implements AutoCloseable {
     private final String token;
     private final HttpServer server;
     private volatile FakeQueue queue = new FakeQueue();
+    private volatile boolean knowsPools = true;
     private final Map<String, String> peers = new ConcurrentHashMap<>();
     private final AtomicLong requests = new AtomicLong();
     private final AtomicInteger pushes = new AtomicInteger();
@@ -202,13 +203,18 @@ public final class FakeAgent implements AutoCloseable {
             case "POST /drain" -> drain(request);
             case "PUT /config" -> request.body().onSuccess(body -> configure(request, body));
             default -> {
-                if (!request.path().equals("/work") && !request.path().startsWith("/members/")) {
+                if (!request.path().startsWith("/work") && !request.path().startsWith("/members/")) {
                     request.response().setStatusCode(404).end();
                 } else if (request.method().equals(HttpMethod.GET) || mayChange(request)) {
                     request.body().onSuccess(body -> queue.answer(request, body));
                 }
             }
         }
+    }
+
+    /** False makes it answer like an agent from before pools. */
+    public void knowsPools(boolean knows) {
+        knowsPools = knows;
     }
 
     /** From now on it answers for the queue that the whole cluster shares. */
@@ -384,6 +390,7 @@ public final class FakeAgent implements AutoCloseable {
                                         new JsonObject()
                                                 .put("swim_fallback_active", false)
                                                 .put("raft_fallback_active", bully)))
-                .put("peers", others);
+                .put("peers", others)
+                .mergeIn(knowsPools ? JsonObject.of("pools", JsonArray.of()) : JsonObject.of());
     }
 }

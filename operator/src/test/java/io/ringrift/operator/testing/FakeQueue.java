@@ -28,6 +28,7 @@ public final class FakeQueue {
     private final Map<String, Map<String, Integer>> cordons = new TreeMap<>();
     private Mode mode = Mode.CURRENT;
     private int cordonRequests;
+    private int claimable;
 
     private record Item(String id, Instant since) {}
 
@@ -38,6 +39,11 @@ public final class FakeQueue {
 
     public synchronized void finish(String node) {
         held.remove(node);
+    }
+
+    /** From now on so many items of the type "train" wait. Held items are of that type too. */
+    public synchronized void claimable(int items) {
+        claimable = items;
     }
 
     public synchronized void mode(Mode next) {
@@ -67,6 +73,11 @@ public final class FakeQueue {
             request.response()
                     .setStatusCode(503)
                     .end(JsonObject.of("code", "NO_QUORUM").toBuffer());
+        } else if (request.path().equals("/work/stats")) {
+            JsonObject type = JsonObject.of("claimable", claimable, "held", held.size(), "completed", 0, "failed", 0)
+                    .put("paused", false);
+            request.response()
+                    .end(JsonObject.of("types", JsonObject.of("train", type)).toBuffer());
         } else if (path[1].equals("work")) {
             request.response().end(list(request.getParam("status")).toBuffer());
         } else if (mode == Mode.OLDER_AGENTS) {
@@ -75,6 +86,10 @@ public final class FakeQueue {
                     .end(JsonObject.of("code", "NOT_FOUND").toBuffer());
         } else if (path.length == 3) {
             request.response().end(overview().toBuffer());
+        } else if (held.containsKey(path[2]) && body.toString().contains("\"if_idle\":true")) {
+            request.response()
+                    .setStatusCode(409)
+                    .end(JsonObject.of("code", "WRONG_STATE").toBuffer());
         } else {
             change(path[2], request, body);
             request.response().end(node(path[2]).toBuffer());

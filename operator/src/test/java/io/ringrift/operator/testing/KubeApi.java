@@ -157,10 +157,12 @@ public final class KubeApi implements AutoCloseable {
     /** What a program said, and how it ended. */
     public record Said(int status, String output) {}
 
-    /** The CRD that is checked in, served. */
+    /** The CRDs that are checked in, served. */
     public void installCrd() {
-        Path crd = PROJECT.resolve("crds/ringriftclusters.ringrift.io.yaml");
-        client.load(stream(read(crd))).serverSideApply();
+        for (String plural : List.of("ringriftpools", "ringriftclusters")) {
+            client.load(stream(read(PROJECT.resolve("crds/" + plural + ".ringrift.io.yaml"))))
+                    .serverSideApply();
+        }
         awaitServed();
     }
 

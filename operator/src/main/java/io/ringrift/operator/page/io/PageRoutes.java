@@ -11,6 +11,7 @@ import io.ringrift.operator.page.ClusterList;
 import io.ringrift.operator.page.ClusterList.Brief;
 import io.ringrift.operator.page.ClusterList.Detail;
 import io.ringrift.operator.page.PageAccess;
+import io.ringrift.operator.pool.io.PoolController;
 import io.ringrift.operator.runtime.OperatorConfig;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
@@ -50,13 +51,20 @@ final class PageRoutes {
     private final KubernetesClient client;
     private final PageAccess access;
     private final AgentSync agents;
+    private final PoolController pools;
     private String list;
     private long listUntil;
 
-    PageRoutes(Instance<Operator> operator, KubernetesClient client, AgentSync agents, OperatorConfig config) {
+    PageRoutes(
+            Instance<Operator> operator,
+            KubernetesClient client,
+            AgentSync agents,
+            PoolController pools,
+            OperatorConfig config) {
         this.operator = operator;
         this.client = client;
         this.agents = agents;
+        this.pools = pools;
         this.access = config.page();
     }
 
@@ -101,7 +109,11 @@ final class PageRoutes {
                         cluster -> json(
                                 context,
                                 200,
-                                written(Detail.of(cluster, agents.replies(id).orElse(Map.of()), agents.figures(id)))),
+                                written(Detail.of(
+                                        cluster,
+                                        agents.replies(id).orElse(Map.of()),
+                                        agents.figures(id),
+                                        pools.pools()))),
                         () -> refuse(context, 404, "This operator looks after no RingRiftCluster of this name there."));
     }
 

@@ -1,0 +1,62 @@
+package io.ringrift.operator.pool;
+
+import io.ringrift.operator.api.DrainingPod;
+import io.ringrift.operator.api.RingRiftPoolStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * What the scaler carries from one decision to the next. A new operator finds the size and the drains in the status.
+ * It starts the clocks anew, which only makes idle pods stay longer.
+ *
+ * @param desired the last desired size, which holds while the queue cannot be read
+ * @param anyBusy whether a pod held work when the queue was last read
+ * @param drainingSince when each pod was cordoned to be replaced
+ * @param spare how long each pod has been seen idle and not needed
+ * @param starved how long each ready pod has been seen idle beside claimable work
+ * @param lastReading empty if the queue could not be read the last time, so that the clocks stand still
+ * @param readyInRoll the most pods that were ready since some became outdated
+ */
+public record ScalerMemory(
+        int desired,
+        boolean anyBusy,
+        Map<String, Instant> drainingSince,
+        Map<String, Duration> spare,
+        Map<String, Duration> starved,
+        Optional<Reading> lastReading,
+        int readyInRoll) {
+
+    /** When the queue was read, and how many items had finished by then. */
+    public record Reading(Instant time, long finished) {}
+
+    public static ScalerMemory of(RingRiftPoolStatus status) {
+        Map<String, Instant> draining = new HashMap<>();
+        for (DrainingPod pod : status.draining()) {
+            if (DrainingPod.REPLACEMENT.equals(pod.reason())) {
+                instant(pod.since()).ifPresent(since -> draining.put(pod.pod(), since));
+            }
+        }
+        return new ScalerMemory(
+                Objects.requireNonNullElse(status.desiredReplicas(), 0),
+                Objects.requireNonNullElse(status.busy(), 0) > 0,
+                draining,
+                Map.of(),
+                Map.of(),
+                Optional.empty(),
+                0);
+    }
+
+    /** Empty if the text is missing or was damaged by hand. */
+    private static Optional<Instant> instant(String text) {
+        try {
+            return Optional.ofNullable(text).map(Instant::parse);
+        } catch (DateTimeParseException damaged) {
+            return Optional.empty();
+        }
+    }
+}

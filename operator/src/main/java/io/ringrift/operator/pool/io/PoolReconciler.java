@@ -1,0 +1,200 @@
+package io.ringrift.operator.pool.io;
+
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import io.ringrift.operator.api.Durations;
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftPool;
+import io.ringrift.operator.api.WorkSpec;
+import io.ringrift.operator.kube.Refusals;
+import io.ringrift.operator.model.Platform;
+import io.ringrift.operator.observation.QueueLoad;
+import io.ringrift.operator.pool.Admission;
+import io.ringrift.operator.pool.PoolGoal;
+import io.ringrift.operator.pool.PoolObjects;
+import io.ringrift.operator.pool.PoolPod;
+import io.ringrift.operator.pool.PoolReport;
+import io.ringrift.operator.pool.Reason;
+import io.ringrift.operator.pool.ScalePlan;
+import io.ringrift.operator.pool.Scaler;
+import io.ringrift.operator.pool.ScalerMemory;
+import io.ringrift.operator.pool.Sizing;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/** The passes over one pool: observe, let {@link Scaler} decide, act, report. Used by the pool's thread alone. */
+final class PoolReconciler {
+    private static final System.Logger LOG = System.getLogger(PoolReconciler.class.getName());
+
+    /** A submitted work item must have its pod within two seconds. */
+    private static final Duration POLL = Duration.ofMillis(500);
+
+    private static final Duration SLOW_POLL = Duration.ofSeconds(1);
+    private static final Duration AFTER_FAILURE = Duration.ofSeconds(3);
+
+    /** The cluster's status names a configuration before its ConfigMap has it. */
+    private static final Duration CONFIG_MAP_LAG = Duration.ofSeconds(2);
+
+    private final PoolObserver observer;
+    private final PoolActor actor;
+    private final PoolRecorder recorder;
+    private final Supplier<Platform> platform;
+    private final InstantSource clock;
+    private ScalerMemory memory;
+    private String lastFailure = "";
+    private long configuration;
+    private Instant configurationSince = Instant.MIN;
+
+    PoolReconciler(
+            PoolObserver observer,
+            PoolActor actor,
+            PoolRecorder recorder,
+            Supplier<Platform> platform,
+            InstantSource clock) {
+        this.observer = observer;
+        this.actor = actor;
+        this.recorder = recorder;
+        this.platform = platform;
+        this.clock = clock;
+        this.memory = ScalerMemory.of(recorder.status());
+    }
+
+    /** Makes one pass, and returns the pause before the next. It throws nothing. */
+    Duration reconcile(RingRiftPool pool) {
+        try {
+            Duration pause = pass(pool);
+            lastFailure = "";
+            return pause;
+        } catch (KubernetesClientException e) {
+            warn(pool, Refusals.words(e), null);
+        } catch (RuntimeException e) {
+            warn(pool, e.toString(), e);
+        }
+        return AFTER_FAILURE;
+    }
+
+    private Duration pass(RingRiftPool pool) {
+        List<PoolPod> pods = observer.pods(pool);
+        Optional<RingRiftCluster> cluster = observer.cluster(pool, !pods.isEmpty());
+        Admission admission = observer.admission(pool, cluster);
+        if (pool.isMarkedForDeletion()) {
+            drain(pool, cluster.filter(any -> !(admission instanceof Admission.Revoked)), pods);
+            return POLL;
+        }
+        switch (admission) {
+            case Admission.Granted granted -> {
+                if (recorder.hold(pool)) {
+                    scale(pool, granted, pods);
+                }
+                return pool.getSpec().scaling() == null ? SLOW_POLL : POLL;
+            }
+            case Admission.Held(Reason problem) -> {
+                memory = ScalerMemory.of(recorder.status());
+                cluster.ifPresent(known -> followConfiguration(known, pods));
+                recorder.record(
+                        pool, PoolReport.held(pool, recorder.status(), pods, problem, clock.instant()), List.of());
+            }
+            case Admission.Revoked(Reason problem) -> {
+                PoolGoal goal = PoolGoal.closing(Optional.empty(), clock.instant());
+                PoolReport report = act(pool, goal, pods, new QueueLoad.Off(), plan -> 0, Optional.of(problem));
+                recorder.record(pool, report.status(recorder.status()).withAgentImage(null), report.news());
+            }
+            case Admission.Undecided _ -> {}
+        }
+        return SLOW_POLL;
+    }
+
+    private void scale(RingRiftPool pool, Admission.Granted granted, List<PoolPod> pods) {
+        RingRiftCluster cluster = granted.cluster();
+        var objects = new PoolObjects(pool, cluster, granted.agentImage(), platform.get());
+        WorkSpec work = work(pool, cluster);
+        var goal = new PoolGoal(Sizing.of(pool.getSpec()), objects.digest(), work.patience(), Optional.empty());
+        actor.applyPolicies(objects.networkPolicies());
+        long generation = followConfiguration(cluster, pods);
+        QueueLoad queue = observer.queue(cluster, goal.sizing().workTypes(), !pods.isEmpty());
+        PoolReport report = act(
+                pool, goal, pods, queue, plan -> actor.create(objects, plan.create(), generation), Optional.empty());
+        actor.protect(pods, work.protect(), queue);
+        recorder.record(pool, report.status(recorder.status()).withAgentImage(granted.agentImage()), report.news());
+    }
+
+    /** The cluster is empty if there is none whose queue could be waited for. */
+    private void drain(RingRiftPool pool, Optional<RingRiftCluster> cluster, List<PoolPod> pods) {
+        if (!recorder.isHeld(pool)) {
+            return;
+        }
+        if (pods.stream().noneMatch(pod -> pod.takesPlace(clock.instant()))) {
+            actor.deletePolicies();
+            recorder.letGo(pool);
+            return;
+        }
+        Optional<Duration> finishWithin = cluster.filter(known -> known.getSpec() != null)
+                .map(known -> work(pool, known).finishWithin())
+                .map(Durations::parse);
+        PoolGoal goal =
+                PoolGoal.closing(finishWithin, Instant.parse(pool.getMetadata().getDeletionTimestamp()));
+        cluster.ifPresent(known -> followConfiguration(known, pods));
+        QueueLoad queue =
+                cluster.map(known -> observer.queue(known, List.of(), true)).orElseGet(QueueLoad.Off::new);
+        PoolReport report = act(pool, goal, pods, queue, plan -> 0, Optional.empty());
+        recorder.record(pool, report.status(recorder.status()), report.news());
+    }
+
+    private PoolReport act(
+            RingRiftPool pool,
+            PoolGoal goal,
+            List<PoolPod> pods,
+            QueueLoad queue,
+            ToIntFunction<ScalePlan> create,
+            Optional<Reason> problem) {
+        Instant now = clock.instant();
+        ScalePlan plan = Scaler.plan(goal, pods, queue, memory, now);
+        memory = plan.memory();
+        int created = create.applyAsInt(plan);
+        var cluster =
+                new ResourceID(pool.clusterName().orElse(""), pool.getMetadata().getNamespace());
+        if (queue instanceof QueueLoad.Read read) {
+            actor.cordon(cluster, plan, read);
+        }
+        List<ScalePlan.Removal> removed = actor.remove(cluster, plan.remove());
+        return new PoolReport(pool, goal, pods, queue, plan, problem.or(actor::refusal), created, removed, now);
+    }
+
+    /** Returns the generation that the cluster's ConfigMap has for pool members by now, or 0 if that is not known. */
+    private long followConfiguration(RingRiftCluster cluster, List<PoolPod> pods) {
+        // Pool members are never canaries, so they run the base configuration.
+        long generation = Optional.ofNullable(cluster.knownStatus().rollout())
+                .map(rollout -> rollout.baseGeneration() == null ? rollout.generation() : rollout.baseGeneration())
+                .orElse(0L);
+        if (generation != configuration) {
+            configuration = generation;
+            configurationSince = clock.instant();
+        }
+        if (clock.instant().isBefore(configurationSince.plus(CONFIG_MAP_LAG))) {
+            return 0;
+        }
+        actor.touch(pods, generation);
+        return generation;
+    }
+
+    private static WorkSpec work(RingRiftPool pool, RingRiftCluster cluster) {
+        return Objects.requireNonNullElse(
+                pool.getSpec().work(), cluster.getSpec().knownWork());
+    }
+
+    private void warn(RingRiftPool pool, String failure, RuntimeException defect) {
+        if (!failure.equals(lastFailure) && !Thread.currentThread().isInterrupted()) {
+            String name =
+                    pool.getMetadata().getNamespace() + "/" + pool.getMetadata().getName();
+            LOG.log(Level.WARNING, "The pool " + name + " cannot be reconciled now: " + failure, defect);
+        }
+        lastFailure = failure;
+    }
+}

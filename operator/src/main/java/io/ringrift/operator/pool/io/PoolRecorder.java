@@ -1,0 +1,115 @@
+package io.ringrift.operator.pool.io;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftPool;
+import io.ringrift.operator.api.RingRiftPoolStatus;
+import io.ringrift.operator.events.EventRecorder;
+import io.ringrift.operator.kube.ObjectWrites;
+import io.ringrift.operator.kube.OneTry;
+import io.ringrift.operator.model.Transition;
+import io.ringrift.operator.pool.PoolReport;
+import java.net.HttpURLConnection;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Writes one pool's status, finalizer and Events. Used by the pool's thread alone. */
+final class PoolRecorder {
+    /** Keeps a deleted pool until its pods are drained. */
+    private static final String FINALIZER = RingRiftCluster.GROUP + "/drain";
+
+    /** Short work items change the counts all the time. */
+    private static final Duration BETWEEN_WRITES = Duration.ofSeconds(1);
+
+    private final KubernetesClient client;
+    private final OneTry once;
+    private final EventRecorder events;
+    private final InstantSource clock;
+    private RingRiftPoolStatus status;
+    private Instant writtenAt = Instant.MIN;
+
+    PoolRecorder(RingRiftPool pool, KubernetesClient client, EventRecorder events, InstantSource clock) {
+        this.client = client;
+        this.once = new OneTry(client, ObjectWrites.TIMEOUT);
+        this.events = events;
+        this.clock = clock;
+        this.status = pool.knownStatus();
+    }
+
+    /** The newest status, which may not be written yet. */
+    RingRiftPoolStatus status() {
+        return status;
+    }
+
+    void record(RingRiftPool pool, RingRiftPoolStatus next, List<Transition> news) {
+        news.forEach(transition -> events.publish(pool, transition));
+        PoolReport.warning(status, next).ifPresent(warning -> events.publish(pool, warning));
+        status = next;
+        if (!next.equals(pool.knownStatus()) && !clock.instant().isBefore(writtenAt.plus(BETWEEN_WRITES))) {
+            writtenAt = clock.instant();
+            String patch = json(List.of(
+                    Map.of(
+                            "op",
+                            "test",
+                            "path",
+                            "/metadata/uid",
+                            "value",
+                            pool.getMetadata().getUid()),
+                    Map.of("op", "add", "path", "/status", "value", next)));
+            write(() -> once.call(
+                    api -> api.resource(pool).subresource("status").patch(PatchContext.of(PatchType.JSON), patch)));
+        }
+    }
+
+    /** Returns whether the pool has the finalizer; if not, it is added. */
+    boolean hold(RingRiftPool pool) {
+        return pool.hasFinalizer(FINALIZER)
+                || setFinalizers(
+                        pool,
+                        Stream.concat(pool.getFinalizers().stream(), Stream.of(FINALIZER))
+                                .toList());
+    }
+
+    boolean isHeld(RingRiftPool pool) {
+        return pool.hasFinalizer(FINALIZER);
+    }
+
+    void letGo(RingRiftPool pool) {
+        setFinalizers(
+                pool,
+                pool.getFinalizers().stream()
+                        .filter(name -> !name.equals(FINALIZER))
+                        .toList());
+    }
+
+    private boolean setFinalizers(RingRiftPool pool, List<String> finalizers) {
+        String patch = json(Map.of(
+                "metadata",
+                Map.of("resourceVersion", pool.getMetadata().getResourceVersion(), "finalizers", finalizers)));
+        return write(() -> once.call(api -> api.resource(pool).patch(PatchContext.of(PatchType.JSON_MERGE), patch)));
+    }
+
+    /** False if the pool has changed or gone meanwhile, which the next pass sees. */
+    private static boolean write(Runnable request) {
+        try {
+            request.run();
+            return true;
+        } catch (KubernetesClientException e) {
+            if (e.getCode() == HttpURLConnection.HTTP_CONFLICT || e.getCode() == HttpURLConnection.HTTP_NOT_FOUND) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private String json(Object value) {
+        return client.getKubernetesSerialization().asJson(value);
+    }
+}

@@ -1,0 +1,199 @@
+package io.ringrift.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import io.ringrift.operator.api.DrainingPod;
+import io.ringrift.operator.api.RingRiftPool;
+import io.ringrift.operator.api.RingRiftPoolStatus;
+import io.ringrift.operator.model.Labels;
+import io.ringrift.operator.model.PodAgent;
+import io.ringrift.operator.testing.FakeQueue;
+import io.ringrift.operator.testing.KubeApi;
+import io.ringrift.operator.testing.SharedKubeApi;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Pools on a real API server, with the permissions that the chart gives. */
+@ExtendWith(SharedKubeApi.class)
+class PoolsIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String TEMPLATE = "template: {spec: {nodeName: node, containers: [{name: w, image: worker}]}}";
+    private static final String SCALING = "scaling: {workTypes: [train], max: 4, idleFor: 1s}, ";
+
+    private KubeApi api;
+    private String namespace;
+    private RunningOperator operator;
+    private TestCluster cluster;
+    private FakeQueue queue;
+
+    @BeforeEach
+    void start(KubeApi shared) {
+        api = shared;
+        namespace = api.newNamespace();
+        api.grantChartRights(namespace, List.of(namespace));
+        operator = RunningOperator.withChartRights(api, namespace);
+        cluster = new TestCluster(api.client(), namespace, "demo")
+                .create("{stage: 0, replicas: 3, consensus: {mode: raft}, work: {finishWithin: 1h}}")
+                .run(3);
+        queue = cluster.nodes.queue();
+        cluster.nodes.control(cluster.port);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+        operator.close();
+    }
+
+    @Tag("long")
+    @Test
+    void followsTheQueueSparesTheBusyPodAndDrainsWhenDeleted() {
+        create("gpu", "cluster: demo, " + SCALING + TEMPLATE);
+        awaitReason("gpu", "Ready");
+        Long generation = cluster.status().rollout().generation();
+
+        queue.claimable(9);
+        await().atMost(PATIENCE).until(() -> pods().size() == 4);
+        Pod busy = pods().getFirst();
+        assertThat(busy.getMetadata().getLabels()).doesNotContainKey(Labels.CLUSTER);
+        assertThat(PodAgent.in(busy.getSpec()).orElseThrow().getEnv())
+                .contains(new EnvVar("RINGRIFT_POOL", "gpu", null));
+        assertThat(policies()).containsExactlyInAnyOrder("demo", "gpu.pool", "gpu.pool-peers");
+
+        queue.give(busy.getMetadata().getName(), "train-7");
+        queue.claimable(0);
+        await().atMost(PATIENCE)
+                .until(() -> pods().equals(List.of(api.client().resource(busy).get())));
+        await().atMost(PATIENCE)
+                .until(() -> status("gpu").replicas() == 1 && status("gpu").busy() == 1);
+
+        pool("gpu").patch(PatchContext.of(PatchType.JSON), """
+                [{"op": "replace", "path": "/spec/template/spec/containers/0/image", "value": "newer"}]""");
+        await().atMost(PATIENCE).until(() -> status("gpu").draining().size() == 1);
+        DrainingPod draining = status("gpu").draining().getFirst();
+        assertThat(draining.work()).isEqualTo("train-7");
+
+        operator.close();
+        operator = RunningOperator.withChartRights(api, namespace);
+        queue.give(draining.pod(), "claimed-ahead");
+        await().atMost(PATIENCE)
+                .until(() -> status("gpu").draining().getFirst().work().equals("claimed-ahead"));
+        assertThat(status("gpu").draining().getFirst().deadline()).isEqualTo(draining.deadline());
+
+        pool("gpu").delete();
+        awaitReason("gpu", "Draining");
+        assertThat(pods()).hasSize(1);
+        assertThat(queue.cordons()).containsKey(draining.pod());
+        queue.finish(draining.pod());
+        await().atMost(PATIENCE).until(() -> pods().isEmpty());
+        api.client()
+                .pods()
+                .inNamespace(namespace)
+                .withLabel(Labels.POOL)
+                .withGracePeriod(0)
+                .delete();
+        await().atMost(PATIENCE).until(() -> pool("gpu").get() == null);
+
+        assertThat(policies()).containsExactly("demo");
+        assertThat(cluster.status().rollout().generation()).isEqualTo(generation);
+        assertThat(api.client().v1().events().inNamespace(namespace).list().getItems())
+                .filteredOn(event -> event.getInvolvedObject().getKind().equals(RingRiftPool.KIND))
+                .extracting(Event::getReason)
+                .contains("PodsCreated", "PodsRemoved")
+                .doesNotContain("WorkInterrupted");
+    }
+
+    @Test
+    void explainsWhatIsInTheWay() {
+        Map.of(
+                        "cluster: demo",
+                        "set either replicas",
+                        "cluster: demo, replicas: 1, " + SCALING + TEMPLATE,
+                        "set either replicas",
+                        "cluster: demo, scaling: {workTypes: [a], max: 1}",
+                        "needs a template",
+                        "cluster: demo, scaling: {workTypes: [a], min: 2, max: 1}, " + TEMPLATE,
+                        "at most max",
+                        "cluster: demo, scaling: {workTypes: [a], max: 1, idleFor: soon}, " + TEMPLATE,
+                        "idleFor must")
+                .forEach((spec, words) ->
+                        assertThatThrownBy(() -> create("bad", spec)).hasMessageContaining(words));
+
+        create("first", "cluster: demo, " + SCALING + TEMPLATE);
+        create("second", "cluster: demo, " + SCALING + TEMPLATE);
+        create("lost", "cluster: other, replicas: 1");
+        create("taken", "cluster: demo, replicas: 1, " + TEMPLATE.replace("name: w", "name: ringrift-agent"));
+        create("refused", "cluster: demo, replicas: 1, " + TEMPLATE.replace("name: w", "name: W"));
+        create("fixed", "cluster: demo, replicas: 0");
+        awaitReason("second", "WorkTypeTaken");
+        awaitReason("lost", "ClusterNotFound");
+        awaitReason("taken", "InvalidSpec");
+        awaitReason("refused", "PodsRefused");
+
+        assertThat(api.run("kubectl", "scale", "-n", namespace, "rrp/fixed", "--replicas=2")
+                        .status())
+                .isZero();
+        await().atMost(PATIENCE).until(() -> pods().size() == 2);
+
+        cluster.nodes.agent(1).knowsPools(false);
+        awaitReason("fixed", "AgentsTooOld");
+        await().atMost(PATIENCE).until(() -> pods().isEmpty());
+    }
+
+    private void create(String name, String spec) {
+        String yaml = """
+                apiVersion: ringrift.io/v1alpha1
+                kind: RingRiftPool
+                metadata: {name: %s, namespace: %s}
+                spec: {%s}
+                """.formatted(name, namespace, spec);
+        api.client()
+                .resource(Serialization.unmarshal(yaml, GenericKubernetesResource.class))
+                .create();
+    }
+
+    private void awaitReason(String name, String reason) {
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(status(name).conditions())
+                        .anyMatch(condition -> condition.getType().equals("Ready")
+                                && condition.getReason().equals(reason)));
+    }
+
+    private RingRiftPoolStatus status(String name) {
+        return pool(name).get().knownStatus();
+    }
+
+    private Resource<RingRiftPool> pool(String name) {
+        return api.client().resources(RingRiftPool.class).inNamespace(namespace).withName(name);
+    }
+
+    /** The pool pods that are not terminating. */
+    private List<Pod> pods() {
+        return api.client().pods().inNamespace(namespace).withLabel(Labels.POOL).list().getItems().stream()
+                .filter(pod -> !pod.isMarkedForDeletion())
+                .toList();
+    }
+
+    private List<String> policies() {
+        return api.client().resources(NetworkPolicy.class).inNamespace(namespace).list().getItems().stream()
+                .map(policy -> policy.getMetadata().getName())
+                .toList();
+    }
+}

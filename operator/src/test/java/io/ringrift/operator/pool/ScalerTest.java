@@ -1,0 +1,173 @@
+package io.ringrift.operator.pool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import io.ringrift.operator.api.RingRiftPoolStatusBuilder;
+import io.ringrift.operator.observation.HeldWork;
+import io.ringrift.operator.observation.QueueLoad;
+import io.ringrift.operator.pool.PoolPod.State;
+import io.ringrift.operator.pool.ScalePlan.Cause;
+import io.ringrift.operator.pool.ScalePlan.Drain;
+import io.ringrift.operator.pool.ScalePlan.Removal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ScalerTest {
+    private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+    private static final QueueLoad UNREADABLE = new QueueLoad.Unreadable("no leader");
+
+    private final List<PoolPod> pods = new ArrayList<>();
+    private PoolGoal goal = goal(0, 4, 1, "a");
+    private ScalerMemory memory =
+            ScalerMemory.of(RingRiftPoolStatusBuilder.builder().build());
+
+    @Test
+    void claimableAndHeldWorkDecideTheSizeWithinTheBounds() {
+        goal = goal(1, 4, 2, "a");
+        assertThat(at(0, queue(0)).create()).isEqualTo(1);
+        add(State.READY, "p");
+        add(State.UNSCHEDULED, "q");
+        assertThat(at(1, queue(4, "p")).create()).isEqualTo(1);
+        assertThat(at(2, queue(100, "p")).create()).isEqualTo(2);
+    }
+
+    @Test
+    void terminatingPodsCountAgainstTheMaximumUntilTheyAreLongOverdue() {
+        add(State.READY, "p", "q", "r", "s");
+        pods.replaceAll(pod -> pod.leavingAt(START));
+        assertThat(at(60, queue(9)).create()).isZero();
+        assertThat(at(301, queue(9)).create()).isEqualTo(4);
+    }
+
+    @Test
+    void idlePodsGoAfterIdleForAndTheClockStandsStillWithoutAQueue() {
+        add(State.READY, "p", "q", "r");
+        at(0, queue(0, "q"));
+        assertThat(at(59, queue(0, "q")).remove()).isEmpty();
+        assertThat(at(100, UNREADABLE).remove()).isEmpty();
+        assertThat(at(200, new QueueLoad.Off()).remove()).isEmpty();
+        assertThat(at(300, queue(0, "q")).remove()).isEmpty();
+        assertThat(at(301, queue(0, "q")).remove())
+                .containsExactly(new Removal("p", Cause.IDLE, true), new Removal("r", Cause.IDLE, true));
+    }
+
+    @Test
+    void podsThatCannotStartOrNeverClaimStayWhileWorkWaits() {
+        add(State.UNSCHEDULED, "p");
+        add(State.STARTING, "q");
+        add(State.READY, "r");
+        at(0, queue(3));
+        ScalePlan plan = at(3_600, queue(3));
+        assertThat(plan.create()).isZero();
+        assertThat(plan.remove()).isEmpty();
+        assertThat(plan.memory().starved()).containsOnlyKeys("r");
+    }
+
+    @Test
+    void workThatFinishesBetweenTwoReadingsKeepsAPod() {
+        add(State.READY, "p");
+        for (int second = 0; second < 200; second++) {
+            var queue = new QueueLoad.Read(new QueueLoad.Demand(0, 0, second), Map.of(), Map.of(), Set.of());
+            assertThat(at(second, queue).remove()).isEmpty();
+        }
+    }
+
+    @Test
+    void aCordonedPodDoesNotCountAsRoomForWaitingWork() {
+        goal = goal(0, 4, 8, "a");
+        add(State.READY, "p");
+        QueueLoad.Read busy = queue(1, "p");
+        assertThat(at(0, new QueueLoad.Read(busy.demand(), busy.held(), Map.of(), Set.of("p")))
+                        .create())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void aPodOnASilentNodeGetsASubstitute() {
+        pods.add(PoolPod.of(Serialization.unmarshal("""
+                metadata: {name: p, creationTimestamp: "2026-01-01T00:00:00Z", annotations: {ringrift.io/template: a}}
+                spec: {nodeName: spot}
+                status: {conditions: [{type: Ready, status: "False"}, {type: ContainersReady, status: "True"}]}
+                """, Pod.class)));
+        assertThat(at(0, queue(1)).create()).isEqualTo(1);
+    }
+
+    @Test
+    void aSmallerFixedSizeWaitsForWorkHoweverLongItTakes() {
+        goal = new PoolGoal(Sizing.fixed(0), "a", Optional.of(Duration.ofSeconds(1)), Optional.empty());
+        add(State.READY, "p", "q");
+        assertThat(at(0, queue(0, "q")).remove()).containsExactly(new Removal("p", Cause.ABOVE_MAXIMUM, true));
+        pods.removeFirst();
+        assertThat(at(86_400, queue(0, "q")).draining()).extracting(Drain::pod).containsExactly("q");
+        assertThat(at(86_401, new QueueLoad.Off()).remove()).isEmpty();
+    }
+
+    @Test
+    void aNewTemplateDrainsHalfOfThePodsUntilTheirDeadline() {
+        add(State.READY, "p", "q", "r", "s");
+        goal = goal(0, 4, 1, "b");
+        QueueLoad busy = queue(0, "p", "q", "r", "s");
+        assertThat(at(0, busy).draining()).extracting(Drain::pod).containsExactly("p", "q");
+        assertThat(at(599, busy).remove()).isEmpty();
+        assertThat(at(600, busy).remove())
+                .containsExactly(new Removal("p", Cause.OUTDATED, false), new Removal("q", Cause.OUTDATED, false));
+    }
+
+    @Test
+    void aTemplateWhosePodsNeverBecomeReadyLeavesHalfOfTheOldOnes() {
+        add(State.READY, "p", "q", "r", "s");
+        goal = goal(4, 4, 1, "b");
+        assertThat(at(0, queue(0)).remove()).hasSize(2);
+        pods.subList(0, 2).clear();
+        add(State.STARTING, "t", "u");
+        assertThat(at(9_999, queue(0)).remove()).isEmpty();
+    }
+
+    @Test
+    void aDeletedPoolWaitsForItsWorkButNotForAQueueThatIsOff() {
+        goal = PoolGoal.closing(Optional.empty(), START);
+        add(State.READY, "p");
+        assertThat(at(9_999, queue(5, "p")).remove()).isEmpty();
+        assertThat(at(10_000, UNREADABLE).remove()).isEmpty();
+        assertThat(at(10_001, new QueueLoad.Off()).remove()).containsExactly(new Removal("p", Cause.CLOSING, false));
+    }
+
+    @Test
+    void podsThatVanishWithoutAQueueComeBack() {
+        at(0, queue(3));
+        assertThat(at(1, new QueueLoad.Off()).create()).isEqualTo(3);
+    }
+
+    private ScalePlan at(int second, QueueLoad queue) {
+        ScalePlan plan = Scaler.plan(goal, pods, queue, memory, START.plusSeconds(second));
+        memory = plan.memory();
+        return plan;
+    }
+
+    private void add(State state, String... names) {
+        for (String name : names) {
+            pods.add(new PoolPod(name, state, goal.template(), START, Instant.MAX, Optional.empty()));
+        }
+    }
+
+    private static PoolGoal goal(int min, int max, int workPerPod, String template) {
+        var sizing = new Sizing(List.of("train"), min, max, workPerPod, Duration.ofMinutes(1));
+        return new PoolGoal(sizing, template, Optional.of(Duration.ofMinutes(10)), Optional.empty());
+    }
+
+    private static QueueLoad.Read queue(int claimable, String... busy) {
+        Map<String, HeldWork> held =
+                Stream.of(busy).collect(Collectors.toMap(pod -> pod, pod -> new HeldWork(1, "of-" + pod, START)));
+        return new QueueLoad.Read(new QueueLoad.Demand(claimable, busy.length, 0), held, Map.of(), Set.of());
+    }
+}
