@@ -3,7 +3,7 @@ import { element, find, list, part, write } from "./dom.js";
 import { accusation, count, STATES, summary } from "./model.js";
 import { ask, encoded } from "./net.js";
 import { address, watchOperator } from "./operator.js";
-import { clock, gate, happening, queue, row, rung } from "./panels.js";
+import { clock, gate, happening, poolList, queue, row, rung } from "./panels.js";
 import { legend, mark, MOST_NAMES, Ring } from "./ring.js";
 
 /** @typedef {import("./model.js").Cluster} Cluster */
@@ -26,6 +26,7 @@ const parts = {
   ladder: list(find("ladder"), ({ stage }) => String(stage), rung),
   gates: list(find("gates"), ({ name }) => name, gate),
   work: part(find("work"), queue),
+  pools: part(find("pools"), poolList),
   events: list(find("events"), ({ at, text }) => `${at} ${text}`, happening),
   clusters: list(find("clusters"), address, row),
   member: part(find("member"), about),
@@ -55,6 +56,7 @@ function show(cluster) {
   parts.ladder(cluster.ladder);
   parts.gates(cluster.gates);
   parts.work({ work: cluster.work, pieces: cluster.pieces, workNote: cluster.workNote });
+  parts.pools(cluster.pools ?? []);
   parts.events(cluster.events);
   find("quiet").hidden = cluster.events.length > 0;
   const member = cluster.named && cluster.members.find((each) => each.id === chosen);

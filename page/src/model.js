@@ -19,6 +19,17 @@
 /** @typedef {{id: string, type: string, status: string, node: string | null}} Work */
 
 /**
+ * @typedef {object} Pool what is not known yet is null
+ * @property {string} name
+ * @property {number | null} desired
+ * @property {number | null} pods
+ * @property {number | null} busy
+ * @property {number | null} idle
+ * @property {string | null} decision the reason for the last change of size
+ * @property {string | null} trouble why it is not ready
+ */
+
+/**
  * @typedef {object} Cluster
  * @property {string} name
  * @property {Leader} leader
@@ -30,6 +41,7 @@
  * @property {Gate[]} gates
  * @property {string} asked whose answers the gates are
  * @property {Record<string, number> | null} work pieces of work by status; null: there is no queue, or none that can be read
+ * @property {Pool[]} [pools] only the operator knows them
  * @property {Work[]} pieces some of those that are held
  * @property {string} workNote why there is no queue, or where it is shown
  * @property {Happening[]} events newest first

@@ -83,7 +83,7 @@ function choice(clusters) {
 }
 
 /** @param {any} resource @returns {Cluster} */
-function detail({ namespace, name, stage: wanted, status, members = [], work = null }) {
+function detail({ namespace, name, stage: wanted, status, members = [], work = null, pools = [] }) {
   const { rollout = {}, membership = {}, consensus = {}, conditions = [], history = [] } = status;
   return {
     name: `${namespace}/${name}`,
@@ -96,6 +96,7 @@ function detail({ namespace, name, stage: wanted, status, members = [], work = n
     gates: gates(status),
     asked: "as the operator has the agents' answers",
     work,
+    pools,
     pieces: [],
     workNote: "There is no queue below stage 3.",
     events: newestFirst([...conditions.map(condition), ...history.map(past)]),

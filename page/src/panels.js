@@ -53,6 +53,14 @@ export function queue({ work, pieces, workNote }) {
   ];
 }
 
+/** @param {import("./model.js").Pool[]} pools */
+export const poolList = (pools) =>
+  pools.flatMap(({ name, desired, pods, busy, idle, decision, trouble }) => [
+    element("h3", {}, `Pool ${name}`),
+    element("p", {}, `${pods ?? 0} of ${desired ?? 0} pods, ${busy ?? 0} busy, ${idle ?? 0} idle`),
+    ...[decision, trouble].flatMap((sentence) => (sentence ? [element("p", {}, sentence)] : [])),
+  ]);
+
 /** @param {Cluster["events"][number]} event */
 export const happening = ({ at, mark: sign, text }) =>
   element(

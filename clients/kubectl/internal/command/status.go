@@ -111,7 +111,11 @@ func snapshot(ctx context.Context, server *kube.Server, r *cluster.Resource) (sh
 	if err != nil {
 		return show.Snapshot{}, err
 	}
-	seen := show.Snapshot{Resource: r, Pods: pods, Now: time.Now()}
+	pools, err := server.PoolsOf(ctx, r.Name)
+	if err != nil {
+		return show.Snapshot{}, err
+	}
+	seen := show.Snapshot{Resource: r, Pods: pods, Pools: pools, Now: time.Now()}
 	troubled := r.Status.Membership.Suspected+r.Status.Membership.Failed > 0
 	if !troubled && !r.HasQueue() {
 		return seen, nil

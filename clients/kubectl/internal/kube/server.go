@@ -37,6 +37,7 @@ const FieldManager = "kubectl-ringrift"
 // Resources that are asked for.
 var (
 	Clusters     = schema.GroupVersionResource{Group: cluster.Group, Version: cluster.Version, Resource: cluster.Plural}
+	Pools        = schema.GroupVersionResource{Group: cluster.Group, Version: cluster.Version, Resource: cluster.PoolPlural}
 	Pods         = core("pods")
 	Events       = core("events")
 	Nodes        = core("nodes")
@@ -211,6 +212,19 @@ func (s *Server) List(ctx context.Context, namespace string) ([]cluster.Resource
 		return nil, s.explain(err)
 	}
 	return readAll[cluster.Resource](list)
+}
+
+// PoolsOf returns a cluster's pools. There are none if Kubernetes lacks their CRD, or the user may not list them.
+func (s *Server) PoolsOf(ctx context.Context, name string) ([]cluster.Pool, error) {
+	list, err := s.dynamic.Resource(Pools).Namespace(s.Namespace).List(ctx, metav1.ListOptions{})
+	if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, s.explain(err)
+	}
+	pools, err := readAll[cluster.Pool](list)
+	return slices.DeleteFunc(pools, func(pool cluster.Pool) bool { return pool.Spec.Cluster != name }), err
 }
 
 // Objects returns what there is of a kind as the API server has it. An empty namespace means all, an empty selector everything.

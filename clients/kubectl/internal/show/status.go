@@ -16,6 +16,7 @@ import (
 type Snapshot struct {
 	Resource *cluster.Resource
 	Pods     []cluster.Pod
+	Pools    []cluster.Pool
 	// States of members as one of the agents sees them, where one was asked.
 	States map[string]string
 	// Work has the nodes that hold work or are cordoned; WorkUnknown says why not, if no agent told.
@@ -38,6 +39,7 @@ type Summary struct {
 	WaitingFor   []string      `json:"waitingFor"`
 	Members      []Member      `json:"members"`
 	Attention    []Attention   `json:"attention"`
+	Pools        []Pool        `json:"pools,omitempty"`
 	OtherWorkers []OtherWorker `json:"otherWorkers,omitempty"`
 	// WorkUnknown says why the members show no work and no cordons, although they may have some.
 	WorkUnknown string `json:"workUnknown,omitempty"`
@@ -83,7 +85,8 @@ func Summarize(seen Snapshot) Summary {
 		Attention:   attention(r, seen.Now),
 		WorkUnknown: seen.WorkUnknown,
 	}
-	summary.OtherWorkers = otherWorkers(seen.Work, summary.Members)
+	summary.Pools, summary.OtherWorkers = pools(seen.Pools, otherWorkers(seen.Work, summary.Members))
+	summary.Attention = append(summary.Attention, poolAttention(seen.Pools)...)
 	return summary
 }
 
@@ -217,7 +220,8 @@ func tree(seen Snapshot, summary Summary, most int) text.Node {
 		}
 		root = root.With(node)
 	}
-	return root.With(leadership(seen.Resource), memberList(seen, summary.Members, most)).With(workNotes(summary, most, seen.Now)...)
+	root = root.With(leadership(seen.Resource), memberList(seen, summary.Members, most))
+	return root.With(poolList(summary.Pools, most, seen.Now)...).With(workNotes(summary, most, seen.Now)...)
 }
 
 func headline(s Summary) string {

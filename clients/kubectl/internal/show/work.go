@@ -92,9 +92,13 @@ func workNotes(summary Summary, most int, now time.Time) []text.Node {
 	if len(others) == 0 {
 		return nil
 	}
+	return []text.Node{text.Say(fmt.Sprintf("workers that are no members: %d", len(others))).With(workerRows(others, most, now)...)}
+}
+
+func workerRows(workers []OtherWorker, most int, now time.Time) []text.Node {
 	var rows [][]text.Span
-	for _, other := range others[:min(len(others), most)] {
-		rows = append(rows, []text.Span{{Text: other.Name}, {Text: other.describe(now)}})
+	for _, worker := range workers[:min(len(workers), most)] {
+		rows = append(rows, []text.Span{{Text: worker.Name}, {Text: worker.describe(now)}})
 	}
-	return []text.Node{text.Say(fmt.Sprintf("workers that are no members: %d", len(others))).With(text.Columns(rows)...)}
+	return text.Columns(rows)
 }
