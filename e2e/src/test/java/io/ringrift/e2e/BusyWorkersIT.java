@@ -118,10 +118,9 @@ class BusyWorkersIT {
                         cluster.agent("busy-0", "/members/work").get("nodes").isEmpty());
         try (var submitter = cluster.worker("busy-0")) {
             for (int item = 0; item < items; item++) {
-                submitter
-                        .client()
-                        .work()
-                        .submit(NewWork.of("minute").id(prefix + "-" + item).maxAttempts(1));
+                // The shell worker sends no heartbeats.
+                NewWork work = NewWork.of("minute").heartbeat(PATIENCE).maxAttempts(1);
+                submitter.client().work().submit(work.id(prefix + "-" + item));
             }
         }
         await("every worker busy")
