@@ -406,7 +406,8 @@ class ReconcileIT {
 
             var secrets = client.secrets().inNamespace(namespace);
             secrets.withName("closed-credential").delete();
-            cluster.annotate("example.com/look", "now");
+            // Secrets are not watched, and these agents do not report a new credential.
+            cluster.edit("{rollout: {soak: 1h}}");
             cluster.awaitCondition("CredentialCurrent", "False");
             assertThat(secrets.withName("closed-token-ring").get().getData().get("token"))
                     .isEqualTo(secrets.withName("closed-credential")

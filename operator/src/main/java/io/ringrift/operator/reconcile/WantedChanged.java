@@ -4,6 +4,7 @@ import io.javaoperatorsdk.operator.processing.event.source.filter.OnUpdateFilter
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.rollout.io.RolloutAnnotation;
 import io.ringrift.operator.secrets.GossipAnnotation;
+import io.ringrift.operator.secrets.TokenHolders;
 import java.util.Objects;
 
 /** What a user says is in the spec, whose changes are numbered, and in annotations, whose changes are not. Our own status is neither. */
@@ -16,6 +17,7 @@ public final class WantedChanged implements OnUpdateFilter<RingRiftCluster> {
                 || !Objects.equals(wanted.getDeletionTimestamp(), known.getDeletionTimestamp())
                 || !Objects.equals(RolloutAnnotation.word(now), RolloutAnnotation.word(before))
                 || !Objects.equals(now.acknowledgedLoss(), before.acknowledgedLoss())
+                || !Objects.equals(TokenHolders.revocationOf(now), TokenHolders.revocationOf(before))
                 || !Objects.equals(GossipAnnotation.request(now), GossipAnnotation.request(before));
     }
 }

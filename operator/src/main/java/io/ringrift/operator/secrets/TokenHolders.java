@@ -68,6 +68,10 @@ public record TokenHolders(
                 seen.members().stream()
                         .flatMap(member -> seen.report(member).stream())
                         .anyMatch(report -> report.security().seesPoolMembers()),
-                Optional.ofNullable(cluster.getMetadata().getAnnotations()).map(all -> all.get(REVOKE)));
+                revocationOf(cluster));
+    }
+
+    public static Optional<String> revocationOf(RingRiftCluster cluster) {
+        return Optional.ofNullable(cluster.getMetadata().getAnnotations()).map(all -> all.get(REVOKE));
     }
 }
