@@ -22,6 +22,7 @@
 -dontnote
 
 -keep class io.ringrift.agent.Main { public static void main(java.lang.String[]); }
+-keep class io.ringrift.agent.backup.BackupMain { public static void main(java.lang.String[]); }
 
 # Found by name: java.util.logging's manager, and what META-INF/services names.
 -keep class io.ringrift.agent.telemetry.KeepingLogManager { *; }

@@ -26,6 +26,6 @@ public interface RaftApi {
     /** Everything that users put into the replicated state. @param stale as it is here, without asking the leader */
     Future<StreamedBody> backup(boolean stale, boolean handed);
 
-    /** Puts a backup in the place of what there is. */
-    Future<Void> restore(Queue<byte[]> backup);
+    /** Puts a backup in the place of what there is. @param ifEmpty only if the state waits for its first restore */
+    Future<Void> restore(Queue<byte[]> backup, boolean ifEmpty);
 }

@@ -55,13 +55,18 @@ final class RaftRoutes {
                         new Query(Map.of("consistency", oneOf("linearizable", "stale")), Map.of(), true),
                         request -> raft.backup("stale".equals(request.query().get("consistency")), false)
                                 .map(RaftRoutes::binary)),
-                change(
+                new Route(
+                        "POST",
                         "/raft/restore",
+                        Route.Access.CHANGE,
                         new Body.Upload(
                                 StateMemory.largestBackupBytes(
                                         Runtime.getRuntime().maxMemory()),
                                 length -> RestoreNeeds.atLeast(length).advice()),
-                        request -> raft.restore(((Body.Parts) request.body()).queue())
+                        new Query(Map.of("if_empty", oneOf("true", "false")), Map.of(), true),
+                        request -> raft.restore(
+                                        ((Body.Parts) request.body()).queue(),
+                                        "true".equals(request.query().get("if_empty")))
                                 .map(done -> Reply.ok(new JsonObject().put("restored", true)))),
                 new Route(
                         "POST",

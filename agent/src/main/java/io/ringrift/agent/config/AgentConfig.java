@@ -92,9 +92,17 @@ public record AgentConfig(
      * Raft's switch, the node ids that vote and the latency profile.
      *
      * @param recoveryGeneration 0, and raised by hand after a majority of the voters' disks was lost
+     * @param restoreFirst a state that was never written refuses requests until a backup is restored
+     * @param disksOf the cluster name that Raft's disks and groups carry, if it is not this cluster's
      */
     public record Raft(
-            boolean enabled, List<String> voters, RaftProfile profile, long recoveryGeneration, KnownState known) {}
+            boolean enabled,
+            List<String> voters,
+            RaftProfile profile,
+            long recoveryGeneration,
+            KnownState known,
+            boolean restoreFirst,
+            Optional<String> disksOf) {}
 
     /**
      * What is known of the replicated state apart from the voters' disks, which may all be lost at once.

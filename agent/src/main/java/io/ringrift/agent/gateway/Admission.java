@@ -1,5 +1,6 @@
 package io.ringrift.agent.gateway;
 
+import io.ringrift.agent.gateway.restore.RestoreGate;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.Command;
@@ -28,17 +29,28 @@ final class Admission {
     private final StateLog log;
     private final Intake intake;
     private final Waiters waiters;
+    private final RestoreGate restoreGate;
 
-    Admission(Vertx vertx, Supplier<Duration> clock, StateLog log, Intake intake, Waiters waiters) {
+    Admission(
+            Vertx vertx,
+            Supplier<Duration> clock,
+            StateLog log,
+            Intake intake,
+            Waiters waiters,
+            RestoreGate restoreGate) {
         this.vertx = vertx;
         this.clock = clock;
         this.log = log;
         this.intake = intake;
         this.waiters = waiters;
+        this.restoreGate = restoreGate;
     }
 
     /** Returns the encoded answer; fails with {@link StateLogException}. */
     Future<byte[]> submit(byte[] encoded) {
+        if (restoreGate.blocks(encoded)) {
+            return Future.failedFuture(RestoreGate.refusal());
+        }
         // Most requests need not be decoded here.
         if (StateRequest.kind(encoded) < EntryKinds.CORDONS && !waiters.hasLockQueue()) {
             return intake.submit(encoded);

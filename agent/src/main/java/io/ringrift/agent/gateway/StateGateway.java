@@ -4,6 +4,7 @@ import io.ringrift.agent.api.state.StateApi;
 import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.gateway.queue.WorkMetrics;
+import io.ringrift.agent.gateway.restore.RestoreGate;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.membership.Address;
@@ -116,7 +117,7 @@ public final class StateGateway implements StateApi {
                 (how, request) -> round(how, request, waitingAttempts));
         this.untaken = new UndeliveredClaims(vertx, clock, request -> deliver(How.COMMITTED, request.encode()));
         this.intake = new Intake(vertx, log);
-        this.admission = new Admission(vertx, clock, log, intake, waiters);
+        this.admission = new Admission(vertx, clock, log, intake, waiters, new RestoreGate(view, log));
         this.here = new Receiver(vertx, clock, log, admission, waiters);
         this.limits = new StateLimitUpdater(vertx, clock, log, new VoterMemoryQuery(view, transport));
         news.missed(Duration.ZERO);

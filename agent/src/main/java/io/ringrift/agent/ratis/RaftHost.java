@@ -142,7 +142,9 @@ public final class RaftHost implements RaftPort {
     }
 
     private static RaftDirectory directory(AgentConfig config) {
-        return new RaftDirectory(config.dataDir(), config.clusterName(), config.nodeId(), new SecureRandom());
+        // Gossip keeps this cluster's own name, so a copy never mixes with an original that still runs.
+        String owner = config.raft().disksOf().orElse(config.clusterName());
+        return new RaftDirectory(config.dataDir(), owner, config.nodeId(), new SecureRandom());
     }
 
     // ---- the loop's side

@@ -311,6 +311,11 @@ public final class ReplicatedState {
         return tables.bytes();
     }
 
+    /** Whether nothing was ever written or restored. */
+    public boolean isUnused() {
+        return tables.isUnused();
+    }
+
     /** How full it is. */
     public StateUse use() {
         return tables.use();

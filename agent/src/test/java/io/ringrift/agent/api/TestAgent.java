@@ -283,7 +283,9 @@ final class TestAgent implements AutoCloseable {
                         List.of(),
                         AgentConfig.RaftProfile.DEFAULT,
                         0,
-                        AgentConfig.KnownState.NONE),
+                        AgentConfig.KnownState.NONE,
+                        false,
+                        Optional.empty()),
                 Path.of("data"),
                 new AgentConfig.Security(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false),
                 new AgentConfig.Logging(AgentConfig.LogFormat.TEXT, System.Logger.Level.INFO));

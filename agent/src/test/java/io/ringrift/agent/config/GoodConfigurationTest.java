@@ -56,7 +56,7 @@ class GoodConfigurationTest {
                         new HttpPolling(Duration.ofSeconds(15), Duration.ofSeconds(45), Duration.ofSeconds(75)),
                         ConsensusMode.BULLY,
                         new Bully(0, BullyQuorum.MAJORITY),
-                        new Raft(false, List.of(), RaftProfile.DEFAULT, 0, KnownState.NONE),
+                        new Raft(false, List.of(), RaftProfile.DEFAULT, 0, KnownState.NONE, false, Optional.empty()),
                         Path.of("/work-dir/ringrift-data/host-7"),
                         new Security(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false),
                         new Logging(LogFormat.TEXT, System.Logger.Level.INFO)));
@@ -121,7 +121,13 @@ class GoodConfigurationTest {
                         ConsensusMode.HYBRID,
                         new Bully(-5, BullyQuorum.NONE),
                         new Raft(
-                                true, List.of("demo-0", "demo-1", "demo-2"), RaftProfile.THROTTLED, 0, KnownState.NONE),
+                                true,
+                                List.of("demo-0", "demo-1", "demo-2"),
+                                RaftProfile.THROTTLED,
+                                0,
+                                KnownState.NONE,
+                                false,
+                                Optional.empty()),
                         Path.of("/var/lib/ringrift"),
                         new Security(
                                 Optional.of(new Secret(Inputs.TOKEN)),

@@ -45,7 +45,7 @@ public record Configs(
                 MembershipMode.HTTP,
                 ConsensusMode.BULLY,
                 new Bully(0, BullyQuorum.MAJORITY),
-                new Raft(false, List.of(), RaftProfile.DEFAULT, 0, KnownState.NONE),
+                new Raft(false, List.of(), RaftProfile.DEFAULT, 0, KnownState.NONE, false, Optional.empty()),
                 OptionalLong.empty());
     }
 
@@ -72,19 +72,29 @@ public record Configs(
                 raft.voters(),
                 raft.profile(),
                 raft.recoveryGeneration(),
-                raft.known());
+                raft.known(),
+                false,
+                Optional.empty());
         return new Configs(
                 nodeId, host, port, peers, http, otherMembership, otherConsensus, bully, enabled, generation);
     }
 
     public Configs raft(boolean enabled, List<String> voters, long recoveryGeneration) {
-        Raft other = new Raft(enabled, voters, RaftProfile.DEFAULT, recoveryGeneration, raft.known());
+        Raft other = new Raft(
+                enabled, voters, RaftProfile.DEFAULT, recoveryGeneration, raft.known(), false, Optional.empty());
         return new Configs(nodeId, host, port, peers, http, membership, consensus, bully, other, generation);
     }
 
     /** What is known of the replicated state apart from the disks. */
     public Configs known(KnownState state) {
-        Raft other = new Raft(raft.enabled(), raft.voters(), raft.profile(), raft.recoveryGeneration(), state);
+        Raft other = new Raft(
+                raft.enabled(),
+                raft.voters(),
+                raft.profile(),
+                raft.recoveryGeneration(),
+                state,
+                false,
+                Optional.empty());
         return new Configs(nodeId, host, port, peers, http, membership, consensus, bully, other, generation);
     }
 

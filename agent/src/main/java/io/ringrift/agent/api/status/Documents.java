@@ -61,7 +61,7 @@ public record Documents(WallClock times, String version) {
                                 .put("membership", fallback(view.membershipFallback()))
                                 .put("consensus", fallback(view.consensusFallback())))
                 .put("swim_raft", swimRaft(view))
-                .put("replicated_state", state.map(Documents::stateUse).orElse(null))
+                .put("replicated_state", state.map(use -> stateUse(use, view)).orElse(null))
                 .put(
                         "certificate_not_after",
                         certificateEnds.map(Instant::toString).orElse(null))
@@ -222,12 +222,13 @@ public record Documents(WallClock times, String version) {
                 .put("used_bytes", use.usedBytes());
     }
 
-    private static JsonObject stateUse(StateUse use) {
+    private static JsonObject stateUse(StateUse use, AgentView view) {
         JsonObject work = new JsonObject();
         use.work().forEach((status, count) -> work.put(status.name().toLowerCase(Locale.ROOT), count));
         return new JsonObject()
                 .put("bytes", use.bytes())
                 .put("limit_bytes", use.limitBytes())
+                .put("awaits_restore", use.unused() && view.config().raft().restoreFirst())
                 .put("work", work);
     }
 

@@ -130,6 +130,16 @@ public final class Keys {
             Values.LOST_STATE,
             "none",
             "The group whose state was lost, and when. The operator sets it until the loss is acknowledged.");
+    public static final Key<Boolean> RAFT_RESTORE_FIRST = Key.live(
+            "RINGRIFT_RAFT_RESTORE_FIRST",
+            Values.BOOLEAN,
+            "false",
+            "A replicated state that was never written refuses requests until a backup is restored.");
+    public static final Key<String> RAFT_DISKS_OF = Key.fixed(
+            "RINGRIFT_RAFT_DISKS_OF",
+            Values.NAME_OF_CLUSTER,
+            "none",
+            "The cluster whose Raft disks this one has taken over. Set it at all agents, and keep it.");
     public static final Key<Duration> HTTP_POLL_INTERVAL = Key.live(
             "RINGRIFT_HTTP_POLL_INTERVAL",
             Values.DURATION_TYPE,
@@ -222,6 +232,8 @@ public final class Keys {
             RAFT_RECOVERY_GENERATION,
             RAFT_STATE_GROUP,
             RAFT_STATE_LOST,
+            RAFT_RESTORE_FIRST,
+            RAFT_DISKS_OF,
             HTTP_POLL_INTERVAL,
             HTTP_SUSPECT_AFTER,
             HTTP_FAILED_AFTER,

@@ -53,7 +53,9 @@ final class ConfigParser {
                 nodes.voters(peers, raftEnabled),
                 settings.value(Keys.RAFT_PROFILE),
                 settings.value(Keys.RAFT_RECOVERY_GENERATION),
-                new KnownState(settings.get(Keys.RAFT_STATE_GROUP), settings.get(Keys.RAFT_STATE_LOST)));
+                new KnownState(settings.get(Keys.RAFT_STATE_GROUP), settings.get(Keys.RAFT_STATE_LOST)),
+                settings.value(Keys.RAFT_RESTORE_FIRST),
+                fixed.disksOf());
         return new AgentConfig(
                 settings.get(Keys.CONFIG_GENERATION).map(OptionalLong::of).orElseGet(OptionalLong::empty),
                 fixed.nodeId(),

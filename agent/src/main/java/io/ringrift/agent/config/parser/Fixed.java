@@ -20,6 +20,7 @@ public record Fixed(
         String nodeId,
         Optional<String> pool,
         String clusterName,
+        Optional<String> disksOf,
         Network network,
         Path dataDir,
         Optional<Path> tokenFile,
@@ -43,6 +44,7 @@ public record Fixed(
                 nodeId,
                 settings.get(Keys.POOL),
                 settings.value(Keys.CLUSTER_NAME),
+                settings.get(Keys.RAFT_DISKS_OF),
                 network,
                 settings.get(Keys.DATA_DIR)
                         .map(workingDirectory::resolve)
@@ -83,6 +85,7 @@ public record Fixed(
                 new Part(Keys.NODE_ID, Fixed::nodeId),
                 new Part(Keys.POOL, Fixed::pool),
                 new Part(Keys.CLUSTER_NAME, Fixed::clusterName),
+                new Part(Keys.RAFT_DISKS_OF, Fixed::disksOf),
                 new Part(Keys.BIND_ADDR, fixed -> fixed.network().bindAddress()),
                 new Part(Keys.ADVERTISE_HOST, fixed -> fixed.network().advertiseHost()),
                 new Part(Keys.P2P_PORT, fixed -> fixed.network().httpPort()),

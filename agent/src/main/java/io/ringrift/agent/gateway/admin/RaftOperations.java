@@ -6,6 +6,7 @@ import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.gateway.Course;
 import io.ringrift.agent.gateway.LeaderWaitTimeout;
 import io.ringrift.agent.gateway.VoterMemoryQuery;
+import io.ringrift.agent.gateway.restore.RestoreGate;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.http.message.StreamedBody;
@@ -116,7 +117,17 @@ public final class RaftOperations implements RaftApi {
     }
 
     @Override
-    public Future<Void> restore(Queue<byte[]> backup) {
+    public Future<Void> restore(Queue<byte[]> backup, boolean ifEmpty) {
+        if (ifEmpty && !log.mayAct()) {
+            // A follower's copy may still be empty after a restore.
+            return Future.failedFuture(new ApiException(
+                    ErrorCode.NOT_READY, "Only Raft's leader takes a restore with if_empty. Nothing was changed."));
+        }
+        if (ifEmpty && !new RestoreGate(view, log).isClosed()) {
+            return Future.failedFuture(new ApiException(
+                    ErrorCode.WRONG_STATE,
+                    "The replicated state does not wait for a restore. Leave out if_empty to replace it."));
+        }
         return restorer.restore(backup);
     }
 

@@ -112,6 +112,11 @@ public final class KeyValues {
         });
     }
 
+    /** Whether a key was ever written or restored. */
+    public boolean wasUsed() {
+        return floor > 0 || !values.isEmpty();
+    }
+
     public int size() {
         return values.size();
     }

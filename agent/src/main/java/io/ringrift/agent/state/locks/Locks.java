@@ -131,6 +131,11 @@ public final class Locks {
         lastToken = Math.max(lastToken, before.lastToken);
     }
 
+    /** Whether a lock was ever granted. */
+    public boolean wasUsed() {
+        return lastToken > 0;
+    }
+
     public int size() {
         return locks.size();
     }

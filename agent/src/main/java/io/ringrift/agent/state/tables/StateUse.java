@@ -11,8 +11,9 @@ import java.util.Map;
  * @param bytes what takes room until somebody ends or deletes it: what is finished makes room by itself
  * @param limitBytes where that much is taken nothing new is
  * @param work how many pieces there are in each status, zeros included
+ * @param unused nothing was ever written or restored
  */
-public record StateUse(long bytes, long limitBytes, Map<Status, Long> work) {
+public record StateUse(long bytes, long limitBytes, Map<Status, Long> work, boolean unused) {
     public StateUse {
         work = Collections.unmodifiableMap(new EnumMap<>(work));
     }

@@ -109,7 +109,12 @@ public final class Tables {
     }
 
     public StateUse use() {
-        return new StateUse(budget.unfinished(), budget.limit(), work.counts());
+        return new StateUse(budget.unfinished(), budget.limit(), work.counts(), isUnused());
+    }
+
+    /** Whether nothing was ever written. Even restoring an empty backup ends this: it raises the counters. */
+    public boolean isUnused() {
+        return bytes() == 0 && !keys.wasUsed() && !work.wasUsed() && !locks.wasUsed() && !work.types.hasRules();
     }
 
     /** What everything that is not finished may take from now on. */

@@ -365,6 +365,11 @@ public final class WorkQueue {
         return Collections.unmodifiableCollection(table.items().values());
     }
 
+    /** Whether a work item was ever added. */
+    public boolean wasUsed() {
+        return sequence > 0;
+    }
+
     public int size() {
         return table.items().size();
     }

@@ -1,0 +1,21 @@
+package io.ringrift.agent.state;
+
+import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.codec.Source;
+import java.io.IOException;
+
+/** Reads a whole backup as a voter would, with little memory, to tell whether it is sound. */
+public final class BackupContent {
+    private BackupContent() {}
+
+    /**
+     * Returns whether it holds anything that a user put in.
+     *
+     * @throws IOException if it is damaged, or no backup
+     */
+    public static boolean verify(Source packed) throws IOException {
+        var reader = new BackupCopy(packed, new Encoder((bytes, from, length) -> {}), 1, BackupCheck.none());
+        while (reader.copyNext()) {}
+        return reader.heapBytes() > 0;
+    }
+}
