@@ -220,6 +220,52 @@ spec:
                   \ and pod replacement then count a pod as ready once its agent is\
                   \ ready and all its containers have started."
                 type: "boolean"
+              backup:
+                description: "Scheduled backups of keys, work, jobs and locks, and\
+                  \ their automatic restore."
+                properties:
+                  claimName:
+                    description: "Your PersistentVolumeClaim for the backups, in this\
+                      \ namespace."
+                    maxLength: 253
+                    pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                    type: "string"
+                  keep:
+                    default: 7
+                    description: "How many backups to keep. Those of a lost Raft group\
+                      \ stay until they are restored."
+                    maximum: 10000.0
+                    minimum: 1.0
+                    type: "integer"
+                  restore:
+                    default: "Never"
+                    description: "IfEmpty: a new cluster, or one that has lost all\
+                      \ disks, restores the newest sound backup before it serves keys,\
+                      \ work or locks. Never: it starts empty."
+                    enum:
+                    - "IfEmpty"
+                    - "Never"
+                    type: "string"
+                  schedule:
+                    description: "When to back up, in cron's five fields: minute,\
+                      \ hour, day, month, day of the week."
+                    maxLength: 128
+                    type: "string"
+                    x-kubernetes-validations:
+                    - message: "schedule must have five fields (minute, hour, day,\
+                        \ month, day of the week) and no seconds, such as 0 3 * *\
+                        \ *"
+                      rule: "self.matches('^[-0-9A-Za-z*?,/]+( +[-0-9A-Za-z*?,/]+){4}$')"
+                  timeZone:
+                    description: "The schedule's time zone, such as Europe/Berlin.\
+                      \ Default: that of Kubernetes, usually UTC."
+                    maxLength: 64
+                    minLength: 1
+                    type: "string"
+                required:
+                - "claimName"
+                - "schedule"
+                type: "object"
               consensus:
                 default:
                   profile: "default"
@@ -660,6 +706,13 @@ spec:
                 required:
                 - "size"
                 type: "object"
+              takeOverDisksOf:
+                description: "Consent to use volumes that hold the state of another\
+                  \ cluster, as NAMESPACE/NAME, after a restore into another namespace.\
+                  \ The status gives the value. Keep it from then on."
+                maxLength: 128
+                pattern: "^[-a-z0-9]+/[-a-z0-9]+$"
+                type: "string"
               template:
                 description: "The workload's pod template, as in a StatefulSet. The\
                   \ agent is added as a native sidecar. If unset, the pods contain\
@@ -3921,6 +3974,23 @@ spec:
                 description: "The agent image that is used if spec.agent.image is\
                   \ unset."
                 type: "string"
+              backup:
+                description: "The last scheduled backup and the last automatic restore."
+                properties:
+                  claimName:
+                    description: "The claim that holds the backups."
+                    type: "string"
+                  lastRestore:
+                    description: "When the last automatic restore ended."
+                    type: "string"
+                  lastRestoreResult:
+                    description: "Which backup that restore took, or that there was\
+                      \ none."
+                    type: "string"
+                  lastSuccess:
+                    description: "When a backup last succeeded."
+                    type: "string"
+                type: "object"
               conditions:
                 description: "Ready, Progressing, Degraded, Converged, LeaderElected\
                   \ and others."

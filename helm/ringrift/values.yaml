@@ -123,6 +123,7 @@ metrics:
   prometheusRule:
     enabled: false                  # needs the Prometheus operator
     labels: {}
+    maxBackupAgeHours: 50           # raise it if a cluster's spec.backup.schedule is rarer than daily
   podMonitors:
     labels: {}                      # of the PodMonitors that the operator makes for clusters, wherever the Prometheus operator is
   # The page that alerts link to, each to one of its headings: a copy of yours, say. Empty: docs/on-call.md where the chart's sources are.

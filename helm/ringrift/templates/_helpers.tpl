@@ -226,6 +226,13 @@ Where nobody can be asked (`helm template`, GitOps tools, which may well say wha
   resources: [persistentvolumeclaims]
   verbs: [delete]
 {{- end }}
+# Only for clusters with spec.backup.
+- apiGroups: [batch]
+  resources: [cronjobs]
+  verbs: [get, create, patch, delete]
+- apiGroups: [batch]
+  resources: [jobs]
+  verbs: [get, list, create, patch, delete]
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [get, list, watch, create, patch, delete]

@@ -187,6 +187,19 @@ spec:
             summary: {{ printf "A certificate of %s ends within three days." $cluster | quote }}
             description: {{ printf "The agents of %s will not trust each other any more in {{ $value | humanizeDuration }}. The operator renews certificates long before: see whether it runs, and what its events say." $cluster | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "a-certificate-is-near-its-end") }}
+        - alert: RingRiftBackupFails
+          expr: |-
+            label_join(
+              max by (namespace, name) (ringrift_cluster_condition{condition="BackedUp"}) == 0
+              or time() - max by (namespace, name) (ringrift_cluster_backup_last_success_seconds) > {{ dig "maxBackupAgeHours" 50 .Values.metrics.prometheusRule | int }} * 3600,
+              "job", "/", "namespace", "name")
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: {{ printf "Backups of %s fail or are overdue." $cluster | quote }}
+            description: {{ printf "A backup or restore of %s has failed, or its last backup is too old. The condition BackedUp says why: %s" $cluster $look | quote }}
+            runbook_url: {{ include "ringrift.runbook" (list . "backups-fail") }}
         - alert: RingRiftOperatorFails
           expr: |-
             label_join(

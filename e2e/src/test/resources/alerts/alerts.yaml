@@ -116,6 +116,24 @@ tests:
           - {labels: 'ALERTS{alertname="RingRiftOperatorFails", alertstate="firing", severity="warning", namespace="games", name="demo", job="games/demo"}', value: 1}
           - {labels: 'ALERTS{alertname="RingRiftOperatorFails", alertstate="firing", severity="warning", namespace="games", name="denied", job="games/denied"}', value: 1}
 
+  - name: backups that fail, that are overdue, and that work
+    interval: 5m
+    input_series:
+      - {series: 'up{namespace="ringrift-system", service="ringrift-operator"}', values: '1x620'}
+      - {series: 'ringrift_cluster_condition{namespace="games", name="full", condition="BackedUp"}', values: '0x620'}
+      - {series: 'ringrift_cluster_backup_last_success_seconds{namespace="games", name="late"}', values: '0x620'}
+      - {series: 'ringrift_cluster_backup_last_success_seconds{namespace="games", name="good"}', values: '0+300x620'}
+    promql_expr_test:
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 49h
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RingRiftBackupFails", alertstate="firing", severity="warning", namespace="games", name="full", job="games/full"}', value: 1}
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 51h
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RingRiftBackupFails", alertstate="firing", severity="warning", namespace="games", name="full", job="games/full"}', value: 1}
+          - {labels: 'ALERTS{alertname="RingRiftBackupFails", alertstate="firing", severity="warning", namespace="games", name="late", job="games/late"}', value: 1}
+
   - name: an operator that is gone
     interval: 30s
     input_series:

@@ -99,7 +99,9 @@ final class StatusDocument {
                 Optional.ofNullable(shared(leader.getString("id"))),
                 leader.getLong("epoch", 0L),
                 Optional.ofNullable(shared(leader.getString("source"))),
-                raft.getBoolean("enabled", false) ? Optional.of(raft(raft)) : Optional.empty(),
+                raft.getBoolean("enabled", false)
+                        ? Optional.of(raft(raft, object(status, "replicated_state")))
+                        : Optional.empty(),
                 fallbacks(status, swimRaft),
                 shared(status.getString("view_hash", "")),
                 view(nodeId, status),
@@ -169,7 +171,7 @@ final class StatusDocument {
         }
     }
 
-    private static RaftPeer raft(JsonObject raft) {
+    private static RaftPeer raft(JsonObject raft, JsonObject state) {
         return new RaftPeer(
                 raft.getBoolean("available", false),
                 Optional.ofNullable(raft.getString("message")).map(StatusDocument::shorten),
@@ -193,7 +195,8 @@ final class StatusDocument {
                 Optional.ofNullable(raft.getJsonObject("recovered"))
                         .map(StatusDocument::recovered)
                         .map(StatusDocument::shorten),
-                Optional.ofNullable(object(raft, "disk").getString("room")).map(StatusDocument::shorten));
+                Optional.ofNullable(object(raft, "disk").getString("room")).map(StatusDocument::shorten),
+                Optional.ofNullable(state.getBoolean("awaits_restore")));
     }
 
     private static String recovered(JsonObject from) {

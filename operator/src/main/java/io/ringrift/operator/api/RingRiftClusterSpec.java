@@ -6,7 +6,9 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Max;
 import io.fabric8.generator.annotation.Min;
+import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
+import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.model.annotation.SpecReplicas;
@@ -29,6 +31,8 @@ import io.fabric8.kubernetes.model.annotation.SpecReplicas;
  * @param disruptionBudget whether the operator makes a PodDisruptionBudget, never null
  * @param awaitReadiness false: a pod counts as ready once its agent is and all its containers have started; never null
  * @param work null: the defaults
+ * @param backup null: no scheduled backups
+ * @param takeOverDisksOf null: the volumes are this cluster's own
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @ValidationRule(value = Rules.VOTERS_AT_MOST_REPLICAS, message = Rules.VOTERS_AT_MOST_REPLICAS_MESSAGE)
@@ -43,13 +47,17 @@ public record RingRiftClusterSpec(
                         + " 3 or 4. A new cluster starts at this stage. Later the operator raises it one at a time,"
                         + " and lowers it at once.")
         @Required
-        @Min(0) @Max(4) Integer stage,
+        @Min(0)
+        @Max(4)
+        Integer stage,
 
         @SpecReplicas
         @JsonPropertyDescription(
                 "The number of members (pods), 1 to 1000. Ignored with workloadRef, because the workload's"
                         + " pods are the members.")
-        @Min(1) @Max(1000) @Default("3")
+        @Min(1)
+        @Max(1000)
+        @Default("3")
         Integer replicas,
 
         @JsonPropertyDescription(
@@ -107,7 +115,19 @@ public record RingRiftClusterSpec(
         @JsonPropertyDescription("How pods that hold work items are treated by rolls, scale-ins and node autoscalers.")
         // Left out if it is unset, so that the digest of a resource without it stays what it was.
         @JsonInclude(JsonInclude.Include.NON_NULL)
-        WorkSpec work) {
+        WorkSpec work,
+
+        @JsonPropertyDescription("Scheduled backups of keys, work, jobs and locks, and their automatic restore.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        BackupSpec backup,
+
+        @JsonPropertyDescription(
+                "Consent to use volumes that hold the state of another cluster, as NAMESPACE/NAME, after a restore into"
+                        + " another namespace. The status gives the value. Keep it from then on.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Size(max = 128)
+        @Pattern("^[-a-z0-9]+/[-a-z0-9]+$")
+        String takeOverDisksOf) {
     public RingRiftClusterSpec {
         stage = stage == null ? 0 : stage;
         replicas = replicas == null ? 3 : replicas;
@@ -137,7 +157,9 @@ public record RingRiftClusterSpec(
                 ports,
                 disruptionBudget,
                 awaitReadiness,
-                work);
+                work,
+                backup,
+                takeOverDisksOf);
     }
 
     /** The settings for work items, with defaults if the resource has none. */

@@ -47,6 +47,9 @@ public record RingRiftClusterStatus(
         @JsonPropertyDescription("The pods that finish their work before a roll or a scale-in takes them.")
         WorkStatus work,
 
+        @JsonPropertyDescription("The last scheduled backup and the last automatic restore.")
+        BackupStatus backup,
+
         @StatusReplicas @JsonPropertyDescription("Number of pods that exist.")
         Integer replicas,
 
@@ -83,5 +86,6 @@ public record RingRiftClusterStatus(
 
     /** What is known of a cluster that was never looked at. */
     public static final RingRiftClusterStatus UNKNOWN = new RingRiftClusterStatus(
-            null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
+            null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
+            null);
 }

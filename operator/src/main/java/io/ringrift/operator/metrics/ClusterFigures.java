@@ -1,6 +1,7 @@
 package io.ringrift.operator.metrics;
 
 import io.fabric8.kubernetes.api.model.Condition;
+import io.ringrift.operator.api.BackupStatus;
 import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.api.MembershipStatus;
 import io.ringrift.operator.api.Phase;
@@ -18,6 +19,7 @@ import java.util.stream.Collectors;
  * @param wantedStage what the resource asks for; this and the next two are empty where it cannot be read
  * @param phase empty until there is one
  * @param epoch the highest of a leader; empty until there was one
+ * @param lastBackup when a scheduled backup last succeeded
  * @param members by state, as most agents see them; empty while none answers
  * @param conditions by type, whether it is true; without those of which nothing is known
  */
@@ -28,11 +30,13 @@ record ClusterFigures(
         Optional<RolloutStanding> rollout,
         Optional<Phase> phase,
         Optional<Long> epoch,
+        Optional<Instant> lastBackup,
         Map<String, Integer> members,
         Map<String, Boolean> conditions) {
 
     /** Of a cluster of which nothing was recorded yet. */
     static final ClusterFigures NONE = new ClusterFigures(
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
@@ -52,6 +56,9 @@ record ClusterFigures(
                 spec.map(wanted -> RolloutStanding.of(wanted, status, now)),
                 Optional.ofNullable(status.phase()),
                 Optional.ofNullable(status.consensus()).map(ConsensusStatus::epoch),
+                Optional.ofNullable(status.backup())
+                        .map(BackupStatus::lastSuccess)
+                        .map(Instant::parse),
                 Optional.ofNullable(status.membership())
                         .map(ClusterFigures::members)
                         .orElse(Map.of()),

@@ -38,6 +38,7 @@ final class ClusterSeries {
         DISK_USED("disk_used_bytes", "What Raft takes of the disk where it takes most."),
         DISK_FREE("disk_free_bytes", "What can still be written to the disk that has the least room."),
         CERTIFICATE("certificate_not_after_seconds", "When the first certificate in use expires, since 1970."),
+        BACKUP("backup_last_success_seconds", "When a scheduled backup last succeeded, since 1970."),
         FAILING("reconcile_failing", "1 while the operator cannot look after the cluster.");
 
         private final String metric;
@@ -97,6 +98,7 @@ final class ClusterSeries {
             figures.members().forEach((state, count) -> put(Family.MEMBERS, state, count));
             figures.wantedMembers().ifPresent(members -> put(Family.WANTED_MEMBERS, members));
             figures.epoch().ifPresent(epoch -> put(Family.EPOCH, epoch));
+            figures.lastBackup().ifPresent(time -> put(Family.BACKUP, time.getEpochSecond()));
             put(Family.SILENT, known.silent());
             put(Family.FAILING, known.failing() ? 1 : 0);
             return this;

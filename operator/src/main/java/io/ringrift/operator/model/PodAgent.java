@@ -1,7 +1,9 @@
 package io.ringrift.operator.model;
 
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -9,7 +11,17 @@ import java.util.stream.Stream;
 public final class PodAgent {
     public static final String CONTAINER = "ringrift-agent";
 
+    public static final String CLUSTER_NAME = "RINGRIFT_CLUSTER_NAME";
+    public static final String DISKS_OF = "RINGRIFT_RAFT_DISKS_OF";
+
     private PodAgent() {}
+
+    /** The agent's variables that say which cluster it and its disk belong to. */
+    public static List<EnvVar> identity(Container agent) {
+        return agent.getEnv().stream()
+                .filter(variable -> CLUSTER_NAME.equals(variable.getName()) || DISKS_OF.equals(variable.getName()))
+                .toList();
+    }
 
     /** The agent is a native sidecar beside a workload, and an ordinary container if it is alone. */
     public static Optional<Container> in(PodSpec pod) {

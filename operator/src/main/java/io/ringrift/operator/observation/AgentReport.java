@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * What one agent says of itself and of the others: of its {@code GET /status} the part that matters to the operator. Two
@@ -43,6 +45,8 @@ public record AgentReport(
         boolean knowsPools,
         AgentSecurity security)
         implements AgentReportBuilder.With {
+    private static final Pattern FOREIGN_DISK = Pattern.compile("holds the state of cluster ([A-Za-z0-9._/-]+),");
+
     public AgentReport {
         fallbacks = List.copyOf(fallbacks);
         view = Map.copyOf(view);
@@ -55,6 +59,14 @@ public record AgentReport(
                 .commitIndex(OptionalLong.empty())
                 .appliedIndex(OptionalLong.empty())
                 .build()));
+    }
+
+    /** The other cluster whose state is on its disk, so that it runs no Raft peer. Older agents say it too. */
+    public Optional<String> foreignDisk() {
+        return raft.flatMap(RaftPeer::message)
+                .map(FOREIGN_DISK::matcher)
+                .filter(Matcher::find)
+                .map(found -> found.group(1));
     }
 
     /** Whether it runs the configuration of that generation. */
@@ -99,6 +111,7 @@ public record AgentReport(
      * @param lostState the group whose state is gone with all disks, which nobody has noted yet
      * @param recovered whose log the group was founded from after a recovery, and where that ended, for a sentence
      * @param diskRoom {@code enough}, {@code low}, {@code short} or {@code none}; empty: it runs no peer, or is an agent that does not say
+     * @param awaitsRestore its state is new and waits for a backup; empty if the agent is too old for that
      */
     @RecordBuilder
     public record RaftPeer(
@@ -115,7 +128,8 @@ public record AgentReport(
             long entries,
             Optional<String> lostState,
             Optional<String> recovered,
-            Optional<String> diskRoom)
+            Optional<String> diskRoom,
+            Optional<Boolean> awaitsRestore)
             implements AgentReportRaftPeerBuilder.With {
         public RaftPeer {
             voters = Set.copyOf(voters);

@@ -43,6 +43,13 @@ public final class RollPlanner {
         if (!view.templateKnown()) {
             return waitFor("the StatefulSet's controller has not seen the new template yet");
         }
+        List<RollPod> foreign = view.outdated().stream()
+                .filter(pod -> view.foreign().contains(pod.name()) && !pod.leaving())
+                .sorted(Comparator.comparing(RollPod::name))
+                .toList();
+        if (!foreign.isEmpty() && !view.paused()) {
+            return new RollStep.Evict(foreign, "it or its disk carries another cluster's name");
+        }
         List<RollPod> worthless = worthless(view);
         if (!worthless.isEmpty() && !view.paused()) {
             return new RollStep.Evict(worthless, OUTDATED);

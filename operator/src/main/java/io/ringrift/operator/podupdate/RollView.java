@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  * @param stranded members whose pod does not come, or does not end, for reasons that are not the template's: no roll waits for them
  * @param misplaced a voter that could run where no other does; empty: none is known to
  * @param work which pod is the best to go for the work queue, and whether it may
+ * @param foreign members whose pod belongs to another cluster, or lacks the consent to use its disk
  */
 @RecordBuilder
 public record RollView(
@@ -51,13 +52,15 @@ public record RollView(
         boolean templateKnown,
         Set<String> stranded,
         Optional<MisplacedVoter> misplaced,
-        WorkGate work)
+        WorkGate work,
+        Set<String> foreign)
         implements RollViewBuilder.With {
     public RollView {
         members = List.copyOf(members);
         pods = Map.copyOf(pods);
         electors = Set.copyOf(electors);
         stranded = Set.copyOf(stranded);
+        foreign = Set.copyOf(foreign);
     }
 
     /**
@@ -77,7 +80,14 @@ public record RollView(
                         set.getSpec().getTemplate().getMetadata().getAnnotations()))
                 .orElse(Map.of());
         Map<String, RollPod> pods = new HashMap<>();
-        livePods.filter(pod -> workload.isPresent())
+        List<Pod> live = livePods.toList();
+        Set<String> foreign = workload.stream()
+                .flatMap(set -> live.stream().filter(pod -> ForeignPods.isForeign(pod, set, seen)))
+                .map(pod -> pod.getMetadata().getName())
+                .filter(model.members()::contains)
+                .collect(Collectors.toUnmodifiableSet());
+        live.stream()
+                .filter(pod -> workload.isPresent())
                 .filter(pod -> model.members().contains(pod.getMetadata().getName()))
                 .forEach(pod -> pods.put(
                         pod.getMetadata().getName(),
@@ -102,7 +112,8 @@ public record RollView(
                 workload.filter(RollView::isObserved).isPresent(),
                 seen.stranded(),
                 Optional.empty(),
-                WorkGate.OPEN);
+                WorkGate.OPEN,
+                foreign);
     }
 
     public static boolean isObserved(StatefulSet workload) {
@@ -127,7 +138,9 @@ public record RollView(
     }
 
     List<RollPod> outdated() {
-        return pods.values().stream().filter(RollPod::outdated).toList();
+        return pods.values().stream()
+                .filter(pod -> pod.outdated() || foreign.contains(pod.name()))
+                .toList();
     }
 
     /** Members whose pod was made from another template than the present one. */

@@ -173,7 +173,7 @@ final class ClusterSources {
                 : configuration;
     }
 
-    /** Without what its template says as well: of a pod's spec only the node and the agent's ports are kept. */
+    /** Of a pod's spec only the node and the agent's ports and identity are kept. */
     private static Pod withoutTemplate(Pod pod) {
         PodSpec spec = new PodSpec();
         spec.setNodeName(pod.getSpec().getNodeName());
@@ -181,6 +181,7 @@ final class ClusterSources {
                 .ifPresent(agent -> spec.setContainers(List.of(new ContainerBuilder()
                         .withName(agent.getName())
                         .withPorts(agent.getPorts())
+                        .withEnv(PodAgent.identity(agent))
                         .build())));
         Pod kept = new Pod();
         kept.setMetadata(pod.getMetadata());

@@ -3,6 +3,8 @@ package io.ringrift.operator.reconcile;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.backup.BackupReport;
+import io.ringrift.operator.backup.io.BackupJobs;
 import io.ringrift.operator.budget.Electorate;
 import io.ringrift.operator.budget.io.BudgetGuards;
 import io.ringrift.operator.events.EventRecorder;
@@ -33,6 +35,7 @@ final class ObjectActor {
     private final PodMonitors podMonitors;
     private final SidecarInjector injector;
     private final StorageCorrector storage;
+    private final BackupJobs backups;
     private final EventRecorder events;
     private final KnownCertificates certificates = new KnownCertificates();
     private final SecureRandom random = new SecureRandom();
@@ -44,6 +47,7 @@ final class ObjectActor {
             PodMonitors podMonitors,
             SidecarInjector injector,
             StorageCorrector storage,
+            BackupJobs backups,
             EventRecorder events) {
         this.objects = objects;
         this.agents = agents;
@@ -51,6 +55,7 @@ final class ObjectActor {
         this.podMonitors = podMonitors;
         this.injector = injector;
         this.storage = storage;
+        this.backups = backups;
         this.events = events;
     }
 
@@ -58,8 +63,9 @@ final class ObjectActor {
      * What came of applying the objects.
      *
      * @param obstacles why some objects are not as they should be
+     * @param backups empty if the cluster has none, or not every agent has been asked yet
      */
-    record Result(ClusterSecrets secrets, Volumes volumes, List<Obstacle> obstacles) {
+    record Result(ClusterSecrets secrets, Volumes volumes, List<Obstacle> obstacles, Optional<BackupReport> backups) {
         /** The API server has refused nothing so far, and has yet to answer a write. */
         boolean awaitsAnswer() {
             return obstacles.stream().anyMatch(Obstacle::isUnanswered)
@@ -93,7 +99,10 @@ final class ObjectActor {
         }
         Volumes volumes = storage.read(model, observed.seen());
         obstacles.addAll(storage.correct(model, volumes, news -> events.publish(cluster, news)));
-        return new Result(secrets, volumes, obstacles);
+        Optional<BackupReport> backedUp = observed.complete()
+                ? backups.reconcile(model, cluster.knownStatus(), observed.seen())
+                : Optional.empty();
+        return new Result(secrets, volumes, obstacles, backedUp);
     }
 
     /** Keeps only the Secrets and the disruption budget current. Returns whether all of them are as they should be. */

@@ -53,9 +53,16 @@ record Plan(
                 StatusReport.decided(cluster, decision, rollout, model.state(), seen, observed.agentImage(), now)
                         .withProtectReadsByDefault(model.platform().protectReads() ? true : null),
                 RolloutPlanner.documents(model, decision.assignment()),
-                observed.complete()
-                        ? Optional.of(Electorates.of(model, stage, seen, pods.outdatedMembers()))
-                        : Optional.empty());
+                observed.complete() ? Optional.of(electorate(model, stage, seen, pods)) : Optional.empty());
+    }
+
+    /** The budget must not keep pods of another cluster's name, since they can only go together. */
+    private static Electorate electorate(ClusterModel model, int stage, ClusterObservation seen, RollView pods) {
+        Electorate electorate = Electorates.of(model, stage, seen, pods.outdatedMembers());
+        for (String member : pods.foreign()) {
+            electorate = electorate.without(member);
+        }
+        return electorate;
     }
 
     private static ReplicatedStateStatus replicatedState(Observation observed) {

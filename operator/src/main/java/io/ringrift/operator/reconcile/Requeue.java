@@ -34,6 +34,7 @@ final class Requeue {
         List<Duration> due = new ArrayList<>();
         plan.decision().recheck().ifPresent(due::add);
         SidecarInjector.recheck(observed.workload()).ifPresent(due::add);
+        outcome.objects().backups().ifPresent(backups -> due.add(backups.recheck()));
         outcome.pods().ifPresent(pods -> {
             // A member that was kept only for its vote or its work may go now.
             if (!reported.memberNames().equals(observed.model().members())) {

@@ -19,6 +19,7 @@ import io.quarkiverse.operatorsdk.runtime.api.ConfigurableReconciler;
 import io.ringrift.operator.agents.AgentSync;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.backup.io.BackupJobs;
 import io.ringrift.operator.budget.io.BudgetGuards;
 import io.ringrift.operator.events.EventRecorder;
 import io.ringrift.operator.events.PodFailures;
@@ -125,6 +126,7 @@ public final class RingRiftClusterReconciler
                 new PodMonitors(client, clock),
                 injector,
                 new StorageCorrector(client, clock),
+                new BackupJobs(client, clock),
                 events);
         var work = new WorkGuard(queues, patcher, clock);
         var rollActor =

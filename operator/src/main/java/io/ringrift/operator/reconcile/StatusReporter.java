@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.backup.BackupReport;
 import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.injection.io.SidecarInjector;
 import io.ringrift.operator.kube.ResourceWrites;
@@ -11,6 +12,7 @@ import io.ringrift.operator.metrics.ClusterMetrics;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.rollout.io.RolloutAnnotation;
+import io.ringrift.operator.status.BackupCondition;
 import io.ringrift.operator.status.CorrectableFields;
 import io.ringrift.operator.status.Facts;
 import io.ringrift.operator.status.SecurityConditions;
@@ -77,6 +79,7 @@ final class StatusReporter {
                 facts,
                 observed.model().protectsReads(),
                 outcome.objects().secrets().rotation());
+        status = BackupCondition.addTo(status, outcome.objects().backups(), recorded, observed.now());
         RingRiftCluster reported = statuses.write(recorded, status, context);
         metrics.silent(observed.id(), observed.seen().silent().size());
         acknowledgeDirective(plan, reported);
@@ -95,6 +98,7 @@ final class StatusReporter {
                 .toList();
         List<String> warnings = new ArrayList<>(objects.secrets().problems());
         pods.stuck().ifPresent(warnings::add);
+        objects.backups().flatMap(BackupReport::problem).ifPresent(warnings::add);
         warnings.addAll(PlatformProblems.of(observed.model(), observed.workload()));
         RolloutAnnotation.problem(observed.cluster()).ifPresent(warnings::add);
         hooks.trouble(observed.id(), observed.hooks()).ifPresent(warnings::add);

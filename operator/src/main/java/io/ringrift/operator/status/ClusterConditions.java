@@ -88,6 +88,7 @@ final class ClusterConditions {
                         MeshCondition.TYPE,
                         SecurityConditions.READS_PROTECTED,
                         SecurityConditions.CREDENTIAL_CURRENT,
+                        BackupCondition.TYPE,
                         DataLossCondition.TYPE)
                 .forEach(conditions::keep);
         return conditions.list();
@@ -125,6 +126,8 @@ final class ClusterConditions {
                         new Reason("TemplateRefused", sentence(words) + " The pods that run stay as they are.")));
         objectsMissing().ifPresent(troubles::add);
         blocked().ifPresent(reason -> troubles.add(new Reason("Workload" + reason.word(), reason.sentence())));
+        ForeignDisks.advice(facts.cluster(), seen)
+                .ifPresent(words -> troubles.add(new Reason(ForeignDisks.REASON, words)));
         DataLossCondition.majorityGone(facts.cluster(), seen)
                 .ifPresent(words -> troubles.add(new Reason("DataLoss", words)));
         DisksCondition.full(seen).ifPresent(words -> troubles.add(new Reason("DisksFull", words)));
@@ -157,6 +160,10 @@ final class ClusterConditions {
     }
 
     private void collectPending() {
+        if (seen.raftLeader().isEmpty()) {
+            ForeignDisks.advice(facts.cluster(), seen)
+                    .ifPresent(words -> pending.add(new Reason(ForeignDisks.REASON, words)));
+        }
         int ready = seen.readyPods();
         if (ready < facts.replicas()) {
             Optional<String> why = seen.podCount() == 0 ? objectsMissing().map(Reason::sentence) : Optional.empty();
@@ -179,6 +186,10 @@ final class ClusterConditions {
                             + Isolation.advice(seen, facts.cluster().getSpec().ports())
                                     .map(advice -> " " + advice)
                                     .orElse("")));
+        }
+        if (seen.raftLeader().flatMap(AgentReport.RaftPeer::awaitsRestore).orElse(false)) {
+            pending.add(
+                    new Reason("Restoring", "The replicated state waits for a backup; see the condition BackedUp."));
         }
         if (facts.decision().state().isUnconfirmed()) {
             pending.add(new Reason("Starting", sentence(facts.decision().message())));

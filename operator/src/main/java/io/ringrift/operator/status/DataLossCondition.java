@@ -1,6 +1,7 @@
 package io.ringrift.operator.status;
 
 import io.fabric8.kubernetes.api.model.Condition;
+import io.ringrift.operator.api.BackupStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
 import io.ringrift.operator.api.RingRiftCluster;
@@ -83,10 +84,21 @@ final class DataLossCondition {
         return Optional.ofNullable(state).map(ReplicatedStateStatus::lost);
     }
 
+    private static String successor(BackupStatus backup, LostState lost) {
+        boolean restored = backup != null
+                && backup.lastRestore() != null
+                && Instant.parse(backup.lastRestore()).isAfter(Instant.parse(lost.since()));
+        return restored
+                ? "spec.backup.restore has replaced it. " + backup.lastRestoreResult()
+                        + " Repeat any later changes from your own records."
+                : "what is there now is new. Restore a backup, or repeat what your own records show.";
+    }
+
     private static String lostStateSentence(RingRiftCluster cluster, LostState lost) {
         String group = lost.group() == null ? "" : " of Raft group " + lost.group();
         return "The replicated state" + group + " is lost, for no disk held it any more at " + lost.since()
-                + ": what is there now is new. Restore a backup, or repeat what your own records show. This is shown until the new state is an hour old, or until: kubectl annotate --overwrite rrc -n "
+                + ": " + successor(cluster.knownStatus().backup(), lost)
+                + " This is shown until the new state is an hour old, or until: kubectl annotate --overwrite rrc -n "
                 + cluster.getMetadata().getNamespace() + " "
                 + cluster.getMetadata().getName() + " " + RingRiftCluster.LOSS_ACKNOWLEDGED + "=" + lost.since();
     }

@@ -47,6 +47,7 @@ public final class StatusReport {
                         previous.consensus()),
                 previous.replicatedState(),
                 previous.work(),
+                previous.backup(),
                 facts.observation().podCount(),
                 facts.observation().readyPods(),
                 selector(facts.cluster()),

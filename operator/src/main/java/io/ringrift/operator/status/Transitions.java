@@ -1,6 +1,7 @@
 package io.ringrift.operator.status;
 
 import io.fabric8.kubernetes.api.model.Condition;
+import io.ringrift.operator.api.BackupStatus;
 import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
 import io.ringrift.operator.api.RingRiftClusterStatus;
@@ -48,11 +49,21 @@ public final class Transitions {
         changed(before, after, VotersCondition.TYPE, "VotersNotRunning", "VotersRunning")
                 .ifPresent(transitions::add);
         dataLoss(before, after).ifPresent(transitions::add);
+        restored(before.backup(), after.backup()).ifPresent(transitions::add);
+        changed(before, after, BackupCondition.TYPE, "BackupsFailing", "BackupsRecovered")
+                .ifPresent(transitions::add);
         changed(before, after, DisksCondition.TYPE, "DisksFilling", "DisksHaveRoom")
                 .ifPresent(transitions::add);
         changed(before, after, ClusterConditions.WORKLOAD_ACCEPTED, "WorkloadRefused", "WorkloadAccepted")
                 .ifPresent(transitions::add);
         return transitions;
+    }
+
+    private static Optional<Transition> restored(BackupStatus before, BackupStatus after) {
+        return Optional.ofNullable(after)
+                .filter(now -> now.lastRestore() != null)
+                .filter(now -> before == null || !now.lastRestore().equals(before.lastRestore()))
+                .map(now -> new Transition(false, "RestoreFinished", now.lastRestoreResult()));
     }
 
     /** A first stage 0 only: the roll-out reports every other stage itself. */

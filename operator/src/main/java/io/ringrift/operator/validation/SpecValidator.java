@@ -1,6 +1,7 @@
 package io.ringrift.operator.validation;
 
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.ringrift.operator.api.BackupSpec;
 import io.ringrift.operator.api.ConsensusSpec;
 import io.ringrift.operator.api.Durations;
 import io.ringrift.operator.api.HooksSpec;
@@ -66,12 +67,16 @@ public final class SpecValidator {
         require(
                 spec.storage() == null || spec.workloadRef() == null,
                 "spec.storage and spec.workloadRef are both set: the claims of a StatefulSet that exists cannot be changed");
+        require(
+                spec.takeOverDisksOf() == null || spec.storage() != null,
+                "spec.takeOverDisksOf is set and spec.storage is not: remove it, since there are no volumes");
         workloadRef(spec.workloadRef());
         membership(spec.membership());
         consensus(cluster, spec);
         storage(spec);
         rollout(spec.rollout());
         work(spec);
+        backup(spec.backup());
         ports(spec.ports());
         memory(spec);
         problems.addAll(TemplateValidator.problems(spec.template()));
@@ -212,6 +217,19 @@ public final class SpecValidator {
                     "spec.work.finishWithin and spec.workloadRef are both set: remove finishWithin, because the owner of"
                             + " that workload replaces and removes its pods");
         }
+    }
+
+    private void backup(BackupSpec spec) {
+        if (spec == null) {
+            return;
+        }
+        require(
+                spec.schedule() != null && spec.schedule().matches(BackupSpec.SCHEDULE_PATTERN),
+                "spec.backup.schedule is " + spec.schedule() + ": it must have " + BackupSpec.SCHEDULE_ALLOWED);
+        range("spec.backup.keep", spec.keep(), 1, BackupSpec.MAX_KEEP);
+        require(
+                spec.claimName() != null,
+                "spec.backup.claimName is missing: it must name a PersistentVolumeClaim of the same namespace");
     }
 
     private void ports(PortsSpec ports) {

@@ -93,7 +93,10 @@ public final class AgentContainer {
         var environment = new ArrayList<EnvVar>();
         environment.add(nodeId());
         environment.add(fromField("RINGRIFT_ADVERTISE_HOST", "status.podIP"));
-        environment.add(value("RINGRIFT_CLUSTER_NAME", model.qualifiedName()));
+        environment.add(value(PodAgent.CLUSTER_NAME, model.qualifiedName()));
+        if (model.spec().takeOverDisksOf() != null) {
+            environment.add(value(PodAgent.DISKS_OF, model.spec().takeOverDisksOf()));
+        }
         environment.add(value("RINGRIFT_P2P_PORT", ports.http().toString()));
         environment.add(value("RINGRIFT_SWIM_PORT", ports.swim().toString()));
         environment.add(value("RINGRIFT_RAFT_PORT", ports.raft().toString()));

@@ -47,7 +47,10 @@ public final class TemplateDigest {
         wishes.add(model.spec().storage() != null);
         // What came later stands here only where it is set: pods that were made without it have the same digest as
         // before.
-        Stream.of(model.spec().agent().imagePullPolicy(), model.spec().agent().securityContext())
+        Stream.of(
+                        model.spec().agent().imagePullPolicy(),
+                        model.spec().agent().securityContext(),
+                        model.spec().takeOverDisksOf())
                 .filter(Objects::nonNull)
                 .forEach(wishes::add);
         return digest(wishes);

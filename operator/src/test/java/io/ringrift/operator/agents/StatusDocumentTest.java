@@ -55,7 +55,8 @@ class StatusDocumentTest {
                         8192,
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.of("low")));
+                        Optional.of("low"),
+                        Optional.empty()));
         assertThat(report.viewHash()).isEqualTo("abc");
         assertThat(report.view()).isEqualTo(Map.of("demo-0", "ALIVE", "demo-1", "ALIVE", "demo-2", "SUSPECTED"));
     }

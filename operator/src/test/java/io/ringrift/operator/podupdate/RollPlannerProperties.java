@@ -88,7 +88,8 @@ class RollPlannerProperties {
                     true,
                     Set.of(),
                     Optional.empty(),
-                    WorkGate.OPEN);
+                    WorkGate.OPEN,
+                    Set.of());
         }
 
         void misfortune() {

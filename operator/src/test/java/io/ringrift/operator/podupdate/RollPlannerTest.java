@@ -321,7 +321,8 @@ class RollPlannerTest {
                 templateKnown,
                 stranded,
                 misplaced,
-                WorkGate.OPEN);
+                WorkGate.OPEN,
+                Set.of());
     }
 
     private void old(String member) {

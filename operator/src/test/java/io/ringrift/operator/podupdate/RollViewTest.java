@@ -110,8 +110,8 @@ class RollViewTest {
         cluster.getMetadata().setName("demo");
         cluster.getMetadata().setNamespace("games");
         cluster.getMetadata().setUid("uid");
-        cluster.setSpec(
-                new RingRiftClusterSpec(0, 4, null, null, null, null, null, null, null, null, null, null, null, null));
+        cluster.setSpec(new RingRiftClusterSpec(
+                0, 4, null, null, null, null, null, null, null, null, null, null, null, null, null, null));
         return ClusterModel.of(cluster, "agent:1");
     }
 

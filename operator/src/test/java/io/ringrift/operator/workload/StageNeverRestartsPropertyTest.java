@@ -3,6 +3,7 @@ package io.ringrift.operator.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.operator.api.AgentSpec;
+import io.ringrift.operator.api.BackupSpec;
 import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.ConsensusSpec;
 import io.ringrift.operator.api.HttpSpec;
@@ -10,6 +11,7 @@ import io.ringrift.operator.api.LogLevel;
 import io.ringrift.operator.api.MembershipMode;
 import io.ringrift.operator.api.MembershipSpec;
 import io.ringrift.operator.api.RaftProfile;
+import io.ringrift.operator.api.RestorePolicy;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.api.RingRiftClusterStatus;
@@ -84,7 +86,9 @@ class StageNeverRestartsPropertyTest {
                         shape.ports(),
                         shape.disruptionBudget(),
                         shape.awaitReadiness(),
-                        new WorkSpec(soak, stage % 2 == 0)));
+                        new WorkSpec(soak, stage % 2 == 0),
+                        new BackupSpec("0 3 * * *", null, 1 + stage, "backups", RestorePolicy.IF_EMPTY),
+                        null));
     }
 
     private static Arbitrary<MembershipSpec> membership() {

@@ -1,10 +1,12 @@
 package io.ringrift.operator.rollout.config;
 
+import io.ringrift.operator.api.BackupSpec;
 import io.ringrift.operator.api.ConsensusSpec;
 import io.ringrift.operator.api.MembershipSpec;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
+import io.ringrift.operator.api.RestorePolicy;
 import io.ringrift.operator.api.SwimSpec;
 import io.ringrift.operator.model.ClusterModel;
 import java.nio.charset.StandardCharsets;
@@ -61,6 +63,10 @@ public record RuntimeConfig(long generation, SortedMap<String, String> keys) {
         }
         membership(keys, model.spec().membership());
         consensus(keys, model.spec().consensus(), voters);
+        BackupSpec backup = model.spec().backup();
+        if (backup != null && backup.restore() == RestorePolicy.IF_EMPTY) {
+            keys.put("RINGRIFT_RAFT_RESTORE_FIRST", "true");
+        }
         if (model.state() != null) {
             state(keys, model.state());
         }

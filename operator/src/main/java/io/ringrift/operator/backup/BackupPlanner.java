@@ -1,0 +1,170 @@
+package io.ringrift.operator.backup;
+
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.ringrift.operator.api.BackupStatus;
+import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Labels;
+import io.ringrift.operator.observation.AgentReport.RaftPeer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Decides, for a cluster with {@code spec.backup}, which Jobs it needs now and what its status says of them. */
+public final class BackupPlanner {
+    private static final Duration WHILE_RESTORING = Duration.ofSeconds(2);
+    private static final Duration WHILE_RUNNING = Duration.ofSeconds(10);
+
+    private final ClusterModel model;
+    private final RingRiftClusterStatus recorded;
+    private final Optional<RaftPeer> leader;
+    private final List<JobRun> backups;
+    private final Optional<JobRun> restore;
+    private final Instant now;
+
+    /** @param runs newest first */
+    public BackupPlanner(
+            ClusterModel model,
+            RingRiftClusterStatus recorded,
+            Optional<RaftPeer> leader,
+            List<JobRun> runs,
+            Instant now) {
+        String restoreName = DesiredBackupJobs.restoreJobName(model);
+        this.model = model;
+        this.recorded = recorded;
+        this.leader = leader;
+        this.backups =
+                runs.stream().filter(run -> !run.name().equals(restoreName)).toList();
+        this.restore =
+                runs.stream().filter(run -> run.name().equals(restoreName)).findFirst();
+        this.now = now;
+    }
+
+    public CronJob cronJob() {
+        return DesiredBackupJobs.cronJob(model, !hasState() || awaitsRestore());
+    }
+
+    public Optional<Job> jobToCreate() {
+        return awaitsRestore() && restore.isEmpty()
+                ? Optional.of(DesiredBackupJobs.restoreJob(model))
+                : Optional.empty();
+    }
+
+    public Optional<Job> jobToDelete() {
+        return restore.filter(this::isObsolete).map(JobRun::job);
+    }
+
+    /** A finished Job stays until the status has its result. An outdated one goes, since a Job cannot be changed. */
+    private boolean isObsolete(JobRun run) {
+        if (run.completed().isPresent()) {
+            return run.result().isEmpty() || run.completed().get().equals(before().lastRestore());
+        }
+        if (awaitsRestore()) {
+            return !Objects.equals(digest(run.job()), digest(DesiredBackupJobs.restoreJob(model)));
+        }
+        // One that has started ends by itself, and may just have restored something.
+        return leader.isPresent() && !run.hasStarted() && run.failure(now).isPresent();
+    }
+
+    private static String digest(Job job) {
+        return job.getMetadata().getAnnotations().get(Labels.TEMPLATE);
+    }
+
+    public BackupStatus status() {
+        BackupStatus before = before();
+        String lastSuccess = Stream.concat(
+                        Stream.ofNullable(before.lastSuccess()),
+                        backups.stream().flatMap(run -> run.completed().stream()))
+                .max(Comparator.comparing(Instant::parse))
+                .orElse(null);
+        Optional<JobRun> restored = restore.filter(
+                run -> run.completed().isPresent() && run.result().isPresent());
+        return new BackupStatus(
+                model.spec().backup().claimName(),
+                lastSuccess,
+                restored.flatMap(JobRun::completed).orElse(before.lastRestore()),
+                restored.flatMap(JobRun::result).orElse(before.lastRestoreResult()));
+    }
+
+    public BackupReport report() {
+        BackupStatus status = status();
+        if (leader.filter(peer -> peer.awaitsRestore().isEmpty()).isPresent()) {
+            return BackupReport.failing(
+                    status,
+                    "AgentTooOld",
+                    "The agents are too old for backups: set spec.agent.image to version 0.2.0 or later.");
+        }
+        if (awaitsRestore()) {
+            return restoring(status);
+        }
+        if (!hasState()) {
+            return unknown(status, "NoReplicatedState", "Backups begin when the cluster runs stage 3 or 4.");
+        }
+        Optional<JobRun> last = backups.stream()
+                .filter(run -> run.completed().isPresent() || run.failure(now).isPresent())
+                .findFirst();
+        Optional<String> failure = last.flatMap(run -> run.failure(now));
+        if (failure.isPresent()) {
+            return BackupReport.failing(
+                    status, "BackupFailed", "The backup Job " + last.get().name() + " failed: " + failure.get());
+        }
+        if (status.lastSuccess() == null) {
+            return unknown(status, "NoBackupYet", "No scheduled backup has ended yet.");
+        }
+        String result = last.flatMap(JobRun::result).map(text -> " " + text).orElse("");
+        return new BackupReport(
+                status,
+                Optional.of(true),
+                "Succeeded",
+                "The last backup ended at " + status.lastSuccess() + "." + result,
+                recheck());
+    }
+
+    private BackupReport restoring(BackupStatus status) {
+        String waits = "The replicated state is new and serves nothing until Job "
+                + DesiredBackupJobs.restoreJobName(model) + " has restored a backup from claim " + status.claimName();
+        return restore.filter(run -> run.completed().isEmpty())
+                .flatMap(run -> run.lastError().or(() -> run.failure(now)))
+                .map(why -> new BackupReport(
+                        status,
+                        Optional.of(false),
+                        "RestoreFailed",
+                        waits + ". To start empty instead, set spec.backup.restore to Never. The Job fails: " + why,
+                        WHILE_RUNNING))
+                .orElseGet(() -> unknown(status, "Restoring", waits + "."));
+    }
+
+    private BackupReport unknown(BackupStatus status, String reason, String message) {
+        return new BackupReport(status, Optional.empty(), reason, message, recheck());
+    }
+
+    private Duration recheck() {
+        if (awaitsRestore() || restore.isPresent()) {
+            return WHILE_RESTORING;
+        }
+        // The recorded stage, on which the CronJob waits, changes without an event.
+        boolean soon = (!hasState() && leader.isPresent())
+                || backups.stream()
+                        .anyMatch(run ->
+                                run.completed().isEmpty() && run.failure(now).isEmpty());
+        return soon ? WHILE_RUNNING : BackupReport.AT_REST;
+    }
+
+    private boolean awaitsRestore() {
+        return leader.flatMap(RaftPeer::awaitsRestore).orElse(false);
+    }
+
+    private boolean hasState() {
+        return recorded.stage() != null
+                && model.spec().modesAt(recorded.stage()).raftEnabled();
+    }
+
+    private BackupStatus before() {
+        return recorded.backup() == null ? new BackupStatus(null, null, null, null) : recorded.backup();
+    }
+}

@@ -1,0 +1,201 @@
+package io.ringrift.operator.backup;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.KeyToPath;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.PodSecurityContext;
+import io.fabric8.kubernetes.api.model.PodSecurityContextBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJobBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import io.ringrift.operator.api.BackupSpec;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Digest;
+import io.ringrift.operator.model.Labels;
+import io.ringrift.operator.model.PodAgent;
+import io.ringrift.operator.secrets.ClusterSecrets;
+import io.ringrift.operator.secrets.pki.ClusterTls;
+import io.ringrift.operator.workload.PodTemplate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The CronJob that saves backups and the Job that restores one. Both run the second program of the agent's image. */
+public final class DesiredBackupJobs {
+    /** On these Jobs and their pods. The pods must not have the cluster's label: its Services would select them. */
+    public static final String LABEL = Labels.PREFIX + "backups-of";
+
+    private static final int MAX_CRON_JOB_NAME = 52;
+
+    /** A Job that cannot start must end, or no later one would run. */
+    private static final long DEADLINE_SECONDS = 900;
+
+    private static final String MOUNTS = "/mnt/";
+    private static final String BACKUPS = "backups";
+    private static final String CREDENTIAL = "credential";
+    private static final String CA = "ca";
+    private static final List<String> PROGRAM = List.of(
+            "/opt/ringrift/jre/bin/java",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:-UsePerfData",
+            "-Xmx48m",
+            "-cp",
+            "/opt/ringrift/ringrift-agent.jar",
+            "io.ringrift.agent.backup.BackupMain");
+
+    private DesiredBackupJobs() {}
+
+    public static String cronJobName(ClusterModel model) {
+        String name = model.name() + "-backup";
+        return name.length() <= MAX_CRON_JOB_NAME ? name : model.name();
+    }
+
+    public static String restoreJobName(ClusterModel model) {
+        return model.name() + "-restore";
+    }
+
+    /** @param suspended there is no state to back up yet */
+    public static CronJob cronJob(ClusterModel model, boolean suspended) {
+        BackupSpec spec = model.spec().backup();
+        return new CronJobBuilder()
+                .withMetadata(model.metadata(cronJobName(model)))
+                .withNewSpec()
+                .withSchedule(spec.schedule())
+                .withTimeZone(spec.timeZone())
+                .withSuspend(suspended)
+                .withConcurrencyPolicy("Forbid")
+                .withSuccessfulJobsHistoryLimit(1)
+                .withFailedJobsHistoryLimit(1)
+                .withNewJobTemplate()
+                .withNewMetadata()
+                .addToLabels(LABEL, model.name())
+                .endMetadata()
+                .withNewSpec()
+                .withBackoffLimit(2)
+                .withActiveDeadlineSeconds(DEADLINE_SECONDS)
+                .withTemplate(pod(model, "Never", List.of("save", "--keep=" + spec.keep())))
+                .endSpec()
+                .endJobTemplate()
+                .endSpec()
+                .build();
+    }
+
+    /** It tries until it succeeds, because the cluster serves nothing before that. */
+    public static Job restoreJob(ClusterModel model) {
+        PodTemplateSpec pod = pod(model, "OnFailure", List.of("restore"));
+        return new JobBuilder()
+                .withMetadata(new ObjectMetaBuilder(model.metadata(restoreJobName(model)))
+                        .addToLabels(LABEL, model.name())
+                        .addToAnnotations(Labels.TEMPLATE, Digest.of(pod.toString()))
+                        .build())
+                .withNewSpec()
+                .withBackoffLimit(Integer.MAX_VALUE)
+                .withTemplate(pod)
+                .endSpec()
+                .build();
+    }
+
+    /** It takes from the members' pods what admission policies, registries and tainted nodes ask of them. */
+    private static PodTemplateSpec pod(ClusterModel model, String restartPolicy, List<String> command) {
+        PodSpec member = PodTemplate.of(model).getSpec();
+        Container agent = PodAgent.in(member).orElseThrow();
+        List<Volume> volumes = volumes(model);
+        Container container = new ContainerBuilder()
+                .withName(command.getFirst())
+                .withImage(agent.getImage())
+                .withImagePullPolicy(agent.getImagePullPolicy())
+                .withCommand(PROGRAM)
+                .withArgs(command)
+                .addAllToArgs(options(model))
+                .withTerminationMessagePolicy("FallbackToLogsOnError")
+                .withResources(agent.getResources())
+                .withSecurityContext(agent.getSecurityContext())
+                .withVolumeMounts(volumes.stream()
+                        .map(volume -> new VolumeMountBuilder()
+                                .withName(volume.getName())
+                                .withMountPath(MOUNTS + volume.getName())
+                                .build())
+                        .toList())
+                .build();
+        return new PodTemplateSpecBuilder()
+                .withNewMetadata()
+                // A mesh's proxy would keep the Job from ending.
+                .withLabels(new TreeMap<>(Map.of(LABEL, model.name(), "sidecar.istio.io/inject", "false")))
+                .addToAnnotations("linkerd.io/inject", "disabled")
+                .endMetadata()
+                .withNewSpec()
+                .withRestartPolicy(restartPolicy)
+                .withServiceAccountName(member.getServiceAccountName())
+                .withAutomountServiceAccountToken(false)
+                .withEnableServiceLinks(false)
+                .withImagePullSecrets(member.getImagePullSecrets())
+                .withTolerations(member.getTolerations())
+                .withSecurityContext(volumeOwner(model, agent))
+                .withContainers(container)
+                .withVolumes(volumes)
+                .endSpec()
+                .build();
+    }
+
+    private static PodSecurityContext volumeOwner(ClusterModel model, Container agent) {
+        return model.platform().assignsUserIds()
+                ? new PodSecurityContext()
+                : new PodSecurityContextBuilder()
+                        .withFsGroup(agent.getSecurityContext().getRunAsUser())
+                        .withFsGroupChangePolicy("OnRootMismatch")
+                        .build();
+    }
+
+    private static List<String> options(ClusterModel model) {
+        // The leader's Service is out of date while the operator is down, so any member is the second choice.
+        var options = new ArrayList<>(List.of(
+                "--url=" + url(model, model.leaderService()) + "," + url(model, model.name()),
+                "--directory=" + MOUNTS + BACKUPS + "/" + model.name(),
+                "--token-file=" + MOUNTS + CREDENTIAL + "/" + ClusterSecrets.TOKEN,
+                "--report=/dev/termination-log"));
+        if (model.spec().security().tls()) {
+            options.add("--ca-file=" + MOUNTS + CA + "/" + ClusterTls.AUTHORITY_CERTIFICATE);
+        }
+        return options;
+    }
+
+    private static String url(ClusterModel model, String service) {
+        return (model.spec().security().tls() ? "https://" : "http://") + service + "." + model.namespace() + ".svc:"
+                + model.spec().ports().http();
+    }
+
+    private static List<Volume> volumes(ClusterModel model) {
+        var volumes = new ArrayList<Volume>();
+        volumes.add(new VolumeBuilder()
+                .withName(BACKUPS)
+                .withNewPersistentVolumeClaim()
+                .withClaimName(model.spec().backup().claimName())
+                .endPersistentVolumeClaim()
+                .build());
+        volumes.add(secret(CREDENTIAL, model.tokenRingSecret(), ClusterSecrets.TOKEN));
+        if (model.spec().security().tls()) {
+            volumes.add(secret(CA, model.tlsSecret(), ClusterTls.AUTHORITY_CERTIFICATE));
+        }
+        return volumes;
+    }
+
+    private static Volume secret(String volume, String secret, String key) {
+        return new VolumeBuilder()
+                .withName(volume)
+                .withNewSecret()
+                .withSecretName(secret)
+                .withItems(new KeyToPath(key, null, key))
+                .endSecret()
+                .build();
+    }
+}

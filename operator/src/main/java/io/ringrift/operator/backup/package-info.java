@@ -1,0 +1,2 @@
+/** Scheduled backups and automatic restores: their Jobs, and what those mean for the status. Pure. */
+package io.ringrift.operator.backup;
