@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program of the backup and restore Jobs against a real agent. */
+@Tag("long")
 class ScheduledBackupIT {
     /** Agents speak TLS at every address but 127.0.0.1. */
     private static final String ADDRESS = "127.0.0.2";
@@ -57,7 +58,6 @@ class ScheduledBackupIT {
         }
     }
 
-    @Tag("long")
     @Test
     void aStoreThatCannotBeReadIsNotAnEmptyOne() throws Exception {
         Path tls = root.resolve("tls");
