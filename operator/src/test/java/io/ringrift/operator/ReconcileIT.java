@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -397,6 +398,7 @@ class ReconcileIT {
 
     /** The fake agents know neither protected reads nor a ring of tokens, like those of version 0.1. */
     @Test
+    @Tag("long")
     void namesAgentsThatLeaveReadsOpenAndRevokesAnOldToken() {
         String spec = "{stage: 0, replicas: 3, security: {protectReads: true}}";
         try (var cluster = cluster("closed").create(spec).run(3)) {
