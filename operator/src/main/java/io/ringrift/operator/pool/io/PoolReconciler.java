@@ -42,6 +42,9 @@ final class PoolReconciler {
     /** The cluster's status names a configuration before its ConfigMap has it. */
     private static final Duration CONFIG_MAP_LAG = Duration.ofSeconds(2);
 
+    /** A cluster's resource may be deleted and applied again while its agents, and the pool's jobs, keep running. */
+    private static final Duration WAIT_FOR_CLUSTER = Duration.ofMinutes(10);
+
     private final PoolObserver observer;
     private final PoolActor actor;
     private final PoolRecorder recorder;
@@ -49,6 +52,7 @@ final class PoolReconciler {
     private final InstantSource clock;
     private ScalerMemory memory;
     private String lastFailure = "";
+    private Instant clusterSeen;
     private long configuration;
     private Instant configurationSince = Instant.MIN;
 
@@ -63,6 +67,7 @@ final class PoolReconciler {
         this.recorder = recorder;
         this.platform = platform;
         this.clock = clock;
+        this.clusterSeen = clock.instant();
         this.memory = ScalerMemory.of(recorder.status());
     }
 
@@ -88,7 +93,7 @@ final class PoolReconciler {
             drain(pool, cluster.filter(any -> !(admission instanceof Admission.Revoked)), pods);
             return POLL;
         }
-        switch (admission) {
+        switch (heldIfClusterMayReturn(admission, cluster.isPresent())) {
             case Admission.Granted granted -> {
                 if (recorder.hold(pool)) {
                     scale(pool, granted, pods);
@@ -109,6 +114,17 @@ final class PoolReconciler {
             case Admission.Undecided _ -> {}
         }
         return SLOW_POLL;
+    }
+
+    private Admission heldIfClusterMayReturn(Admission admission, boolean clusterExists) {
+        if (clusterExists) {
+            clusterSeen = clock.instant();
+            return admission;
+        }
+        boolean mayReturn = clock.instant().isBefore(clusterSeen.plus(WAIT_FOR_CLUSTER));
+        return mayReturn && admission instanceof Admission.Revoked(Reason problem)
+                ? new Admission.Held(problem)
+                : admission;
     }
 
     private void scale(RingRiftPool pool, Admission.Granted granted, List<PoolPod> pods) {
