@@ -23,28 +23,22 @@ import io.fabric8.generator.annotation.ValidationRule;
 public record BackupSpec(
         @JsonPropertyDescription("When to back up, in cron's five fields: minute, hour, day, month, day of the week.")
         @Required
-        @Size(max = 128)
-        @ValidationRule(
+        @Size(max = 128) @ValidationRule(
                 value = "self.matches('" + BackupSpec.SCHEDULE_PATTERN + "')",
                 message = "schedule must have " + BackupSpec.SCHEDULE_ALLOWED)
         String schedule,
 
         @JsonPropertyDescription(
                 "The schedule's time zone, such as Europe/Berlin. Default: that of Kubernetes, usually UTC.")
-        @Size(min = 1, max = 64)
-        String timeZone,
+        @Size(min = 1, max = 64) String timeZone,
 
         @JsonPropertyDescription("How many backups to keep. Those of a lost Raft group stay until they are restored.")
-        @Min(1)
-        @Max(BackupSpec.MAX_KEEP)
-        @Default("7")
+        @Min(1) @Max(BackupSpec.MAX_KEEP) @Default("7")
         Integer keep,
 
         @JsonPropertyDescription("Your PersistentVolumeClaim for the backups, in this namespace.")
         @Required
-        @Size(max = 253)
-        @Pattern("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
-        String claimName,
+        @Size(max = 253) @Pattern("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$") String claimName,
 
         @JsonPropertyDescription(
                 "IfEmpty: a new cluster, or one that has lost all disks, restores the newest sound backup before it"
