@@ -86,6 +86,7 @@ class JavaClientIT {
                     assertThat(refused.code()).isEqualTo("VERSION_CONFLICT");
                     assertThat(refused.details().path("version").asLong()).isEqualTo(version);
                 });
+        assertThat(client.keys().list("")).isNotEmpty();
         assertThat(client.keys().list("dir/"))
                 .singleElement()
                 .satisfies(found -> assertThat(found.key()).isEqualTo(name));

@@ -58,7 +58,8 @@ public final class Keys {
      * what changes meanwhile.
      */
     public Stream<KeyValue> list(String prefix) {
-        return api.items("/kv", Map.of("prefix", prefix)).map(KeyValue::of);
+        Map<String, String> query = prefix.isEmpty() ? Map.of() : Map.of("prefix", prefix);
+        return api.items("/kv", query).map(KeyValue::of);
     }
 
     /**
