@@ -417,7 +417,7 @@ class ChartTest {
 
     @Test
     void keepsTheTypeOnUninstallAndBringsTheOneThatWasGenerated() throws IOException {
-        var crd = Rendered.of("").all("CustomResourceDefinition").getFirst();
+        var crd = Rendered.of("").all("CustomResourceDefinition").findFirst().orElseThrow();
         assertThat(crd.at("/metadata/annotations")
                         .path("helm.sh/resource-policy")
                         .asText())

@@ -265,6 +265,7 @@ final class SimulatedWorkers {
                 .stranded(Set.of())
                 .misplaced(Optional.empty())
                 .work(WorkGate.OPEN)
+                .foreign(Set.of())
                 .build();
     }
 
