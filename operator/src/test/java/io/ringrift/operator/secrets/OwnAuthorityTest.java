@@ -143,8 +143,9 @@ class OwnAuthorityTest {
     }
 
     private String certificate(String name, String options) throws IOException, InterruptedException {
-        String command = "req -x509 -days 90 -key %s.key -subj /CN=%s -addext basicConstraints=critical,CA:TRUE";
-        return saved(name + ".crt", openssl(command.formatted(name, name) + options));
+        String command = "req -x509 -days 90 -key %s.key -subj /CN=%s -addext basicConstraints=critical,CA:TRUE"
+                .formatted(name, name);
+        return saved(name + ".crt", openssl(command + options));
     }
 
     private String saved(String file, String text) throws IOException {
