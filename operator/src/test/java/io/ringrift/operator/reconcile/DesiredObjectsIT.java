@@ -60,10 +60,15 @@ class DesiredObjectsIT {
         return DesiredObjectsTest.samples();
     }
 
+    /** Pools may follow the cluster in its file. {@code ChartIT} applies those. */
+    private static String clusterOf(Path sample) throws Exception {
+        return Files.readString(sample).split("\n---\n")[0];
+    }
+
     @ParameterizedTest
     @MethodSource("samples")
     void everySampleIsTakenWithoutAnUnknownField(Path sample) throws Exception {
-        var resource = Serialization.unmarshal(Files.readString(sample), GenericKubernetesResource.class);
+        var resource = Serialization.unmarshal(clusterOf(sample), GenericKubernetesResource.class);
         String path = "/apis/ringrift.io/v1alpha1/namespaces/" + namespace
                 + "/ringriftclusters?fieldValidation=Strict&dryRun=All";
 
@@ -73,7 +78,7 @@ class DesiredObjectsIT {
     @ParameterizedTest
     @MethodSource("samples")
     void theObjectsOfEverySampleAreStoredAsTheyWereSaidAndASecondApplyChangesNothing(Path sample) throws Exception {
-        assertStable(stored(Files.readString(sample)));
+        assertStable(stored(clusterOf(sample)));
     }
 
     @Test
