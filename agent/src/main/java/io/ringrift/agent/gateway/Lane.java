@@ -21,6 +21,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Consumer;
 
 /**
  * Requests on their way to one other agent. Those that come while as many messages as may be are under way share the next one. On one
@@ -39,6 +40,7 @@ final class Lane {
     private final int maxUnderWay;
     private final Duration wait;
     private final Runnable idle;
+    private final Consumer<StateLogException> unreachable;
     private final Queue<Waiting> queue = new ArrayDeque<>();
     private final List<List<Waiting>> sent = new ArrayList<>();
 
@@ -47,13 +49,21 @@ final class Lane {
     /**
      * @param wait how long a message may wait there for what is awaited
      * @param idle called when nothing is on its way any more
+     * @param unreachable called if no connection could be made
      */
-    Lane(PeerTransport transport, Address to, int maxUnderWay, Duration wait, Runnable idle) {
+    Lane(
+            PeerTransport transport,
+            Address to,
+            int maxUnderWay,
+            Duration wait,
+            Runnable idle,
+            Consumer<StateLogException> unreachable) {
         this.transport = transport;
         this.to = to;
         this.maxUnderWay = maxUnderWay;
         this.wait = wait;
         this.idle = idle;
+        this.unreachable = unreachable;
     }
 
     /** The encoded answer; fails with {@link StateLogException}. */
@@ -151,11 +161,14 @@ final class Lane {
             return new Outcome.Failed(
                     Kind.NO_QUORUM, "The leader at " + to + " is not trusted here: " + unsent.getMessage() + ".");
         }
+        String why = "The leader at " + to + " does not answer.";
+        if (failure instanceof ConnectException) {
+            unreachable.accept(new StateLogException(Kind.NOT_LEADER, why));
+        }
         boolean surely = failure instanceof PeerTransport.NotSent
                 || failure instanceof ConnectException
                 || failure instanceof ConnectTimeoutException;
-        return new Outcome.Failed(
-                surely ? Kind.NOT_LEADER : Kind.OUTCOME_UNKNOWN, "The leader at " + to + " does not answer.");
+        return new Outcome.Failed(surely ? Kind.NOT_LEADER : Kind.OUTCOME_UNKNOWN, why);
     }
 
     private static List<Outcome> same(Outcome outcome, int count) {

@@ -66,6 +66,7 @@ public final class StateGateway implements StateApi {
 
     private final GatewayCounters counters = new GatewayCounters();
     private final LeaderOutage news = new LeaderOutage();
+    private final ConnectBackoff backoff = new ConnectBackoff();
     private final StartupGrace startupGrace;
     private final LeaderWaitTimeout leaderWaitTimeout;
     private final Waiters waiters;
@@ -267,13 +268,11 @@ public final class StateGateway implements StateApi {
                 counters.here.increment();
                 admission.submit(delivery.request).onComplete(settled);
             }
-            case Course.There(Address to) -> {
-                counters.forwarded.increment();
-                lane(to, delivery.how)
-                        .send(new Item(delivery.how, delivery.request))
-                        .compose(answer -> read(delivery.request, answer))
-                        .onComplete(settled);
-            }
+            case Course.There(Address to) ->
+                backoff.recentFailure(to, clock.get())
+                        .ifPresentOrElse(
+                                why -> hold(delivery, why),
+                                () -> forward(to, delivery).onComplete(settled));
             case Course.Nowhere(String why) -> hold(delivery, new StateLogException(Kind.NO_QUORUM, why));
             case Course.Off(String why) ->
                 delivery.answer.fail(
@@ -281,6 +280,13 @@ public final class StateGateway implements StateApi {
                                 ? exception(new StateLogException(Kind.OUTCOME_UNKNOWN, why), true)
                                 : new ApiException(ErrorCode.RAFT_DISABLED, why + " Nothing was applied."));
         }
+    }
+
+    private Future<byte[]> forward(Address to, Delivery delivery) {
+        counters.forwarded.increment();
+        return lane(to, delivery.how)
+                .send(new Item(delivery.how, delivery.request))
+                .compose(answer -> read(delivery.request, answer));
     }
 
     /** A leader of an earlier version, which does not know a command, puts it into the log all the same, where it is nothing to every voter. */
@@ -301,7 +307,8 @@ public final class StateGateway implements StateApi {
                         address,
                         waits ? WAITING_MESSAGES : MESSAGES,
                         waits ? REMOTE_WAIT : Duration.ZERO,
-                        () -> of.remove(address)));
+                        () -> of.remove(address),
+                        why -> backoff.failed(address, why, clock.get())));
     }
 
     private void answered(Delivery delivery, byte[] answer) {
