@@ -9,6 +9,9 @@ STARTED=()
 end() { [ ${#STARTED[@]} = 0 ] || { kill "${STARTED[@]}" 2>/dev/null || true; wait "${STARTED[@]}" 2>/dev/null || true; STARTED=(); }; }
 trap end EXIT
 
+# percentile SYSTEM PERCENT [COLUMN]: of the lines in DIR/SYSTEM.ms
+percentile() { cut -d' ' -f"${3:-1}" "$DIR/$1.ms" | sort -n | awk -v p="$2" '{ v[NR] = $1 } END { print v[int((NR * p + 99) / 100)] }'; }
+
 IMAGE=$ROOT/target/bench/agent-image
 
 unpack_agent() {

@@ -4,12 +4,15 @@
 package main
 
 import (
+	"bufio"
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"log"
 	"net/http"
+	"os/exec"
 	"strings"
 	"syscall"
 	"time"
@@ -34,6 +37,7 @@ func main() {
 	leader := flag.Int("leader", 0, "the leader's process id")
 	token := flag.String("token", "", "the agent's bearer token")
 	frozen := flag.Bool("frozen", false, "send SIGSTOP, which looks like a lost host, instead of SIGKILL")
+	drop := flag.String("drop", "", "the leader's ports as FIRST-LAST; packets to them are dropped from the fault on")
 	flag.Parse()
 	if *leader <= 0 {
 		log.Fatalf("-leader is %d: it must be a process id", *leader)
@@ -45,6 +49,10 @@ func main() {
 	for _, endpoint := range strings.Split(*followers, ",") {
 		writes = append(writes, connect(*target, endpoint, *token))
 	}
+	var allKnowFailed func() error
+	if *target == "agent" {
+		allKnowFailed = subscribe(ctx, strings.Split(*followers, ","))
+	}
 	for i := range writesBefore {
 		if err := writes[i%len(writes)](ctx); err != nil {
 			log.Fatalf("a write before the kill failed: %v", err)
@@ -55,6 +63,9 @@ func main() {
 	if *frozen {
 		signal = syscall.SIGSTOP
 	}
+	if *drop != "" {
+		dropPackets(*drop)
+	}
 	killed := time.Now()
 	if err := syscall.Kill(*leader, signal); err != nil {
 		log.Fatal(err)
@@ -64,7 +75,7 @@ func main() {
 		return
 	}
 	single := measure(killed, func() error { return writes[0](ctx) })
-	known := measure(killed, func() error { return allKnowFailed(ctx, strings.Split(*followers, ",")) })
+	known := measure(killed, allKnowFailed)
 	fmt.Println(firstAcknowledged(ctx, writes).Sub(killed).Milliseconds(), <-single, <-known)
 }
 
@@ -79,24 +90,45 @@ func measure(since time.Time, do func() error) <-chan int64 {
 	return milliseconds
 }
 
-func allKnowFailed(ctx context.Context, agents []string) error {
-	for len(agents) > 0 && ctx.Err() == nil {
-		time.Sleep(interval)
-		for len(agents) > 0 && knowsFailed(agents[0]) {
-			agents = agents[1:]
+// subscribe opens the agents' event streams, because polling would take CPU from the failover that is measured.
+// The returned function waits until each agent has reported a member as FAILED.
+func subscribe(ctx context.Context, agents []string) func() error {
+	reported := make(chan error, len(agents))
+	for _, agent := range agents {
+		request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+agent+"/events", nil)
+		if err != nil {
+			log.Fatal(err)
 		}
+		response, err := http.DefaultClient.Do(request)
+		if err != nil {
+			log.Fatal(err)
+		}
+		go func() { reported <- awaitFailed(response.Body) }()
 	}
-	return ctx.Err()
+	return func() (err error) {
+		for range agents {
+			err = errors.Join(err, <-reported)
+		}
+		return err
+	}
 }
 
-func knowsFailed(agent string) bool {
-	response, err := http.Get("http://" + agent + "/members")
-	if err != nil {
-		return false
+func awaitFailed(events io.Reader) error {
+	lines := bufio.NewScanner(events)
+	for lines.Scan() {
+		if strings.Contains(lines.Text(), `"FAILED"`) {
+			return nil
+		}
 	}
-	defer response.Body.Close()
-	members, err := io.ReadAll(response.Body)
-	return err == nil && strings.Contains(string(members), `"FAILED"`)
+	return errors.Join(errors.New("the event stream ended before a member was FAILED"), lines.Err())
+}
+
+// dropPackets makes the ports unreachable without a refusal. It needs a network namespace of its own.
+func dropPackets(ports string) {
+	rules := fmt.Sprintf("table ip bench { chain input { type filter hook input priority 0; th dport %s drop; }; }", ports)
+	if output, err := exec.Command("nft", rules).CombinedOutput(); err != nil {
+		log.Fatalf("nft: %v: %s", err, output)
+	}
 }
 
 func connect(target, endpoint, token string) write {
