@@ -20,6 +20,7 @@ class TutorialIT {
 
     @AfterAll
     static void remove(Kubernetes kubernetes) {
+        kubernetes.kubectl("delete", "rrp", "gpu", "--ignore-not-found");
         kubernetes.kubectl("delete", "rrc", "worker", "--ignore-not-found");
     }
 
