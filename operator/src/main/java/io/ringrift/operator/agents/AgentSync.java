@@ -64,13 +64,22 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
     private final RequestGates requestGates = RequestGates.open();
     private final Map<ResourceID, ClusterSync> clusters = new HashMap<>();
     private final Set<ResourceID> waking = new HashSet<>();
-    private final Map<ResourceID, Map<String, AgentReply>> latest = new ConcurrentHashMap<>();
+    private final Map<ResourceID, Replies> latest = new ConcurrentHashMap<>();
     /** By member, as they come in. */
     private final Map<ResourceID, Map<String, AgentFigures>> figures = new ConcurrentHashMap<>();
 
     private final Map<ResourceID, String> written = new ConcurrentHashMap<>();
 
     private long timer = -1;
+
+    /** The agents' replies and where they came from, both by member. */
+    private record Replies(Map<String, AgentReply> replies, Map<String, AgentEndpoint> senders) {
+        Map<String, AgentReply> from(Set<String> pods) {
+            Map<String, AgentReply> kept = new HashMap<>(replies);
+            kept.keySet().removeIf(member -> !pods.contains(senders.get(member).pod()));
+            return kept;
+        }
+    }
 
     /** @param period between two looks at the same agent, as long as there are few */
     public AgentSync(Vertx vertx, Duration period) {
@@ -148,7 +157,13 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
 
     /** What the agents said last; empty until each of them has been asked once, so that nobody is taken for silent before. */
     public Optional<Map<String, AgentReply>> replies(ResourceID cluster) {
-        return Optional.ofNullable(latest.get(cluster));
+        return Optional.ofNullable(latest.get(cluster)).map(Replies::replies);
+    }
+
+    /** The replies of the pods with these uids. A pod that has replaced another does not inherit its reply. */
+    public Map<String, AgentReply> repliesFrom(ResourceID cluster, Set<String> pods) {
+        Replies known = latest.get(cluster);
+        return known == null ? Map.of() : known.from(pods);
     }
 
     /** The Raft group that holds state by an agent's event, until the resource's status names it: by then that agent and all others may be gone. */
@@ -299,7 +314,7 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
     private void publish(ResourceID cluster, Consumer<ResourceID> waking) {
         ClusterSync sync = clusters.get(cluster);
         if (sync != null && sync.complete()) {
-            latest.put(cluster, sync.replies());
+            latest.put(cluster, new Replies(sync.replies(), sync.endpoints()));
             waking.accept(cluster);
         }
     }

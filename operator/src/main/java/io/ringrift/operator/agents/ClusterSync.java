@@ -180,6 +180,11 @@ final class ClusterSync {
         return Map.copyOf(replies);
     }
 
+    /** By member. Every reply has come from one of them. */
+    Map<String, AgentEndpoint> endpoints() {
+        return endpoints;
+    }
+
     /** Asks that member where its Raft peer is. Fails with an {@link AgentException}. */
     Future<RaftStanding> raft(String member) {
         return reach(member, client::raft);

@@ -90,12 +90,7 @@ public record RollView(
                 .filter(pod -> workload.isPresent())
                 .filter(pod -> model.members().contains(pod.getMetadata().getName()))
                 .forEach(pod -> pods.put(
-                        pod.getMetadata().getName(),
-                        RollPod.of(
-                                pod,
-                                template,
-                                model.spec(),
-                                seen.report(pod.getMetadata().getName()).isPresent())));
+                        pod.getMetadata().getName(), RollPod.of(pod, template, model.spec(), answers(pod, seen))));
         return new RollView(
                 model.members(),
                 pods,
@@ -114,6 +109,14 @@ public record RollView(
                 Optional.empty(),
                 WorkGate.OPEN,
                 foreign);
+    }
+
+    /** The pod may have been read later than {@code seen}, whose reply is then that of the pod it has replaced. */
+    private static boolean answers(Pod pod, ClusterObservation seen) {
+        String name = pod.getMetadata().getName();
+        return seen.report(name).isPresent()
+                && seen.pods().containsKey(name)
+                && seen.pods().get(name).uid().equals(pod.getMetadata().getUid());
     }
 
     public static boolean isObserved(StatefulSet workload) {

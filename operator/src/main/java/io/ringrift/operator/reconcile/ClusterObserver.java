@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The observe step: gathers what the caches and the agents show of one cluster, and changes nothing. */
 final class ClusterObserver {
@@ -137,7 +138,8 @@ final class ClusterObserver {
 
     /** The same of pods that were just read. */
     ClusterObservation members(ClusterModel model, List<Pod> live) {
-        Map<String, AgentReply> replies = agents.replies(id(model)).orElse(Map.of());
+        Map<String, AgentReply> replies = agents.repliesFrom(
+                id(model), live.stream().map(pod -> pod.getMetadata().getUid()).collect(Collectors.toSet()));
         Set<String> members = Set.copyOf(model.members());
         Map<String, PodObservation> pods = new HashMap<>();
         live.stream()

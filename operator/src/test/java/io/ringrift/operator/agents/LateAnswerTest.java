@@ -13,13 +13,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An agent's answer that was written before it took a document, and comes after it. */
+/** An agent's answer that is out of date when it is read. */
 class LateAnswerTest {
     private static final ResourceID CLUSTER = new ResourceID("late", "n");
     private static final long LATE_MILLIS = 100;
@@ -63,6 +64,15 @@ class LateAnswerTest {
         await("it runs the other document").until(() -> runs(2));
 
         assertThat(pushes).hasValue(1);
+    }
+
+    @Test
+    void isNotTakenForTheAnswerOfThePodThatReplacesItsOwn() {
+        follow(1);
+        await("it is known").until(() -> runs(1));
+
+        assertThat(sync.repliesFrom(CLUSTER, Set.of("uid"))).containsOnlyKeys("late-0");
+        assertThat(sync.repliesFrom(CLUSTER, Set.of("next-uid"))).isEmpty();
     }
 
     private void follow(long wanted) {

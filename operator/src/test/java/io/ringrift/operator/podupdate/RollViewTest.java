@@ -66,6 +66,23 @@ class RollViewTest {
     }
 
     @Test
+    void aPodDoesNotAnswerByTheReplyOfThePodThatItHasReplaced() {
+        var seen = Reports.three(Reports.healthy("demo-0", 1, "demo-0", 2));
+        Pod asked = pod("demo-0", Map.of());
+        Pod next = new PodBuilder(asked)
+                .editMetadata()
+                .withUid("next")
+                .endMetadata()
+                .build();
+
+        assertThat(Stream.of(asked, next))
+                .map(pod -> RollView.of(
+                        model(), Optional.of(workload(Map.of(), 1)), Stream.of(pod), seen, 0, Optional.empty()))
+                .map(view -> view.pods().get("demo-0").answers())
+                .containsExactly(true, false);
+    }
+
+    @Test
     void waitsUntilTheControllerHasSeenTheTemplateAndTouchesNoPodWithoutAWorkload() {
         Pod old = pod("demo-0", Map.of(DIGEST, "b"));
         assertThat(view(workload(Map.of(DIGEST, "a"), 0), old).templateKnown()).isFalse();
