@@ -95,6 +95,7 @@ def test_a_command_reads_the_terminal_and_takes_ctrl_z_and_ctrl_c(client: ringri
 
     terminal.type("\x1a")
     terminal.shows("Stopped")
+    terminal.shows("prompt>")
     terminal.type("fg\n")
     terminal.shows("exec cat")
     terminal.type("two\n")

@@ -50,7 +50,7 @@ def test_a_command_that_does_not_exist_claims_nothing(
 
 def test_a_timeout_ends_the_command_and_says_so(client: ringrift.Client, programs: Programs, work_type: str) -> None:
     worker = programs.run("trap '' TERM; sleep 600 & mark child $!; wait", "--grace=0.2")
-    client.work.submit(work_type, timeout_seconds=3, max_attempts=1)
+    client.work.submit(work_type, timeout_seconds=8, max_attempts=1)
 
     all_end(programs.marked("child"))
     worker.logged("timed out")

@@ -95,10 +95,10 @@ final class RingRift implements AutoCloseable {
             JsonNode status = now.path("status");
             return status.path("observedGeneration").asLong()
                             == now.at("/metadata/generation").asLong()
-                    && condition("Ready").path("status").asText().equals("True")
+                    && condition(status, "Ready").path("status").asText().equals("True")
                     && status.at("/summary/ready").asText().equals(replicas + "/" + replicas)
                     && status.at("/summary/alive").asText().equals(replicas + "/" + replicas)
-                    && leader() != null;
+                    && status.at("/consensus/leader").asText(null) != null;
         });
     }
 
@@ -165,7 +165,11 @@ final class RingRift implements AutoCloseable {
 
     /** The condition of that type, or a missing node. */
     JsonNode condition(String type) {
-        return status().path("conditions")
+        return condition(status(), type);
+    }
+
+    private static JsonNode condition(JsonNode status, String type) {
+        return status.path("conditions")
                 .valueStream()
                 .filter(condition -> condition.path("type").asText().equals(type))
                 .findFirst()

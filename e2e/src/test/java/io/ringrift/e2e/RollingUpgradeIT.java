@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.ringrift.client.NewWork;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -37,12 +38,20 @@ class RollingUpgradeIT {
                 "{stage: 0, replicas: 3, storage: {size: 1Gi}, rollout: {soak: 0s, verify: 1s, steps: ['100%']}}");
         ring.awaitReadyWith(PODS);
         ring.walkTo(4);
+        String waiting;
         try (var worker = ring.worker("old-0")) {
             // The client of these tests retries nothing, and a busy machine may elect at any time.
             await().atMost(PATIENCE)
                     .ignoreExceptions()
                     .until(() -> worker.client().keys().put("kept", "value") > 0);
-            worker.client().work().submit(NewWork.of("later").id("waiting"));
+            waiting = await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(
+                            () -> worker.client()
+                                    .work()
+                                    .submit(NewWork.of("later"))
+                                    .id(),
+                            Objects::nonNull);
         }
         var lives = ring.lives();
 
@@ -59,7 +68,7 @@ class RollingUpgradeIT {
             await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
                 assertThat(client.keys().get("kept").orElseThrow().value().asText())
                         .isEqualTo("value");
-                assertThat(client.work().get("waiting").status()).isEqualTo("pending");
+                assertThat(client.work().get(waiting).status()).isEqualTo("pending");
                 assertThat(client.keys().put("written", "afterwards")).isPositive();
             });
         }

@@ -119,17 +119,17 @@ class StageZeroIT {
 
         demo.kubectl("delete", "pod", before, "--wait=false").ok();
 
-        await().atMost(FAILOVER)
-                .untilAsserted(() ->
-                        assertThat(demo.column("LEADER")).startsWith("demo-").isNotEqualTo(before));
-        String after = demo.column("LEADER");
+        String after = await().atMost(FAILOVER)
+                .until(() -> demo.column("LEADER"), leader -> leader.startsWith("demo-") && !leader.equals(before));
         assertThat(demo.epoch()).isGreaterThan(epoch);
         awaitLeaderServiceBehind(after);
         demo.awaitReadyWith(5);
         assertThat(demo.leader())
                 .as("who leads is not deposed by the one that came back")
                 .isEqualTo(after);
-        assertThat(demo.kubectl("get", "events").ok()).contains("LeaderElected");
+        await().atMost(FAILOVER)
+                .untilAsserted(
+                        () -> assertThat(demo.kubectl("get", "events").ok()).contains("LeaderElected"));
     }
 
     @Test

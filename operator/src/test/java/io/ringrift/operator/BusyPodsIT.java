@@ -3,11 +3,14 @@ package io.ringrift.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringrift.operator.api.DrainingPod;
+import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.testing.FakeQueue;
 import io.ringrift.operator.testing.KubeApi;
 import io.ringrift.operator.testing.SharedKubeApi;
@@ -58,11 +61,12 @@ class BusyPodsIT {
         queue.cordon("laptop", "user");
 
         cluster.edit(NEW_TEMPLATE);
-        awaitMessage("3 of 4 run the new template; w-3 may finish work item train-7 until ");
+        RingRiftClusterStatus waiting =
+                awaitMessage("3 of 4 run the new template; w-3 may finish work item train-7 until ");
         assertThat(cluster.nodes.replaced()).containsExactly("w-2", "w-1", "w-0");
         awaitCordons(Map.of("w-3", Set.of("operator/" + uid("w-3")), "laptop", Set.of("user")));
-        DrainingPod before = cluster.status().work().draining().getLast();
-        assertThat(cluster.condition("PodsUpdated").getMessage()).contains(before.deadline());
+        DrainingPod before = waiting.work().draining().getLast();
+        assertThat(TestCluster.condition(waiting, "PodsUpdated").getMessage()).contains(before.deadline());
 
         operator.close();
         clockAhead = Duration.ofSeconds(5);
@@ -84,12 +88,12 @@ class BusyPodsIT {
         cluster.edit(NEW_TEMPLATE);
         await().atMost(PATIENCE).until(() -> queue.cordons().keySet().equals(Set.of("w-1", "w-2")));
 
-        directive("\"pause\"");
+        cluster.annotate("ringrift.io/rollout", "pause");
         awaitCordons(Map.of());
         assertThat(cluster.nodes.replaced()).isEmpty();
 
         cluster.edit("{work: {finishWithin: 1s}}");
-        directive("null");
+        cluster.annotate("ringrift.io/rollout", null);
         await().atMost(PATIENCE).until(() -> cluster.events("WorkInterrupted").size() == 3);
         cluster.awaitCondition("PodsUpdated", "True");
     }
@@ -102,7 +106,7 @@ class BusyPodsIT {
         cluster.edit("{replicas: 3}");
         awaitMessage("Scaling in: w-3 may finish work item train-7 until ");
         awaitReplicas(4);
-        assertThat(cluster.condition("Progressing").getReason()).isEqualTo("ScalingIn");
+        await().atMost(PATIENCE).until(() -> cluster.condition("Progressing").getReason(), "ScalingIn"::equals);
         cluster.nodes.delete(4);
         awaitCordons(Map.of("w-3", Set.of("operator/" + uid("w-3"))));
 
@@ -130,7 +134,7 @@ class BusyPodsIT {
 
         cluster.edit("{consensus: {mode: bully}}");
         cluster.awaitCondition("PodsUpdated", "True");
-        assertThat(cluster.status().work()).isNull();
+        cluster.awaitStatus("no queue", status -> status.work() == null);
     }
 
     @Tag("long")
@@ -163,11 +167,8 @@ class BusyPodsIT {
     @Test
     void busyPodsHoldOffNodeAutoscalersUnlessTheUserSaysOtherwise() {
         run(3, "{}");
-        api.client()
-                .pods()
-                .inNamespace(namespace)
-                .withName("w-2")
-                .patch(PatchContext.of(PatchType.JSON_MERGE), annotation(AUTOSCALER, "\"true\""));
+        pod("w-2").patch(PatchContext.of(PatchType.JSON_MERGE), """
+                {"metadata": {"annotations": {"%s": "true"}}}""".formatted(AUTOSCALER));
         queue.give("w-1", "a");
         queue.give("w-2", "b");
 
@@ -201,38 +202,20 @@ class BusyPodsIT {
         cluster.awaitCondition("Ready", "True");
     }
 
-    private void directive(String json) {
-        cluster.resource().patch(PatchContext.of(PatchType.JSON_MERGE), annotation("ringrift.io/rollout", json));
+    private Resource<Pod> pod(String name) {
+        return api.client().pods().inNamespace(namespace).withName(name);
     }
 
-    private static String annotation(String key, String json) {
-        return "{\"metadata\": {\"annotations\": {\"" + key + "\": " + json + "}}}";
+    private String uid(String name) {
+        return pod(name).get().getMetadata().getUid();
     }
 
-    private String uid(String pod) {
-        return api.client()
-                .pods()
-                .inNamespace(namespace)
-                .withName(pod)
-                .get()
-                .getMetadata()
-                .getUid();
+    private Map<String, String> annotations(String name) {
+        return pod(name).get().getMetadata().getAnnotations();
     }
 
-    private Map<String, String> annotations(String pod) {
-        return api.client()
-                .pods()
-                .inNamespace(namespace)
-                .withName(pod)
-                .get()
-                .getMetadata()
-                .getAnnotations();
-    }
-
-    private void awaitMessage(String words) {
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(cluster.condition("PodsUpdated").getMessage())
-                        .contains(words));
+    private RingRiftClusterStatus awaitMessage(String words) {
+        return cluster.awaitMessage("PodsUpdated", words);
     }
 
     private void awaitCordons(Map<String, Set<String>> expected) {

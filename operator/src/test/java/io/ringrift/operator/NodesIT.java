@@ -1,8 +1,10 @@
 package io.ringrift.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.NodeStatusBuilder;
@@ -59,10 +61,12 @@ class NodesIT {
         api.grantChartRights(api.newNamespace(), List.of(namespace));
         try (var _ = RunningOperator.withChartRights(api, namespace);
                 var cluster = votersOnNodesOfTheirOwn(namespace)) {
-            cluster.awaitCondition("VotersSpread", "Unknown");
-            cluster.awaitCondition("Ready", "True");
-            assertThat(cluster.condition("VotersSpread").getReason()).isEqualTo("ZonesUnknown");
-            assertThat(cluster.condition("Degraded").getStatus()).isEqualTo("False");
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat(cluster.status().conditions())
+                            .extracting(Condition::getType, Condition::getStatus, Condition::getReason)
+                            .contains(tuple("VotersSpread", "Unknown", "ZonesUnknown")));
+            var ready = cluster.awaitCondition("Ready", "True");
+            assertThat(TestCluster.condition(ready, "Degraded").getStatus()).isEqualTo("False");
         }
     }
 
@@ -73,8 +77,9 @@ class NodesIT {
         api.grantChartRights(api.newNamespace(), List.of());
         try (var _ = RunningOperator.withChartRights(api, namespace);
                 var cluster = votersOnNodesOfTheirOwn(namespace)) {
-            cluster.awaitCondition("VotersSpread", "False");
-            assertThat(cluster.condition("VotersSpread").getMessage()).contains("demo-0 and demo-1 share zone a");
+            var crowded = cluster.awaitMessage("VotersSpread", "demo-0 and demo-1 share zone a");
+            assertThat(TestCluster.condition(crowded, "VotersSpread").getStatus())
+                    .isEqualTo("False");
         }
     }
 

@@ -119,8 +119,7 @@ class PackagedOperatorIT {
                 cluster.awaitStatus(
                         "the gate agrees",
                         status -> status.rollout() != null && status.rollout().to() == 3);
-                await("an Event").atMost(START).until(() -> hook.paths().contains("/events"));
-                assertThat(hook.paths()).contains("/gate");
+                await("both hooks").atMost(START).until(() -> hook.paths().containsAll(List.of("/gate", "/events")));
                 await("the page lists it as kubectl does")
                         .atMost(START)
                         .until(() -> operator.body("/status").contains("\"stage\":\"0->3\""));

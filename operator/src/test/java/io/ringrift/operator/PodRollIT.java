@@ -279,9 +279,7 @@ class PodRollIT {
     }
 
     private static void awaitMessage(TestCluster cluster, String words) {
-        await(words)
-                .atMost(PATIENCE)
-                .until(() -> cluster.condition("PodsUpdated").getMessage(), message -> message.contains(words));
+        cluster.awaitMessage("PodsUpdated", words);
     }
 
     private static void awaitRolled(TestCluster cluster) {

@@ -10,6 +10,8 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.ringrift.operator.api.HistoryEntry;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.testing.FakeAgent;
@@ -17,6 +19,7 @@ import io.ringrift.operator.testing.KubeApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -54,15 +57,14 @@ class StartIT {
         try (var cluster = new TestCluster(client, own, "fresh")) {
             try (var _ = RunningOperator.in(api, own)) {
                 cluster.create(spec(4));
-                cluster.awaitCondition("Ready", "False");
-                assertThat(cluster.nodes.mounted()).containsEntry("RINGRIFT_CONSENSUS_MODE", "raft");
-                assertThat(cluster.status().stage()).isNull();
-                assertThat(cluster.status().summary().stage()).isEqualTo("0->4");
+                var starting = cluster.awaitCondition("Ready", "False");
+                assertThat(firstMounted(cluster)).containsEntry("RINGRIFT_CONSENSUS_MODE", "raft");
+                assertThat(starting.stage()).isNull();
+                assertThat(starting.summary().stage()).isEqualTo("0->4");
             }
             cluster.run(3);
             try (var _ = RunningOperator.in(api, own)) {
-                cluster.awaitCondition("Ready", "True");
-                assertThat(cluster.status().stage()).isEqualTo(4);
+                assertThat(cluster.awaitCondition("Ready", "True").stage()).isEqualTo(4);
                 await("the Event")
                         .atMost(PATIENCE)
                         .until(() -> cluster.events("StageReached").size() == 1);
@@ -85,11 +87,9 @@ class StartIT {
                             && status.rollout().direction() == null);
             cluster.awaitCondition("Ready", "True");
 
-            assertThat(cluster.condition("Degraded").getMessage()).contains("start at stage 4", "no SWIM here");
-            assertThat(cluster.status().stage()).isZero();
-            assertThat(cluster.status().history())
-                    .extracting(HistoryEntry::result)
-                    .containsExactly("RolledBack");
+            var fallenBack = cluster.awaitMessage("Degraded", "start at stage 4", "no SWIM here");
+            assertThat(fallenBack.stage()).isZero();
+            assertThat(fallenBack.history()).extracting(HistoryEntry::result).containsExactly("RolledBack");
             assertThat(cluster.nodes.mounted()).containsEntry("RINGRIFT_CONSENSUS_MODE", "bully");
         }
     }
@@ -120,7 +120,7 @@ class StartIT {
         String spec = "{stage: 4, workloadRef: {name: theirs}, rollout: {verify: 1s}}";
         try (var cluster = new TestCluster(client, namespace, "theirs").create(spec)) {
             cluster.awaitCondition("WorkloadAccepted", "True");
-            assertThat(cluster.nodes.mounted()).containsEntry("RINGRIFT_RAFT_ENABLED", "false");
+            assertThat(firstMounted(cluster)).containsEntry("RINGRIFT_RAFT_ENABLED", "false");
             cluster.run(3);
             cluster.awaitStatus("stage 4", status -> Integer.valueOf(4).equals(status.stage()));
             long template = cluster.workload().get().getMetadata().getGeneration();
@@ -140,7 +140,7 @@ class StartIT {
             cluster.create("{stage: 4, replicas: 3, security: {tls: true}}");
 
             assertResumed(cluster, 2);
-            assertThat(cluster.status().phase()).isEqualTo(Phase.SOAKING);
+            cluster.awaitStatus("the soak", status -> status.phase() == Phase.SOAKING);
             assertNeverLeft(cluster, "swim bully");
         }
     }
@@ -152,7 +152,7 @@ class StartIT {
             orphan(cluster);
             cluster.create(spec(4));
             cluster.awaitCondition("SpecAccepted", "False");
-            assertThat(cluster.condition("SpecAccepted").getMessage()).contains("recoveryGeneration", "set it to 1");
+            cluster.awaitMessage("SpecAccepted", "recoveryGeneration", "set it to 1");
             assertThat(cluster.nodes.agent(0).key("RINGRIFT_RAFT_RECOVERY_GENERATION"))
                     .isEqualTo("1");
 
@@ -220,9 +220,8 @@ class StartIT {
                 .create();
         try (var cluster =
                 new TestCluster(client, namespace, "disks").create("{stage: 4, replicas: 3, storage: {size: 1Gi}}")) {
-            cluster.awaitCondition("Ready", "False");
-            assertThat(cluster.nodes.mounted()).containsEntry("RINGRIFT_CONSENSUS_MODE", "raft");
-            assertThat(cluster.status().lastGoodStage()).isEqualTo(4);
+            assertThat(cluster.awaitCondition("Ready", "False").lastGoodStage()).isEqualTo(4);
+            assertThat(firstMounted(cluster)).containsEntry("RINGRIFT_CONSENSUS_MODE", "raft");
         }
     }
 
@@ -230,17 +229,13 @@ class StartIT {
     void whatADeletedNamesakeIsAboutToTakeWithItShowsNothing() {
         try (var cluster = running("replaced", spec(1))) {
             // The fake pods have no owner, so they stay for the whole test, as real ones do for a moment.
-            configMap(cluster)
-                    .edit(kept -> new ConfigMapBuilder(kept)
-                            .editMetadata()
-                            .addToFinalizers("example.com/slow")
-                            .endMetadata()
-                            .build());
+            configMap(cluster).patch(PatchContext.of(PatchType.JSON_MERGE), """
+                    {"metadata": {"finalizers": ["example.com/slow"]}}""");
             cluster.resource().delete();
             cluster.create(spec(4));
 
-            cluster.awaitStatus("a decision", status -> status.rollout() != null);
-            assertThat(cluster.status().rollout().to()).isEqualTo(4);
+            var decided = cluster.awaitStatus("a decision", status -> status.rollout() != null);
+            assertThat(decided.rollout().to()).isEqualTo(4);
         }
     }
 
@@ -260,13 +255,21 @@ class StartIT {
     }
 
     private static Resource<ConfigMap> configMap(TestCluster cluster) {
-        return client.configMaps().inNamespace(namespace).withName(cluster.name + "-runtime");
+        return client.configMaps().inNamespace(cluster.namespace).withName(cluster.name + "-runtime");
+    }
+
+    /** The status is written before the ConfigMap. */
+    private static Map<String, String> firstMounted(TestCluster cluster) {
+        return await("the ConfigMap")
+                .atMost(PATIENCE)
+                .until(configMap(cluster)::get, Objects::nonNull)
+                .getData();
     }
 
     private static void assertResumed(TestCluster cluster, int stage) {
-        cluster.awaitCondition("Ready", "True");
-        assertThat(cluster.status().stage()).isEqualTo(stage);
-        assertThat(cluster.status().history()).extracting(HistoryEntry::reason).containsExactly("StageResumed");
+        var ready = cluster.awaitCondition("Ready", "True");
+        assertThat(ready.stage()).isEqualTo(stage);
+        assertThat(ready.history()).extracting(HistoryEntry::reason).containsExactly("StageResumed");
     }
 
     private static void assertNeverLeft(TestCluster cluster, String modes) {

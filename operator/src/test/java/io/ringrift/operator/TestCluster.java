@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** One resource of a test, with its nodes. */
 final class TestCluster implements AutoCloseable {
@@ -102,23 +103,37 @@ final class TestCluster implements AutoCloseable {
                         JsonObject.of("metadata", metadata).encode());
     }
 
-    void awaitStatus(String what, Predicate<RingRiftClusterStatus> wanted) {
-        await(what).atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(this::status, wanted);
+    /** Returns the status that matched. Assert on that one: a second read may show a later status. */
+    RingRiftClusterStatus awaitStatus(String what, Predicate<RingRiftClusterStatus> wanted) {
+        return await(what).atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(this::status, wanted);
     }
 
-    void awaitCondition(String type, String status) {
-        awaitStatus(
+    RingRiftClusterStatus awaitCondition(String type, String status) {
+        return awaitStatus(
                 type + " is " + status,
                 now -> now.conditions().stream()
                         .anyMatch(condition -> condition.getType().equals(type)
                                 && condition.getStatus().equals(status)));
     }
 
+    /** Waits until the message of that condition contains all these phrases at once. */
+    RingRiftClusterStatus awaitMessage(String type, String... phrases) {
+        return awaitStatus(
+                type + " says " + List.of(phrases),
+                now -> now.conditions().stream()
+                        .anyMatch(condition -> condition.getType().equals(type)
+                                && Stream.of(phrases).allMatch(condition.getMessage()::contains)));
+    }
+
     Condition condition(String type) {
-        return status().conditions().stream()
+        return condition(status(), type);
+    }
+
+    static Condition condition(RingRiftClusterStatus status, String type) {
+        return status.conditions().stream()
                 .filter(condition -> condition.getType().equals(type))
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("no condition " + type + " in " + status().conditions()));
+                .orElseThrow(() -> new AssertionError("no condition " + type + " in " + status.conditions()));
     }
 
     List<String> labelledAsLeader() {

@@ -226,7 +226,7 @@ class JavaClientIT {
         Semaphore begun = new Semaphore(0);
         List<WorkItem> added = client.work()
                 .submit(Stream.generate(
-                                () -> NewWork.of("shared").maxAttempts(2).retryAfter(Duration.ofSeconds(1)))
+                                () -> NewWork.of("shared").maxAttempts(2).retryAfter(Duration.ofSeconds(3)))
                         .limit(4)
                         .toList());
         try (Worker healthy = client.worker()
@@ -351,6 +351,8 @@ class JavaClientIT {
                 away.countDown();
                 own.start();
                 cluster.awaitRaft(cluster.agents());
+                // Later tests claim work as this node, which the leader would take back from a failed one.
+                SwimCluster.awaitOneView(cluster.agents());
             }
             assertThat(client.work().await(id, PATIENCE).status()).isEqualTo("completed");
         }

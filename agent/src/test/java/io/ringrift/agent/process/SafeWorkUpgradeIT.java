@@ -53,6 +53,11 @@ class SafeWorkUpgradeIT {
                                     .status()
                             == 200);
             cluster.awaitRaft(cluster.agents());
+            await("the others have heard of the voter's new run")
+                    .atMost(AgentCluster.PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> cluster.agents().stream()
+                            .allMatch(agent -> SwimCluster.state(agent, "n-2").equals("ALIVE")));
 
             // The log has nothing of the new kind yet, and the voter that leaves cannot be asked what it reads.
             newer.startWork("leaves", "n-2");

@@ -59,6 +59,7 @@ class SwimIT {
 
         // Watchers move their connections once in a ping interval, and try again after two seconds.
         await().during(Duration.ofSeconds(3))
+                .atMost(AgentCluster.PATIENCE)
                 .until(() -> state(others.getFirst(), leader.nodeId()).equals("ALIVE"));
 
         long killed = System.nanoTime();

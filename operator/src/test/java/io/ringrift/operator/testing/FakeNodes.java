@@ -118,7 +118,7 @@ public final class FakeNodes implements AutoCloseable {
     }
 
     /** Ends that pod: its agent no longer answers. */
-    public void delete(int ordinal) {
+    public synchronized void delete(int ordinal) {
         String name = cluster + "-" + ordinal;
         agents.remove(name).close();
         client.pods().inNamespace(namespace).withName(name).withGracePeriod(0).delete();
@@ -207,7 +207,8 @@ public final class FakeNodes implements AutoCloseable {
         }
     }
 
-    private void replaceIfEvicted(StatefulSet workload, int ordinal, int port) {
+    /** Synchronized, because a pod that a test deletes looks evicted for a moment. */
+    private synchronized void replaceIfEvicted(StatefulSet workload, int ordinal, int port) {
         String name = cluster + "-" + ordinal;
         Pod pod = client.pods().inNamespace(namespace).withName(name).get();
         if (pod == null || pod.getMetadata().getDeletionTimestamp() == null) {

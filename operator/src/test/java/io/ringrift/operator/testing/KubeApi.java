@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftPool;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -166,19 +167,28 @@ public final class KubeApi implements AutoCloseable {
         awaitServed();
     }
 
-    /** Waits until the API server serves RingRiftClusters, and says so: a client that asks too early does not ask again. */
+    /** Waits until the API server serves our resources, and says so: a client that asks too early does not ask again. */
     public void awaitServed() {
         Awaitility.await("the CRD is served")
                 .atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
-                .until(() ->
-                        client.resources(RingRiftCluster.class).inAnyNamespace().list() != null
-                                && client
-                                        .getApiResources(HasMetadata.getApiVersion(RingRiftCluster.class))
-                                        .getResources()
-                                        .stream()
-                                        .anyMatch(resource ->
-                                                resource.getKind().equals(HasMetadata.getKind(RingRiftCluster.class))));
+                .until(() -> isServed(RingRiftCluster.class) && (!hasPools() || isServed(RingRiftPool.class)));
+    }
+
+    /** Released versions have no pools. */
+    private boolean hasPools() {
+        return client.apiextensions()
+                        .v1()
+                        .customResourceDefinitions()
+                        .withName(HasMetadata.getFullResourceName(RingRiftPool.class))
+                        .get()
+                != null;
+    }
+
+    private boolean isServed(Class<? extends HasMetadata> type) {
+        return client.resources(type).inAnyNamespace().list() != null
+                && client.getApiResources(HasMetadata.getApiVersion(type)).getResources().stream()
+                        .anyMatch(resource -> resource.getKind().equals(HasMetadata.getKind(type)));
     }
 
     /** A namespace of the test's own. */
