@@ -23,9 +23,6 @@ final class Prober {
     /** Probes in a row that a member answered over TCP alone before that is said of it: one lost packet says nothing. */
     private static final int TCP_ONLY = 3;
 
-    private static final int FIRST_SWEEP = 8;
-    private static final int LARGEST_SWEEP = 128;
-
     private final Supplier<SwimSettings> settings;
     private final Timers timers;
     private final MemberTable table;
@@ -39,6 +36,7 @@ final class Prober {
     private final WhyBook why;
     private final Numbers numbers;
     private final RandomGenerator random;
+    private final PoolSweeper sweeper;
     private final Map<Long, Probe> open = new LinkedHashMap<>();
     private final Map<Long, Integer> tcpOnly = new HashMap<>();
     private boolean stopped;
@@ -48,17 +46,6 @@ final class Prober {
         RANDOM,
         /** Outside of the two streams, for a cause. No other probe follows it. */
         EXTRA
-    }
-
-    /** Probes of neighbours in the ring that run at once. */
-    private static final class Sweep {
-        private final int size;
-        private int accused;
-        private long last;
-
-        private Sweep(int size) {
-            this.size = size;
-        }
     }
 
     private static final class Probe {
@@ -72,7 +59,7 @@ final class Prober {
         /** The relays outside of pools: only their silence speaks against this node's own health. */
         private final List<Long> steadyRelays = new ArrayList<>();
 
-        private Optional<Sweep> sweep = Optional.empty();
+        private Runnable unanswered = () -> {};
 
         /** It began because the idle connection to the target broke. */
         private boolean connectionBroke;
@@ -125,6 +112,7 @@ final class Prober {
         this.why = why;
         this.numbers = numbers;
         this.random = random;
+        this.sweeper = new PoolSweeper(table, this::tryProbe);
     }
 
     void start() {
@@ -182,19 +170,12 @@ final class Prober {
         return probe;
     }
 
-    /** Pool members die in blocks. Probes the next ones together, and twice as many if all of those are dead too. */
-    private void sweep(long after, int size) {
-        Sweep sweep = new Sweep(size);
-        sweep.last = after;
-        for (int i = 0; i < Math.min(size, table.count(MemberState.ALIVE)) && !stopped; i++) {
-            MemberRecord member = table.record(table.neighbour(sweep.last, 1, this::isAlive));
-            sweep.last = member.instance();
-            if (member.isPoolMember() && !isProbed(member) && open.size() < 2 * LARGEST_SWEEP) {
-                ping(Stream.EXTRA, member).sweep = Optional.of(sweep);
-            } else {
-                sweep.accused++;
-            }
+    private boolean tryProbe(MemberRecord member, Runnable unanswered) {
+        if (stopped || isProbed(member) || open.size() >= PoolSweeper.MOST_OPEN_PROBES) {
+            return false;
         }
+        ping(Stream.EXTRA, member).unanswered = unanswered;
+        return true;
     }
 
     private boolean isProbed(MemberRecord member) {
@@ -380,13 +361,9 @@ final class Prober {
         if (accused && probe.connectionBroke && probe.refused) {
             watchers.saw(probe.target);
         }
-        if (accused && probe.stream == Stream.RING && probe.target.isPoolMember()) {
-            sweep(probe.target.instance(), FIRST_SWEEP);
-        }
-        probe.sweep
-                .filter(sweep -> ++sweep.accused == sweep.size)
-                .ifPresent(sweep -> sweep(sweep.last, Math.min(2 * sweep.size, LARGEST_SWEEP)));
+        probe.unanswered.run();
         if (accused && probe.stream == Stream.RING) {
+            sweeper.sweepAfter(probe.target);
             // A block of dead neighbours is walked through at once, not one of them in each interval.
             begin(Stream.RING);
         } else {
