@@ -87,7 +87,7 @@ public record WorkItem(
         WorkHistory history = lease.history();
         WorkLease next = history.resumable().isEmpty()
                 ? lease
-                : lease.with(history.with(history.interruptions(), Optional.empty()));
+                : lease.withHistory(history.with(history.interruptions(), Optional.empty()));
         return with(Status.CLAIMED, attempts + 1, Optional.of(by), now, deadline(now, now), outcome, next);
     }
 
@@ -126,7 +126,7 @@ public record WorkItem(
                         now,
                         0,
                         error,
-                        pauseMillis == 0 ? lease : lease.notBefore(now + pauseMillis))
+                        pauseMillis == 0 ? lease : lease.withNotBeforeMillis(now + pauseMillis))
                 : with(Status.FAILED, attempts, claimant, now, 0, error, lease);
     }
 
@@ -134,7 +134,7 @@ public record WorkItem(
     public WorkItem untaken(long now) {
         return lease.cancelled()
                 ? with(Status.CANCELLED, attempts, claimant, now, 0, outcome, lease)
-                : with(Status.PENDING, attempts - 1, claimant, now, 0, outcome, lease.withUntaken(1));
+                : with(Status.PENDING, attempts - 1, claimant, now, 0, outcome, lease.plusUntaken(1));
     }
 
     /**
@@ -147,7 +147,7 @@ public record WorkItem(
         WorkHistory history = lease.history();
         return lease.cancelled()
                 ? back
-                : back.with(back.lease.with(history.with(
+                : back.with(back.lease.withHistory(history.with(
                         history.interruptions() + 1, Optional.of(status).filter(held -> resumable))));
     }
 
@@ -161,7 +161,8 @@ public record WorkItem(
     /** Held again under the same attempt, as if it had not been interrupted. */
     public WorkItem resumed(long now) {
         WorkHistory history = lease.history();
-        WorkLease before = lease.withUntaken(-1).with(history.with(history.interruptions() - 1, Optional.empty()));
+        WorkLease before =
+                lease.plusUntaken(-1).withHistory(history.with(history.interruptions() - 1, Optional.empty()));
         return with(
                 history.resumable().orElseThrow(), attempts + 1, claimant, now, deadline(now, now), outcome, before);
     }
@@ -175,7 +176,7 @@ public record WorkItem(
         // Before the first attempt this is the time that the user asked for, and afterwards a pause between attempts.
         long notBefore = attempts == 0 && lease.notBeforeMillis() > now ? lease.notBeforeMillis() : 0;
         WorkLease fresh =
-                lease.reset().withUntaken(attempts).dependingOn(dependsOn).notBefore(notBefore);
+                lease.reset().plusUntaken(attempts).withDependsOn(dependsOn).withNotBeforeMillis(notBefore);
         return with(Status.PENDING, 0, claimant, now, 0, "null".getBytes(StandardCharsets.US_ASCII), fresh);
     }
 
@@ -255,7 +256,7 @@ public record WorkItem(
     /** As agents know it that read no higher version. For the first version, cancelled work has failed. */
     WorkItem reducedTo(int version) {
         if (version > Formats.PLAIN) {
-            return version >= Formats.CORDONS ? this : with(lease.with(WorkHistory.NONE));
+            return version >= Formats.CORDONS ? this : with(lease.withHistory(WorkHistory.NONE));
         }
         Status known = status == Status.CANCELLED ? Status.FAILED : status;
         return with(known, attempts, claimant, changedMillis, deadlineMillis, outcome, WorkLease.NONE);

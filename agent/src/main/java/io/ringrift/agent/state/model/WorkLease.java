@@ -2,6 +2,7 @@ package io.ringrift.agent.state.model;
 
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Encoder;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  * @param progress a JSON document, as the last heartbeat brought it; {@code null} in JSON before
  * @param history interruptions and inputs
  */
+@RecordBuilder
 public record WorkLease(
         long heartbeatMillis,
         long retryMillis,
@@ -31,7 +33,8 @@ public record WorkLease(
         boolean cancelled,
         boolean delivered,
         byte[] progress,
-        WorkHistory history) {
+        WorkHistory history)
+        implements WorkLeaseBuilder.With {
     static final WorkLease NONE = new WorkLease(
             0, 0, 0, List.of(), 0, false, false, "null".getBytes(StandardCharsets.US_ASCII), WorkHistory.NONE);
 
@@ -85,74 +88,19 @@ public record WorkLease(
         return Math.min(retryMillis << Math.clamp(attempts - 1L, 0, 20), LONGEST_PAUSE_MILLIS);
     }
 
-    public WorkLease notBefore(long millis) {
-        return new WorkLease(
-                heartbeatMillis, retryMillis, millis, dependsOn, untaken, cancelled, delivered, progress, history);
-    }
-
-    public WorkLease dependingOn(List<String> ids) {
-        return new WorkLease(
-                heartbeatMillis, retryMillis, notBeforeMillis, ids, untaken, cancelled, delivered, progress, history);
-    }
-
-    WorkLease withProgress(byte[] latest) {
-        return new WorkLease(
-                heartbeatMillis,
-                retryMillis,
-                notBeforeMillis,
-                dependsOn,
-                untaken,
-                cancelled,
-                delivered,
-                latest,
-                history);
-    }
-
     /** Takes claims out of the count of attempts or, if negative, back into it. */
-    WorkLease withUntaken(int more) {
-        return new WorkLease(
-                heartbeatMillis,
-                retryMillis,
-                notBeforeMillis,
-                dependsOn,
-                untaken + more,
-                cancelled,
-                delivered,
-                progress,
-                history);
+    WorkLease plusUntaken(int more) {
+        return withUntaken(untaken + more);
     }
 
     /** @param result whether its outcome is one */
     WorkLease cancelled(boolean result) {
-        return new WorkLease(
-                heartbeatMillis, retryMillis, notBeforeMillis, dependsOn, untaken, true, result, progress, history);
-    }
-
-    WorkLease with(WorkHistory other) {
-        return new WorkLease(
-                heartbeatMillis,
-                retryMillis,
-                notBeforeMillis,
-                dependsOn,
-                untaken,
-                cancelled,
-                delivered,
-                progress,
-                other);
+        return withCancelled(true).withDelivered(result);
     }
 
     /** Forgets a cancellation and the interruptions. */
     WorkLease reset() {
-        return new WorkLease(
-                heartbeatMillis,
-                retryMillis,
-                notBeforeMillis,
-                dependsOn,
-                untaken,
-                false,
-                false,
-                progress,
-                history.with(0, Optional.empty()));
+        return withCancelled(false).withDelivered(false).withHistory(history.with(0, Optional.empty()));
     }
 
     void write(Encoder out, int version) throws IOException {

@@ -57,7 +57,7 @@ final class Dependencies {
             List<String> left = item.lease().dependsOn().stream()
                     .filter(id -> !id.equals(ended.id()))
                     .toList();
-            return item.with(item.lease().dependingOn(left));
+            return item.with(item.lease().withDependsOn(left));
         }
         return item.failed(
                 WorkErrors.quoted("depends on work " + ended.id() + ", which is " + WorkErrors.status(ended)), now);

@@ -262,7 +262,7 @@ public final class WorkQueue {
             release(due.get(), overdue(due.get()), now);
         }
         for (Optional<WorkItem> due = index.due(now); due.isPresent(); due = index.due(now)) {
-            table.put(due.get().with(due.get().lease().notBefore(0)));
+            table.put(due.get().with(due.get().lease().withNotBeforeMillis(0)));
         }
         for (Optional<WorkItem> old = index.forgettable(now); old.isPresent(); old = index.forgettable(now)) {
             remove(old.get());
