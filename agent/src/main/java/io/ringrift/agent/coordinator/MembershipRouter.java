@@ -82,7 +82,6 @@ final class MembershipRouter {
         List<Verdict> verdicts = new ArrayList<>();
         covered.values().stream()
                 .map(verdict -> verdict.withConfigured(http.isConfigured(verdict.nodeId())))
-                .filter(verdict -> isRemembered(verdict, now))
                 .forEach(verdicts::add);
         Set<String> tcpAlone = mode == MembershipMode.HTTP ? Set.of() : tcpAlone();
         http.verdicts().stream()
@@ -151,6 +150,7 @@ final class MembershipRouter {
         Map<String, Verdict> counting = new HashMap<>();
         for (Verdict verdict : swim.verdicts()) {
             if (verdict.state() != MemberState.LEFT
+                    && isRemembered(verdict, now)
                     && counts(verdict, byHttp.get(verdict.nodeId()), now)
                     && !(mode == MembershipMode.HYBRID && isOverruled(verdict))) {
                 counting.put(verdict.nodeId(), verdict);
@@ -203,9 +203,12 @@ final class MembershipRouter {
         goodbyes = seen;
     }
 
-    /** Gone members that no configuration names are shown no longer than HTTP polling would show them. */
+    /**
+     * SWIM keeps the dead for longer than HTTP polling does. If they counted all that time, they would fill the
+     * directory, and in mode hybrid polling would forget and learn each of them in an endless loop.
+     */
     private boolean isRemembered(Verdict verdict, Duration now) {
-        if (verdict.state() != MemberState.FAILED || verdict.configured()) {
+        if (verdict.state() != MemberState.FAILED || http.isConfigured(verdict.nodeId())) {
             return true;
         }
         Duration until = verdict.since().plus(HttpMembership.TOMBSTONE);

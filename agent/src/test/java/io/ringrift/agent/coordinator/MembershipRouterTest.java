@@ -25,6 +25,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whose word counts for which peer, in every mode. Times are seconds; a, b and c are configured, x is not. */
 class MembershipRouterTest {
@@ -199,6 +202,25 @@ class MembershipRouterTest {
         assertThat(state("a")).isEqualTo("FAILED swim");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"HYBRID", "SWIM"})
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aDayOfChurnLeavesOnlyTheDeadOfTheLastFiveMinutes(MembershipMode deciding) {
+        mode = deciding;
+        for (int minute = 0; minute < 24 * 60; minute++) {
+            heard("gpu-" + minute, 1);
+            gossiped("gpu-" + minute, MemberState.ALIVE);
+            run(60L * minute + 30);
+            gossiped("gpu-" + minute, minute % 2 == 0 ? MemberState.FAILED : MemberState.LEFT);
+            swim.forget("gpu-" + (minute - 20));
+            run(60L * minute + 60);
+
+            assertThat(directory.nodeIds()).hasSizeLessThanOrEqualTo(3 + 5);
+            assertThat(http.verdicts()).hasSizeLessThanOrEqualTo(3 + 5);
+            assertThat(router.table().members()).hasSizeLessThanOrEqualTo(4 + 5);
+        }
+    }
+
     @Test
     void silenceOfSwimIsTroubleOnlyWhereAPeerThatLivesAsksIt() {
         assertThat(router.swimIsExpected()).isFalse();
@@ -304,6 +326,13 @@ class MembershipRouterTest {
             others.removeIf(other -> other.nodeId().equals(verdict.nodeId()));
             others.add(verdict);
             verdicts = List.copyOf(others);
+            version++;
+        }
+
+        private void forget(String nodeId) {
+            verdicts = verdicts.stream()
+                    .filter(verdict -> !verdict.nodeId().equals(nodeId))
+                    .toList();
             version++;
         }
 
