@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -30,7 +31,7 @@ type Pod struct {
 
 // DescribePod says how a pod stands.
 func DescribePod(pod *corev1.Pod) Pod {
-	described := Pod{Name: pod.Name, UID: string(pod.UID), Cluster: pod.Labels[Label], Node: pod.Spec.NodeName, Ending: pod.DeletionTimestamp != nil}
+	described := Pod{Name: pod.Name, UID: string(pod.UID), Cluster: cmp.Or(pod.Labels[Label], pod.Labels[PoolOfLabel]), Node: pod.Spec.NodeName, Ending: pod.DeletionTimestamp != nil}
 	for _, container := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
 		if container.Name == AgentContainer {
 			described.MemoryLimit = container.Resources.Limits.Memory().Value()

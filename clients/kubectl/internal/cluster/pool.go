@@ -5,6 +5,9 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // PoolPlural names the resource of pools.
 const PoolPlural = "ringriftpools"
 
+// PoolOfLabel is on the pods of pools, with the name of their cluster.
+const PoolOfLabel = Group + "/pool-of"
+
 // Pool is a RingRiftPool.
 type Pool struct {
 	metav1.ObjectMeta `json:"metadata"`

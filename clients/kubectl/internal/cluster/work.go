@@ -23,8 +23,8 @@ type Cordon struct {
 	Reason string `json:"reason,omitempty"`
 }
 
-// OperatorOwner is who cordons a pod before it is replaced.
-const OperatorOwner = "operator"
+// IsOperators says whether the operator has set it, for a member or a pod of a pool that is about to go.
+func (c Cordon) IsOperators() bool { return c.By() == "operator" || c.Owner == "pool" }
 
 // By is the owner without the pod's UID, which the operator and this plugin append.
 func (c Cordon) By() string {

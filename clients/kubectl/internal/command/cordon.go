@@ -42,7 +42,7 @@ func (a *app) cordon() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "cordon MEMBER",
 		Short: "Keeps new work away from a member",
-		Long:  "Keeps new work away from a member, until uncordon or the end of its pod. The work that it holds goes on.",
+		Long:  "Keeps new work away from a member or a pod of a pool, until uncordon or the end of its pod. The work that it holds goes on.",
 		Example: `  kubectl ringrift cordon demo-3 --reason "bad GPU"
   kubectl ringrift cordon demo-3 --wait --timeout=2h && kubectl delete pod demo-3`,
 		Args:              cobra.ExactArgs(1),
@@ -103,21 +103,37 @@ func (a *app) withPod(ctx context.Context, word string, run func(*kube.Server, *
 	if err != nil {
 		return err
 	}
-	member := memberName(word)
-	r, pods, err := clusterOf(ctx, server, member)
+	r, pod, err := findPod(ctx, server, memberName(word))
 	if err != nil {
 		return err
-	}
-	at := slices.IndexFunc(pods, func(pod cluster.Pod) bool { return pod.Name == member })
-	if at < 0 {
-		return problem.New(problem.NotFound, "%s has no pod now, and a cordon belongs to a pod. Try again once it has one.", member)
 	}
 	agent, err := authorized(ctx, server, r)
 	if err != nil {
 		return failed(err)
 	}
 	defer agent.Close()
-	return failed(run(server, r, pods[at], agent))
+	return failed(run(server, r, *pod, agent))
+}
+
+// findPod returns a pod of a cluster or of one of its pools, and that cluster.
+func findPod(ctx context.Context, server *kube.Server, name string) (*cluster.Resource, *cluster.Pod, error) {
+	pod, err := server.PoolPod(ctx, name)
+	if err != nil {
+		return nil, nil, err
+	}
+	if pod != nil {
+		r, err := server.Find(ctx, pod.Cluster)
+		return r, pod, err
+	}
+	r, pods, err := clusterOf(ctx, server, name)
+	if err != nil {
+		return nil, nil, err
+	}
+	at := slices.IndexFunc(pods, func(pod cluster.Pod) bool { return pod.Name == name })
+	if at < 0 {
+		return nil, nil, problem.New(problem.NotFound, "%s has no pod now, and a cordon belongs to a pod. Try again once it has one.", name)
+	}
+	return r, &pods[at], nil
 }
 
 func (a *app) setCordon(ctx context.Context, agent requester, member string, request cordonRequest) (show.Work, error) {
@@ -135,7 +151,7 @@ func (a *app) setCordon(ctx context.Context, agent requester, member string, req
 func (a *app) removeCordons(ctx context.Context, agent requester, member string) error {
 	work, err := callCordon(ctx, agent, http.MethodGet, cordonPath(member), nil)
 	for _, cordon := range work.Cordons {
-		if err == nil && cordon.By() != cluster.OperatorOwner {
+		if err == nil && !cordon.IsOperators() {
 			work, err = callCordon(ctx, agent, http.MethodDelete, cordonPath(member)+"?owner="+url.QueryEscape(cordon.Owner), nil)
 		}
 	}

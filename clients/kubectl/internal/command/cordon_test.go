@@ -86,6 +86,29 @@ func TestUncordonLeavesTheOperatorsCordon(t *testing.T) {
 	}
 }
 
+func TestUncordonLeavesAPoolsCordon(t *testing.T) {
+	agent := &scriptedAgent{answers: []string{`{"cordons": [{"owner": "pool"}]}`}}
+	expectProblem(t, (&app{}).removeCordons(t.Context(), agent, "gpu-bcdfghj"), problem.Attention, "still cordoned by pool.")
+}
+
+func TestAPoolsPodIsCordonedInItsCluster(t *testing.T) {
+	var asked []string
+	_, said := run(t, func(w http.ResponseWriter, r *http.Request) {
+		asked = append(asked, r.URL.Path)
+		w.Header().Set("Content-Type", "application/json")
+		switch {
+		case r.URL.Query().Get("fieldSelector") == "metadata.name=gpu-bcdfghj":
+			_, _ = io.WriteString(w, `{"apiVersion": "v1", "kind": "PodList", "items": [
+				{"metadata": {"name": "gpu-bcdfghj", "labels": {"ringrift.io/pool-of": "fleet"}}}]}`)
+		default:
+			http.Error(w, "Unauthorized", http.StatusUnauthorized)
+		}
+	}, "cordon", "pod/gpu-bcdfghj")
+	if !slices.Contains(asked, "/apis/ringrift.io/v1alpha1/namespaces/prod/ringriftclusters/fleet") {
+		t.Errorf("asked %q and said: %s", asked, said)
+	}
+}
+
 func TestWaitingForAnIdleMember(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		busy := show.Work{Held: 1, IDs: []string{"a"}, Cordoned: true}

@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
@@ -50,8 +51,22 @@ func (s *Server) Pods(ctx context.Context, name string) ([]cluster.Pod, error) {
 	if name != "" {
 		selector += "=" + name
 	}
+	return s.pods(ctx, metav1.ListOptions{LabelSelector: selector})
+}
+
+// PoolPod returns the pod of that name if it belongs to a pool, or nil.
+func (s *Server) PoolPod(ctx context.Context, name string) (*cluster.Pod, error) {
+	named := fields.OneTermEqualSelector("metadata.name", name).String()
+	pods, err := s.pods(ctx, metav1.ListOptions{LabelSelector: cluster.PoolOfLabel, FieldSelector: named})
+	if len(pods) == 0 {
+		return nil, err
+	}
+	return &pods[0], err
+}
+
+func (s *Server) pods(ctx context.Context, options metav1.ListOptions) ([]cluster.Pod, error) {
 	var pods corev1.PodList
-	err := s.list(ctx, Pods, s.Namespace, metav1.ListOptions{LabelSelector: selector}, &pods)
+	err := s.list(ctx, Pods, s.Namespace, options, &pods)
 	described := make([]cluster.Pod, 0, len(pods.Items))
 	for i := range pods.Items {
 		described = append(described, cluster.DescribePod(&pods.Items[i]))
