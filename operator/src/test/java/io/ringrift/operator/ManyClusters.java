@@ -1,6 +1,11 @@
 package io.ringrift.operator;
 
-import io.fabric8.kubernetes.client.KubernetesClientException;
+import static io.ringrift.operator.Benchmarks.AT_ONCE;
+import static io.ringrift.operator.Benchmarks.print;
+import static io.ringrift.operator.Benchmarks.seconds;
+import static io.ringrift.operator.Benchmarks.soon;
+import static io.ringrift.operator.Benchmarks.until;
+
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.testing.FakeAgent;
@@ -17,7 +22,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -29,12 +33,10 @@ final class ManyClusters implements AutoCloseable {
     private static final int AGENTS = 5;
     private static final int IN_NAMESPACE = 10;
     private static final int MADE_AT_A_TIME = 16;
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final Duration SETTLING = Duration.ofSeconds(Integer.getInteger("ringrift.clusters.settling", 60));
 
     private static final Duration RESTING = Duration.ofSeconds(Integer.getInteger("ringrift.clusters.resting", 60));
     private static final int CHANGES = 40;
-    private static final Duration AT_ONCE = Duration.ofMillis(5);
 
     private final KubeApi api = KubeApi.start();
     private final int port = FreePorts.take();
@@ -70,18 +72,8 @@ final class ManyClusters implements AutoCloseable {
     }
 
     private void measure(List<Integer> counts) throws Exception {
-        Map<String, String> environment = new HashMap<>(api.operatorEnvironment());
-        environment.put("RINGRIFT_LEASE_NAME", "ringrift-operator");
-        environment.put("RINGRIFT_LEASE_NAMESPACE", home);
-        environment.put(
-                "JDK_JAVA_OPTIONS",
-                "-XX:MaxRAM=" + System.getProperty("ringrift.operator.limit", "256m") + " "
-                        + System.getProperty("ringrift.operator.options", ""));
-        try (PackagedOperator operator = new PackagedOperator("many", FreePorts.take(), environment)) {
-            Runtime.getRuntime().addShutdownHook(new Thread(operator::close));
+        try (PackagedOperator operator = Benchmarks.operator(api, home)) {
             Usage usage = new Usage(operator.process.pid());
-            System.out.println("operator's log: " + operator.log);
-            soon("the operator is ready", () -> operator.code("/q/health/ready") == 200);
             for (int count : counts) {
                 long began = System.nanoTime();
                 make(clusters.subList(0, count));
@@ -209,52 +201,6 @@ final class ManyClusters implements AutoCloseable {
             known.add((System.nanoTime() - began) / 1e6);
         }
         print("another leader, until the status names it", known);
-    }
-
-    private static void print(String what, List<Double> millis) {
-        double[] sorted =
-                millis.stream().mapToDouble(Double::doubleValue).sorted().toArray();
-        if (sorted.length > 0) {
-            System.out.printf(
-                    "%s: p50 %.0f ms, p95 %.0f ms, max %.0f ms (n=%d)%n",
-                    what,
-                    sorted[sorted.length / 2],
-                    sorted[(int) Math.ceil(sorted.length * 0.95) - 1],
-                    sorted[sorted.length - 1],
-                    sorted.length);
-        }
-    }
-
-    /** Made by the dozen: asked more often the API server would do little else. */
-    private static void soon(String what, BooleanSupplier holds) {
-        until(what, Duration.ofMillis(500), holds);
-    }
-
-    private static void until(String what, Duration pause, BooleanSupplier holds) {
-        long began = System.nanoTime();
-        while (!holdsNow(holds)) {
-            if (System.nanoTime() - began > PATIENCE.toNanos()) {
-                throw new IllegalStateException("not within " + PATIENCE.toSeconds() + " s: " + what);
-            }
-            try {
-                Thread.sleep(pause.toMillis());
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
-        }
-    }
-
-    /** An API server that is busy may turn a request away. */
-    private static boolean holdsNow(BooleanSupplier holds) {
-        try {
-            return holds.getAsBoolean();
-        } catch (KubernetesClientException busy) {
-            return false;
-        }
-    }
-
-    private static long seconds(long began) {
-        return Duration.ofNanos(System.nanoTime() - began).toSeconds();
     }
 
     @Override

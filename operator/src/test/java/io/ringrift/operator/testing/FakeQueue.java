@@ -41,6 +41,20 @@ public final class FakeQueue {
         held.remove(node);
     }
 
+    /** Gives the node one of the waiting items, if there is one. */
+    synchronized void claim(String node) {
+        if (claimable > 0) {
+            claimable--;
+            give(node, "of-" + node);
+        }
+    }
+
+    /** Forgets the node, and returns whether it was cordoned and idle. */
+    synchronized boolean leave(String node) {
+        boolean wasIdle = held.remove(node) == null;
+        return cordons.remove(node) != null && wasIdle;
+    }
+
     /** From now on so many items of the type "train" wait. Held items are of that type too. */
     public synchronized void claimable(int items) {
         claimable = items;
