@@ -14,16 +14,21 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringrift.operator.api.DrainingPod;
+import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftPool;
 import io.ringrift.operator.api.RingRiftPoolStatus;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.PodAgent;
+import io.ringrift.operator.observation.PodObservation;
+import io.ringrift.operator.rollout.config.RuntimeConfig;
+import io.ringrift.operator.rollout.io.RolloutAnnotation;
 import io.ringrift.operator.testing.FakeQueue;
 import io.ringrift.operator.testing.KubeApi;
 import io.ringrift.operator.testing.SharedKubeApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -84,10 +89,18 @@ class PoolsIT {
         await().atMost(PATIENCE)
                 .until(() -> status("gpu").replicas() == 1 && status("gpu").busy() == 1);
 
+        cluster.annotate(RolloutAnnotation.NAME, "pause");
+        cluster.awaitStatus("the pause", status -> status.rollout().pausedSince() != null);
         pool("gpu").patch(PatchContext.of(PatchType.JSON), """
                 [{"op": "replace", "path": "/spec/template/spec/containers/0/image", "value": "newer"}]""");
-        await().atMost(PATIENCE).until(() -> status("gpu").draining().size() == 1);
-        DrainingPod draining = status("gpu").draining().getFirst();
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(status("gpu").conditions())
+                        .anyMatch(condition -> condition.getReason().equals("Paused")));
+        assertThat(queue.cordons()).doesNotContainKey(busy.getMetadata().getName());
+        cluster.annotate(RolloutAnnotation.NAME, null);
+        DrainingPod draining = await().atMost(PATIENCE)
+                .until(() -> status("gpu").draining(), pods -> pods.size() == 1)
+                .getFirst();
         assertThat(draining.work()).isEqualTo("train-7");
 
         operator.close();
@@ -118,6 +131,26 @@ class PoolsIT {
                 .extracting(Event::getReason)
                 .contains("PodsCreated", "PodsRemoved")
                 .doesNotContain("WorkInterrupted");
+    }
+
+    /** The members get Raft's two phases for everybody. Workers whose agents lagged behind would lose their claims. */
+    @Tag("long")
+    @Test
+    void podsAreToldOfAPhaseOfRaftWhileItIsStillVerified() {
+        cluster.edit("{stage: 2, consensus: null, rollout: {soak: 0s, verify: 1s, steps: [\"100%\"]}}");
+        create("fixed", "cluster: demo, replicas: 1");
+        cluster.awaitStatus("stage 2", status -> Objects.equals(status.stage(), 2) && status.phase() == Phase.STABLE);
+        await().atMost(PATIENCE).until(() -> pods().size() == 1);
+
+        cluster.edit("{stage: 3, rollout: {verify: 5m}}");
+
+        await().atMost(PATIENCE)
+                .until(() -> "true".equals(cluster.nodes.mounted().get("RINGRIFT_RAFT_ENABLED")));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(pods().getFirst().getMetadata().getAnnotations())
+                        .containsEntry(
+                                PodObservation.TOUCH_ANNOTATION,
+                                cluster.nodes.mounted().get(RuntimeConfig.GENERATION)));
     }
 
     @Test

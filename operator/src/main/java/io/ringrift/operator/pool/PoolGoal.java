@@ -10,12 +10,26 @@ import java.util.Optional;
  * @param template the digest that pods should have
  * @param finishWithin how long a pod that is replaced, or whose pool is deleted, may keep working
  * @param closingSince since when the pool is being emptied
+ * @param paused whether the cluster's roll-out is paused, so that outdated pods stay
  */
 public record PoolGoal(
-        Sizing sizing, String template, Optional<Duration> finishWithin, Optional<Instant> closingSince) {
+        Sizing sizing,
+        String template,
+        Optional<Duration> finishWithin,
+        Optional<Instant> closingSince,
+        boolean paused) {
+
+    /** The goal of a pool that is in use. */
+    public static PoolGoal of(Sizing sizing, String template, Optional<Duration> finishWithin) {
+        return new PoolGoal(sizing, template, finishWithin, Optional.empty(), false);
+    }
 
     /** The goal of a pool that must lose all its pods. */
     public static PoolGoal closing(Optional<Duration> finishWithin, Instant since) {
-        return new PoolGoal(Sizing.fixed(0), "", finishWithin, Optional.of(since));
+        return new PoolGoal(Sizing.fixed(0), "", finishWithin, Optional.of(since), false);
+    }
+
+    public PoolGoal withPaused(boolean isPaused) {
+        return new PoolGoal(sizing, template, finishWithin, closingSince, isPaused);
     }
 }

@@ -3,6 +3,7 @@ package io.ringrift.operator.pool;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -21,6 +22,7 @@ import io.ringrift.operator.model.Platform;
 import io.ringrift.operator.model.PodAgent;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.workload.DesiredNetworkPolicy;
+import io.ringrift.operator.workload.DesiredPodMonitor;
 import io.ringrift.operator.workload.PodTemplate;
 import io.ringrift.operator.workload.TemplateDigest;
 import java.util.List;
@@ -28,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The pods and NetworkPolicies of a pool. None of them carries {@link Labels#CLUSTER}, so the cluster's Services,
+ * The pods and other objects of a pool. None of them carries {@link Labels#CLUSTER}, so the cluster's Services,
  * StatefulSet, budget and reconciler do not see them. Pure.
  */
 public final class PoolObjects {
@@ -90,6 +92,13 @@ public final class PoolObjects {
                 : List.of(
                         own,
                         DesiredNetworkPolicy.of(members, metadata(names.get(1), labels), members.selector(), peers));
+    }
+
+    /** The pool is its only owner, so that Kubernetes deletes it with the pool. */
+    public GenericKubernetesResource podMonitor() {
+        ObjectMeta metadata = metadata(name() + ".pool", Labels.of(model.name()));
+        metadata.getOwnerReferences().removeIf(owner -> !owner.getKind().equals(RingRiftPool.KIND));
+        return DesiredPodMonitor.ofPool(model, metadata, name());
     }
 
     /** The dot keeps these apart from the policies of clusters, whose names have none. */

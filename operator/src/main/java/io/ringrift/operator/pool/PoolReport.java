@@ -92,6 +92,12 @@ public record PoolReport(
         return status.build();
     }
 
+    /** Whether the pass has made some of the planned changes, and left others to the next one. */
+    public boolean isHalfDone() {
+        return (created > 0 && created < plan.create())
+                || (!removed.isEmpty() && removed.size() < plan.remove().size());
+    }
+
     /** The Events for what the pass has done. */
     public List<Transition> news() {
         List<Transition> news = new ArrayList<>();
@@ -178,6 +184,9 @@ public record PoolReport(
                 : count(pods, pod -> !pod.template().equals(goal.template()));
         if (outdated == 0) {
             conditions.put(PODS_UPDATED, true, "AllUpdated", "Every pod was made from the present template.");
+        } else if (goal.paused()) {
+            String why = " The cluster's annotation ringrift.io/rollout holds the roll.";
+            conditions.put(PODS_UPDATED, false, "Paused", "Still to be replaced: " + pods(outdated) + "." + why);
         } else {
             conditions.put(
                     PODS_UPDATED, false, "Rolling", "Still to be replaced: " + pods(outdated) + "." + waitsFor());
@@ -187,7 +196,11 @@ public record PoolReport(
 
     private Optional<Reason> pending() {
         if (pool.isMarkedForDeletion()) {
-            return Optional.of(new Reason("Draining", "The pool is deleted once its pods are gone." + waitsFor()));
+            String wayOut = queue instanceof QueueLoad.Off && !plan.draining().isEmpty()
+                    ? " The stage is too low to tell when that has ended: raise it, or delete the pods."
+                    : "";
+            return Optional.of(
+                    new Reason("Draining", "The pool is deleted once its pods are gone." + waitsFor() + wayOut));
         }
         if (goal.sizing().followsQueue() && queueTrouble().isPresent()) {
             return queueTrouble();

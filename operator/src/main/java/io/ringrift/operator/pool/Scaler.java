@@ -58,7 +58,7 @@ public final class Scaler {
         long places = pods.stream().filter(pod -> pod.takesPlace(now)).count();
         int create = (int)
                 Math.max(0, Math.min(desired - staying.size(), goal.sizing().max() - places));
-        boolean anyBusy = isRead() ? staying.stream().anyMatch(this::isBusy) : memory.anyBusy();
+        boolean anyBusy = isRead() ? staying.stream().anyMatch(this::isBusy) : memory.anyBusy() && !staying.isEmpty();
         Map<String, Duration> spare = advance(memory.spare(), sparePods(desired));
         Map<String, Duration> starved =
                 advance(memory.starved(), staying.stream().filter(this::isStarved));
@@ -73,7 +73,9 @@ public final class Scaler {
                             && spare.get(pod.name()).compareTo(goal.sizing().idleFor()) >= 0)
                     .forEach(pod -> remove.add(new Removal(pod.name(), Cause.IDLE, true)));
         }
-        replaceOutdated(Math.min(readyInRoll, desired) / 2);
+        if (!goal.paused()) {
+            replaceOutdated(Math.min(readyInRoll, desired) / 2);
+        }
 
         List<String> release = staying.stream()
                 .map(PoolPod::name)
@@ -132,9 +134,7 @@ public final class Scaler {
     }
 
     private void close(Instant since) {
-        Optional<Instant> deadline = queue instanceof QueueLoad.Off
-                ? Optional.of(since)
-                : goal.finishWithin().map(since::plus);
+        Optional<Instant> deadline = goal.finishWithin().map(since::plus);
         take(pod -> true).forEach(pod -> retire(pod, Cause.CLOSING, Optional.of(since), deadline));
     }
 

@@ -4,9 +4,11 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Labels;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Has the Prometheus operator scrape every agent. Made only where that operator's CRD is. */
 public final class DesiredPodMonitor {
@@ -17,7 +19,22 @@ public final class DesiredPodMonitor {
     private DesiredPodMonitor() {}
 
     public static GenericKubernetesResource of(ClusterModel model) {
-        ObjectMeta metadata = model.metadata(model.name());
+        return of(model, model.metadata(model.name()), model.selector(), endpoint(model));
+    }
+
+    /** For the pods of a pool. Their series get the cluster's job, by which alerts and dashboard find them. */
+    public static GenericKubernetesResource ofPool(ClusterModel model, ObjectMeta metadata, String pool) {
+        Map<String, Object> endpoint = endpoint(model);
+        endpoint.put("relabelings", List.of(label("job", model.namespace() + "/" + model.name()), label("pool", pool)));
+        return of(model, metadata, Map.of(Labels.POOL, pool), endpoint);
+    }
+
+    private static Map<String, String> label(String name, String value) {
+        return new TreeMap<>(Map.of("action", "replace", "targetLabel", name, "replacement", value));
+    }
+
+    private static GenericKubernetesResource of(
+            ClusterModel model, ObjectMeta metadata, Map<String, String> pods, Map<String, Object> endpoint) {
         metadata.setLabels(model.platform().podMonitorLabels(metadata.getLabels()));
         return new GenericKubernetesResourceBuilder()
                 .withApiVersion(API_VERSION)
@@ -26,8 +43,8 @@ public final class DesiredPodMonitor {
                 .addToAdditionalProperties(
                         "spec",
                         Map.of(
-                                "selector", Map.of("matchLabels", model.selector()),
-                                "podMetricsEndpoints", List.of(endpoint(model))))
+                                "selector", Map.of("matchLabels", pods),
+                                "podMetricsEndpoints", List.of(endpoint)))
                 .build();
     }
 

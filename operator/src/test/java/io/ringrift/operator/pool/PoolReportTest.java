@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class PoolReportTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final PoolGoal GOAL =
-            new PoolGoal(new Sizing(List.of("train"), 0, 1, 1, Duration.ZERO), "a", Optional.empty(), Optional.empty());
+            PoolGoal.of(new Sizing(List.of("train"), 0, 1, 1, Duration.ZERO), "a", Optional.empty());
     private static final QueueLoad WAITING =
             new QueueLoad.Read(new QueueLoad.Demand(3, 0, 0), Map.of(), Map.of(), Set.of());
 

@@ -68,11 +68,10 @@ class ScalerProperties {
     private void step(boolean readable) {
         now = now.plusSeconds(1);
         advancePods();
-        var goal = new PoolGoal(
+        var goal = PoolGoal.of(
                 new Sizing(List.of("train"), 0, max, 1, IDLE_FOR),
                 "t" + template,
-                Optional.of(Duration.ofSeconds(2 * LONGEST_JOB)),
-                Optional.empty());
+                Optional.of(Duration.ofSeconds(2 * LONGEST_JOB)));
         QueueLoad queue = readable ? read() : new QueueLoad.Unreadable("no leader");
         ScalePlan plan = Scaler.plan(goal, List.copyOf(pods.values()), queue, memory, now);
         memory = plan.memory();

@@ -104,7 +104,7 @@ class ScalerTest {
 
     @Test
     void aSmallerFixedSizeWaitsForWorkHoweverLongItTakes() {
-        goal = new PoolGoal(Sizing.fixed(0), "a", Optional.of(Duration.ofSeconds(1)), Optional.empty());
+        goal = PoolGoal.of(Sizing.fixed(0), "a", Optional.of(Duration.ofSeconds(1)));
         add(State.READY, "p", "q");
         assertThat(at(0, queue(0, "q")).remove()).containsExactly(new Removal("p", Cause.ABOVE_MAXIMUM, true));
         pods.removeFirst();
@@ -134,12 +134,41 @@ class ScalerTest {
     }
 
     @Test
-    void aDeletedPoolWaitsForItsWorkButNotForAQueueThatIsOff() {
+    void aDeletedPoolWaitsForItsWorkAlsoWhileTheStageIsDown() {
         goal = PoolGoal.closing(Optional.empty(), START);
         add(State.READY, "p");
         assertThat(at(9_999, queue(5, "p")).remove()).isEmpty();
         assertThat(at(10_000, UNREADABLE).remove()).isEmpty();
-        assertThat(at(10_001, new QueueLoad.Off()).remove()).containsExactly(new Removal("p", Cause.CLOSING, false));
+        assertThat(at(10_001, new QueueLoad.Off()).remove()).isEmpty();
+        assertThat(at(10_002, queue(5)).remove()).containsExactly(new Removal("p", Cause.CLOSING, true));
+    }
+
+    @Test
+    void withoutAQueueADeletedPoolGoesAtItsDeadlineOrAtOnceIfItWasIdle() {
+        add(State.READY, "p");
+        goal = PoolGoal.closing(Optional.of(Duration.ofMinutes(1)), START);
+        assertThat(at(0, new QueueLoad.Off()).remove()).containsExactly(new Removal("p", Cause.CLOSING, false));
+        at(1, queue(0, "p"));
+        assertThat(at(59, new QueueLoad.Off()).remove()).isEmpty();
+        assertThat(at(60, new QueueLoad.Off()).remove()).containsExactly(new Removal("p", Cause.CLOSING, false));
+    }
+
+    @Test
+    void aPauseReleasesOutdatedPodsButDoesNotHoldScaling() {
+        add(State.READY, "p");
+        goal = goal(0, 4, 1, "b");
+        QueueLoad.Read busy = queue(1, "p");
+        assertThat(at(0, busy).draining()).hasSize(1);
+
+        goal = goal.withPaused(true);
+        ScalePlan plan =
+                at(9_999, new QueueLoad.Read(busy.demand(), busy.held(), Map.of("p", Duration.ofMinutes(1)), Set.of()));
+        assertThat(plan.remove()).isEmpty();
+        assertThat(plan.release()).containsExactly("p");
+        assertThat(plan.create()).isEqualTo(1);
+
+        goal = goal.withPaused(false);
+        assertThat(at(10_000, busy).draining().getFirst().deadline()).contains(START.plusSeconds(10_600));
     }
 
     @Test
@@ -162,7 +191,7 @@ class ScalerTest {
 
     private static PoolGoal goal(int min, int max, int workPerPod, String template) {
         var sizing = new Sizing(List.of("train"), min, max, workPerPod, Duration.ofMinutes(1));
-        return new PoolGoal(sizing, template, Optional.of(Duration.ofMinutes(10)), Optional.empty());
+        return PoolGoal.of(sizing, template, Optional.of(Duration.ofMinutes(10)));
     }
 
     private static QueueLoad.Read queue(int claimable, String... busy) {

@@ -1,5 +1,6 @@
 package io.ringrift.operator.pool.io;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -22,6 +23,7 @@ import io.ringrift.operator.pool.PoolPod;
 import io.ringrift.operator.pool.Reason;
 import io.ringrift.operator.pool.ScalePlan;
 import io.ringrift.operator.work.WorkProtection;
+import io.ringrift.operator.workload.io.PodMonitors;
 import io.ringrift.operator.workload.io.PodPatch;
 import io.ringrift.operator.workload.io.PodPatcher;
 import io.vertx.core.Future;
@@ -43,13 +45,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Makes the changes that one pool needs: pods, cordons and NetworkPolicies. Used by the pool's thread alone. */
+/** Makes the changes that one pool needs: pods, cordons and other objects. Used by the pool's thread alone. */
 final class PoolActor {
     /** The rest follow in the next pass, which starts from a fresh reading of the queue. */
     private static final int MOST_AT_ONCE = 50;
 
     private static final Duration AFTER_REFUSAL = Duration.ofSeconds(10);
-    private static final Duration CHECK_POLICIES = Duration.ofMinutes(2);
+    private static final Duration CHECK_OBJECTS = Duration.ofMinutes(2);
     private static final Duration RENEW_BELOW =
             PoolRequests.CORDON_TTL.multipliedBy(2).dividedBy(3);
 
@@ -67,14 +69,17 @@ final class PoolActor {
     private final Evictions evictions;
     private final PodPatcher patcher;
     private final ObjectApplier applier;
+    private final PodMonitors podMonitors;
     private final InstantSource clock;
     private final Backoff creating = new Backoff();
     private final Backoff applying = new Backoff();
+    private final Backoff monitoring = new Backoff();
     private final Backoff annotating = new Backoff();
     private final Backoff cordoning = new Backoff();
     private final Map<String, Backoff> evicting = new HashMap<>();
     private List<NetworkPolicy> applied = List.of();
     private Instant appliedAt = Instant.MIN;
+    private Instant monitoredAt = Instant.MIN;
 
     /** Remembers a refusal, so that the same request is not repeated with every pass. */
     private final class Backoff {
@@ -96,7 +101,13 @@ final class PoolActor {
         }
     }
 
-    PoolActor(ResourceID pool, KubernetesClient client, AgentSync agents, PodStore store, InstantSource clock) {
+    PoolActor(
+            ResourceID pool,
+            KubernetesClient client,
+            AgentSync agents,
+            PodStore store,
+            PodMonitors podMonitors,
+            InstantSource clock) {
         this.pool = pool;
         this.namespace = pool.getNamespace().orElseThrow();
         this.client = client;
@@ -106,6 +117,7 @@ final class PoolActor {
         this.evictions = new Evictions(client, clock);
         this.patcher = new PodPatcher(client, clock);
         this.applier = new ObjectApplier(client);
+        this.podMonitors = podMonitors;
         this.clock = clock;
     }
 
@@ -114,14 +126,15 @@ final class PoolActor {
         if (!cordoning.isWaiting()) {
             cordoning.reset();
         }
-        return Stream.concat(Stream.of(applying, creating, cordoning, annotating), evicting.values().stream())
+        return Stream.concat(
+                        Stream.of(applying, creating, cordoning, annotating, monitoring), evicting.values().stream())
                 .flatMap(backoff -> backoff.problem.stream())
                 .findFirst();
     }
 
     /** Makes the pool's NetworkPolicies these. They are compared with what is stored only every few minutes. */
     void applyPolicies(List<NetworkPolicy> wanted) {
-        boolean recent = wanted.equals(applied) && clock.instant().isBefore(appliedAt.plus(CHECK_POLICIES));
+        boolean recent = wanted.equals(applied) && clock.instant().isBefore(appliedAt.plus(CHECK_OBJECTS));
         if (recent || applying.isWaiting()) {
             return;
         }
@@ -129,16 +142,35 @@ final class PoolActor {
             if (wanted.isEmpty()) {
                 deletePolicies();
             }
-            for (NetworkPolicy policy : wanted) {
-                NetworkPolicy stored = client.resource(policy).get();
-                var _ = applier.request(policy, Optional.ofNullable(stored)).map(Supplier::get);
-            }
+            wanted.forEach(this::apply);
             applied = wanted;
             appliedAt = clock.instant();
             applying.reset();
         } catch (KubernetesClientException e) {
             applying.refused("NetworkPolicyRefused", "A NetworkPolicy of the pool is refused: " + Refusals.words(e));
         }
+    }
+
+    /** Has the pods scraped if the Prometheus operator is installed. This is checked every few minutes. */
+    void applyPodMonitor(PoolObjects objects) {
+        if (monitoring.isWaiting() || clock.instant().isBefore(monitoredAt.plus(CHECK_OBJECTS))) {
+            return;
+        }
+        try {
+            if (podMonitors.supported(namespace)) {
+                apply(objects.podMonitor());
+            }
+            monitoredAt = clock.instant();
+            monitoring.reset();
+        } catch (KubernetesClientException e) {
+            monitoring.refused("PodMonitorRefused", "The PodMonitor of the pool is refused: " + Refusals.words(e));
+        }
+    }
+
+    private <T extends HasMetadata> void apply(T wanted) {
+        var _ = applier.request(
+                        wanted, Optional.ofNullable(client.resource(wanted).get()))
+                .map(Supplier::get);
     }
 
     void deletePolicies() {
@@ -181,11 +213,15 @@ final class PoolActor {
     }
 
     /** Cordons the draining pods, and releases those that stay after all. */
-    void cordon(ResourceID cluster, ScalePlan plan, QueueLoad.Read queue) {
+    void cordon(ResourceID cluster, ScalePlan plan, List<PoolPod> pods, QueueLoad.Read queue) {
         Function<String, Duration> left = pod -> queue.cordons().getOrDefault(pod, Duration.ZERO);
         plan.release().stream().limit(MOST_AT_ONCE).forEach(pod -> ask(cluster, at -> at.release(pod)));
-        plan.draining().stream()
-                .map(ScalePlan.Drain::pod)
+        // A grace period may outlast a cordon, and a worker that ignores SIGTERM would then claim again.
+        Stream<String> terminating = pods.stream()
+                .filter(pod -> pod.isLeaving() && pod.takesPlace(clock.instant()))
+                .map(PoolPod::name)
+                .filter(queue.cordons()::containsKey);
+        Stream.concat(plan.draining().stream().map(ScalePlan.Drain::pod), terminating)
                 .filter(pod -> left.apply(pod).compareTo(RENEW_BELOW) < 0)
                 .sorted(Comparator.comparing(left))
                 .limit(MOST_AT_ONCE)

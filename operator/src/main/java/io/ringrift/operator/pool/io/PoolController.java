@@ -11,6 +11,7 @@ import io.ringrift.operator.api.RingRiftPool;
 import io.ringrift.operator.events.EventRecorder;
 import io.ringrift.operator.kube.Refusals;
 import io.ringrift.operator.model.Platform;
+import io.ringrift.operator.workload.io.PodMonitors;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -41,6 +42,7 @@ public final class PoolController implements AutoCloseable {
     private final Supplier<Platform> platform;
     private final InstantSource clock;
     private final EventRecorder events;
+    private final PodMonitors podMonitors;
     private final Set<PoolWatch> watches = ConcurrentHashMap.newKeySet();
     private final Map<String, Thread> reconcilers = new ConcurrentHashMap<>();
     private final List<Thread> supervisors = new CopyOnWriteArrayList<>();
@@ -51,6 +53,7 @@ public final class PoolController implements AutoCloseable {
         this.platform = platform;
         this.clock = clock;
         this.events = new EventRecorder(client, clock, (cluster, transition) -> {});
+        this.podMonitors = new PodMonitors(client, clock);
     }
 
     /**
@@ -104,8 +107,9 @@ public final class PoolController implements AutoCloseable {
             } catch (RuntimeException e) {
                 LOG.log(
                         warned || Thread.currentThread().isInterrupted() ? Level.DEBUG : Level.WARNING,
-                        "RingRiftPools of {0} cannot be watched: {1}. Pools need the CRD ringriftpools.ringrift.io and"
-                                + " the permissions of this version of the chart. Clusters work without them.",
+                        "RingRiftPools of {0} cannot be watched: {1}. Clusters are not affected. To use pools, apply"
+                                + " crds/ringriftpools.ringrift.io.yaml and the roles of this version of the chart;"
+                                + " helm upgrade with crds.install=true does both. No restart is needed.",
                         place,
                         e instanceof KubernetesClientException refusal ? Refusals.words(refusal) : e);
                 Thread.sleep(WATCH_AGAIN);
@@ -135,7 +139,7 @@ public final class PoolController implements AutoCloseable {
         try {
             var reconciler = new PoolReconciler(
                     new PoolObserver(client, agents, clusters, watch, clock),
-                    new PoolActor(id, client, agents, watch.pods(), clock),
+                    new PoolActor(id, client, agents, watch.pods(), podMonitors, clock),
                     new PoolRecorder(first, client, events, clock),
                     platform,
                     clock);

@@ -1,5 +1,6 @@
 package io.ringrift.operator.pool.io;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.Cache;
@@ -9,9 +10,12 @@ import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.api.RingRiftPool;
+import io.ringrift.operator.api.RolloutStatus;
+import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.observation.QueueLoad;
 import io.ringrift.operator.pool.Admission;
 import io.ringrift.operator.pool.PoolPod;
+import io.ringrift.operator.rollout.config.RuntimeDocuments;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -21,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
-/** Collects what a pass over one pool needs to know. */
+/** Collects what a pass over one pool needs to know. Used by the pool's thread alone. */
 final class PoolObserver {
     /** An expected pod that the watch has not shown after this time is looked up. */
     private static final Duration WATCH_LAG = Duration.ofSeconds(30);
@@ -31,6 +35,7 @@ final class PoolObserver {
     private final Cache<RingRiftCluster> clusters;
     private final PoolWatch watch;
     private final InstantSource clock;
+    private long configuration;
 
     PoolObserver(
             KubernetesClient client,
@@ -80,6 +85,25 @@ final class PoolObserver {
                 watch.poolsIn(namespace(pool)),
                 cluster,
                 cluster.map(ResourceID::fromResource).flatMap(agents::replies));
+    }
+
+    /**
+     * The generation that the cluster's ConfigMap has for pool members, who are never canaries; 0 if there is none. The
+     * status names a new generation first, so the ConfigMap is read only while the two differ.
+     */
+    long configuration(RingRiftCluster cluster) {
+        RolloutStatus rollout = cluster.knownStatus().rollout();
+        if (rollout != null && !Objects.equals(rollout.generation(), configuration)) {
+            ConfigMap mounted = client.configMaps()
+                    .inNamespace(cluster.getMetadata().getNamespace())
+                    .withName(
+                            ClusterModel.runtimeConfigMap(cluster.getMetadata().getName()))
+                    .get();
+            configuration = mounted == null
+                    ? 0
+                    : RuntimeDocuments.read(mounted).getFirst().generation();
+        }
+        return configuration;
     }
 
     QueueLoad queue(RingRiftCluster cluster, List<String> workTypes, boolean hasPods) {

@@ -19,6 +19,7 @@ import io.ringrift.operator.pool.ScalePlan;
 import io.ringrift.operator.pool.Scaler;
 import io.ringrift.operator.pool.ScalerMemory;
 import io.ringrift.operator.pool.Sizing;
+import io.ringrift.operator.rollout.io.RolloutAnnotation;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,8 +40,8 @@ final class PoolReconciler {
     private static final Duration SLOW_POLL = Duration.ofSeconds(1);
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(3);
 
-    /** The cluster's status names a configuration before its ConfigMap has it. */
-    private static final Duration CONFIG_MAP_LAG = Duration.ofSeconds(2);
+    /** For pods that have no queue to finish their work with. */
+    private static final Optional<Duration> AT_ONCE = Optional.of(Duration.ZERO);
 
     /** A cluster's resource may be deleted and applied again while its agents, and the pool's jobs, keep running. */
     private static final Duration WAIT_FOR_CLUSTER = Duration.ofMinutes(10);
@@ -53,8 +54,6 @@ final class PoolReconciler {
     private ScalerMemory memory;
     private String lastFailure = "";
     private Instant clusterSeen;
-    private long configuration;
-    private Instant configurationSince = Instant.MIN;
 
     PoolReconciler(
             PoolObserver observer,
@@ -90,13 +89,12 @@ final class PoolReconciler {
         Optional<RingRiftCluster> cluster = observer.cluster(pool, !pods.isEmpty());
         Admission admission = observer.admission(pool, cluster);
         if (pool.isMarkedForDeletion()) {
-            drain(pool, cluster.filter(any -> !(admission instanceof Admission.Revoked)), pods);
-            return POLL;
+            return drain(pool, cluster.filter(any -> !(admission instanceof Admission.Revoked)), pods);
         }
         switch (heldIfClusterMayReturn(admission, cluster.isPresent())) {
             case Admission.Granted granted -> {
-                if (recorder.hold(pool)) {
-                    scale(pool, granted, pods);
+                if (recorder.hold(pool) && scale(pool, granted, pods).isHalfDone()) {
+                    return Duration.ZERO;
                 }
                 return pool.getSpec().scaling() == null ? SLOW_POLL : POLL;
             }
@@ -107,7 +105,7 @@ final class PoolReconciler {
                         pool, PoolReport.held(pool, recorder.status(), pods, problem, clock.instant()), List.of());
             }
             case Admission.Revoked(Reason problem) -> {
-                PoolGoal goal = PoolGoal.closing(Optional.empty(), clock.instant());
+                PoolGoal goal = PoolGoal.closing(AT_ONCE, clock.instant());
                 PoolReport report = act(pool, goal, pods, new QueueLoad.Off(), plan -> 0, Optional.of(problem));
                 recorder.record(pool, report.status(recorder.status()).withAgentImage(null), report.news());
             }
@@ -127,33 +125,38 @@ final class PoolReconciler {
                 : admission;
     }
 
-    private void scale(RingRiftPool pool, Admission.Granted granted, List<PoolPod> pods) {
+    private PoolReport scale(RingRiftPool pool, Admission.Granted granted, List<PoolPod> pods) {
         RingRiftCluster cluster = granted.cluster();
         var objects = new PoolObjects(pool, cluster, granted.agentImage(), platform.get());
         WorkSpec work = work(pool, cluster);
-        var goal = new PoolGoal(Sizing.of(pool.getSpec()), objects.digest(), work.patience(), Optional.empty());
+        var goal = PoolGoal.of(Sizing.of(pool.getSpec()), objects.digest(), work.patience())
+                .withPaused(RolloutAnnotation.pauses(cluster));
         actor.applyPolicies(objects.networkPolicies());
         long generation = followConfiguration(cluster, pods);
         QueueLoad queue = observer.queue(cluster, goal.sizing().workTypes(), !pods.isEmpty());
         PoolReport report = act(
                 pool, goal, pods, queue, plan -> actor.create(objects, plan.create(), generation), Optional.empty());
         actor.protect(pods, work.protect(), queue);
+        actor.applyPodMonitor(objects);
         recorder.record(pool, report.status(recorder.status()).withAgentImage(granted.agentImage()), report.news());
+        return report;
     }
 
     /** The cluster is empty if there is none whose queue could be waited for. */
-    private void drain(RingRiftPool pool, Optional<RingRiftCluster> cluster, List<PoolPod> pods) {
+    private Duration drain(RingRiftPool pool, Optional<RingRiftCluster> cluster, List<PoolPod> pods) {
         if (!recorder.isHeld(pool)) {
-            return;
+            return POLL;
         }
         if (pods.stream().noneMatch(pod -> pod.takesPlace(clock.instant()))) {
             actor.deletePolicies();
             recorder.letGo(pool);
-            return;
+            return POLL;
         }
-        Optional<Duration> finishWithin = cluster.filter(known -> known.getSpec() != null)
-                .map(known -> work(pool, known).finishWithin())
-                .map(Durations::parse);
+        Optional<Duration> finishWithin = cluster.isEmpty()
+                ? AT_ONCE
+                : cluster.filter(known -> known.getSpec() != null)
+                        .map(known -> work(pool, known).finishWithin())
+                        .map(Durations::parse);
         PoolGoal goal =
                 PoolGoal.closing(finishWithin, Instant.parse(pool.getMetadata().getDeletionTimestamp()));
         cluster.ifPresent(known -> followConfiguration(known, pods));
@@ -161,6 +164,7 @@ final class PoolReconciler {
                 cluster.map(known -> observer.queue(known, List.of(), true)).orElseGet(QueueLoad.Off::new);
         PoolReport report = act(pool, goal, pods, queue, plan -> 0, Optional.empty());
         recorder.record(pool, report.status(recorder.status()), report.news());
+        return report.isHalfDone() ? Duration.ZERO : POLL;
     }
 
     private PoolReport act(
@@ -177,25 +181,15 @@ final class PoolReconciler {
         var cluster =
                 new ResourceID(pool.clusterName().orElse(""), pool.getMetadata().getNamespace());
         if (queue instanceof QueueLoad.Read read) {
-            actor.cordon(cluster, plan, read);
+            actor.cordon(cluster, plan, pods, read);
         }
         List<ScalePlan.Removal> removed = actor.remove(cluster, plan.remove());
         return new PoolReport(pool, goal, pods, queue, plan, problem.or(actor::refusal), created, removed, now);
     }
 
-    /** Returns the generation that the cluster's ConfigMap has for pool members by now, or 0 if that is not known. */
+    /** Has the pods read their configuration if it is new, and returns its generation. */
     private long followConfiguration(RingRiftCluster cluster, List<PoolPod> pods) {
-        // Pool members are never canaries, so they run the base configuration.
-        long generation = Optional.ofNullable(cluster.knownStatus().rollout())
-                .map(rollout -> rollout.baseGeneration() == null ? rollout.generation() : rollout.baseGeneration())
-                .orElse(0L);
-        if (generation != configuration) {
-            configuration = generation;
-            configurationSince = clock.instant();
-        }
-        if (clock.instant().isBefore(configurationSince.plus(CONFIG_MAP_LAG))) {
-            return 0;
-        }
+        long generation = observer.configuration(cluster);
         actor.touch(pods, generation);
         return generation;
     }

@@ -44,6 +44,11 @@ public final class RolloutAnnotation {
                 .orElse(Directive.NONE);
     }
 
+    /** Whether it holds the replacement of pods, even if the status does not say so yet. */
+    public static boolean pauses(RingRiftCluster cluster) {
+        return of(cluster) == Directive.PAUSE;
+    }
+
     /** A sentence about a word that means nothing; empty where there is none. */
     public static Optional<String> problem(RingRiftCluster cluster) {
         return word(cluster)
