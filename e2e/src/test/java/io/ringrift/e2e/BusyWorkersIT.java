@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringrift.client.NewWork;
 import java.time.Duration;
 import java.util.Collections;
@@ -25,24 +24,6 @@ class BusyWorkersIT {
 
     /** Three rounds of items, on fewer workers while some are cordoned or replaced. */
     private static final Duration PATIENCE = Duration.ofMinutes(10);
-
-    /** Gives nothing back when it is told to end, so an item that is interrupted shows. */
-    private static final String PROGRAM = """
-            trap 'exit 0' TERM
-            node='"node_id": "'$HOSTNAME'"'
-            post() {
-              read -r key </proc/sys/kernel/random/uuid
-              until wget -qO- --header "Authorization: Bearer $RINGRIFT_CLUSTER_AUTH_TOKEN" \\
-                  --header "Idempotency-Key: $key" --post-data "$2" "$RINGRIFT_URL$1"; do sleep 1; done
-            }
-            while true; do
-              id=$(post /work/claim "{$node, \\"wait_seconds\\": 2}" | sed -n 's/.*"work_id": *"\\([^"]*\\)".*/\\1/p')
-              [ -n "$id" ] || continue
-              post "/work/$id/start" "{$node}"
-              sleep 60 & wait
-              post "/work/$id/complete" "{$node}"
-            done
-            """;
 
     private static RingRift cluster;
 
@@ -81,7 +62,7 @@ class BusyWorkersIT {
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() -> Collections.disjoint(uids(), before));
         cluster.awaitReadyWith(WORKERS);
-        assertEachRanOnce(3 * WORKERS);
+        ShellWorker.assertEachRanOnce(cluster, "busy-0", 3 * WORKERS, PATIENCE);
     }
 
     @Test
@@ -96,7 +77,7 @@ class BusyWorkersIT {
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() -> cluster.pods().size() == 3);
-        assertEachRanOnce(4 * WORKERS);
+        ShellWorker.assertEachRanOnce(cluster, "busy-0", 4 * WORKERS, PATIENCE);
     }
 
     /** The slow profiles keep a loaded machine from declaring a member dead, which would cost its item. */
@@ -106,8 +87,8 @@ class BusyWorkersIT {
                  membership: {profile: low-bandwidth}, consensus: {profile: throttled},
                  rollout: {soak: 0s, verify: 1s, steps: ["100%%"]}, agent: {resources: {requests: {cpu: 50m}}},
                  template: {metadata: {labels: {version: %s}}, spec: {
-                   containers: [{name: worker, image: "%s", command: [/bin/sh, -c, %s]}]}}}
-                """.formatted(replicas, version, Release.image("helper"), Serialization.asJson(PROGRAM));
+                   containers: [{%s}]}}}
+                """.formatted(replicas, version, ShellWorker.container("sleep 60 & wait"));
     }
 
     private static void keepAllBusy(String prefix, int items) {
@@ -134,26 +115,6 @@ class BusyWorkersIT {
                 .untilAsserted(() -> assertThat(
                                 cluster.condition("PodsUpdated").path("message").asText())
                         .containsPattern(pattern));
-    }
-
-    private static void assertEachRanOnce(int items) {
-        await("the end of all items")
-                .atMost(PATIENCE)
-                .pollInterval(Duration.ofSeconds(2))
-                .ignoreExceptions()
-                .until(() -> {
-                    JsonNode stats = stats();
-                    return stats.path("completed").asInt()
-                                    + stats.path("failed").asInt()
-                            == items;
-                });
-        assertThat(cluster.agent("busy-0", "/work").path("items"))
-                .hasSize(items)
-                .allSatisfy(item -> {
-                    assertThat(item.path("status").asText()).as("%s", item).isEqualTo("completed");
-                    // Every claim has a new number, also after an interruption that costs no attempt.
-                    assertThat(item.path("attempt").asInt()).as("%s", item).isOne();
-                });
     }
 
     private static JsonNode stats() {

@@ -21,6 +21,7 @@ final class Diagnostics {
         }
         save(kubernetes, directory, "objects.txt", "get", "all,configmaps,pdb,networkpolicies", "-A", "-o", "wide");
         save(kubernetes, directory, "clusters.yaml", "get", "rrc", "-A", "-o", "yaml");
+        save(kubernetes, directory, "pools.yaml", "get", "rrp", "-A", "-o", "yaml");
         save(kubernetes, directory, "clusters.txt", "describe", "rrc", "-A");
         save(kubernetes, directory, "pods.txt", "describe", "pods", "-A");
         save(kubernetes, directory, "events.txt", "get", "events", "-A", "--sort-by=.lastTimestamp");

@@ -125,6 +125,21 @@ final class Release implements AutoCloseable {
                 .ok();
     }
 
+    /** Deletes the operator's pod without a grace period, and does not wait for the next one. */
+    void kill() {
+        kubernetes
+                .kubectl(
+                        "delete",
+                        "pod",
+                        "-n",
+                        NAMESPACE,
+                        "-l",
+                        "app.kubernetes.io/component=operator",
+                        "--force",
+                        "--grace-period=0")
+                .ok();
+    }
+
     /** Stops the operator, as if its node were gone, until {@link #resume()}. */
     void pause() {
         scale(0);

@@ -226,18 +226,31 @@ final class RingRift implements AutoCloseable {
     }
 
     List<Pod> pods() {
+        return pods("ringrift.io/cluster");
+    }
+
+    /** The pods of all its pools, with those that are terminating. */
+    List<Pod> poolPods() {
+        return pods("ringrift.io/pool-of");
+    }
+
+    private List<Pod> pods(String label) {
         return kubernetes
                 .client()
                 .pods()
                 .inNamespace(namespace)
-                .withLabel("ringrift.io/cluster", name)
+                .withLabel(label, name)
                 .list()
                 .getItems();
     }
 
     /** The pods and everything that would change if one of them, or a container in one, were started again. */
     Map<String, String> lives() {
-        return pods().stream()
+        return lives(pods());
+    }
+
+    static Map<String, String> lives(List<Pod> pods) {
+        return pods.stream()
                 .collect(toMap(pod -> pod.getMetadata().getName(), RingRift::life, (one, other) -> one, TreeMap::new));
     }
 
