@@ -33,6 +33,7 @@ final class LargePool implements AutoCloseable {
 
     private final KubeApi api = KubeApi.start();
     private final String namespace;
+    private final TestCluster cluster;
     private final FakeQueue queue;
     private final FakePoolNodes nodes;
     private final Resource<RingRiftPool> pool;
@@ -43,7 +44,7 @@ final class LargePool implements AutoCloseable {
         namespace = api.newNamespace();
         api.grantChartRights(namespace, List.of());
         operator = Benchmarks.operator(api, namespace);
-        var cluster = new TestCluster(api.client(), namespace, "demo")
+        cluster = new TestCluster(api.client(), namespace, "demo")
                 .create("{stage: 0, replicas: 3, consensus: {mode: raft}, security: {tls: true}}")
                 .run(3);
         cluster.nodes.control(cluster.port);
@@ -142,6 +143,7 @@ final class LargePool implements AutoCloseable {
     public void close() {
         operator.close();
         nodes.close();
+        cluster.close();
         api.close();
     }
 }
