@@ -19,7 +19,7 @@ spec:
         memory: 256Mi
   consensus:
     voters: 5
-  # Raft's log of each member. Without it, what was acknowledged is lost with the pods. Cannot be added later.
+  # Raft's log of each member. Without it, what was acknowledged is lost with the pods.
   storage:
     size: 1Gi
   template:

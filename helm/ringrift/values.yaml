@@ -65,8 +65,8 @@ rbac:
   aggregateRoles: true
   # Lets the operator make a PodMonitor for every cluster where the Prometheus operator is installed.
   podMonitors: true
-  # Lets the operator delete StatefulSets and volume claims. It does so only after a correction of spec.storage, only with its own, and never with a claim
-  # that has a volume. Without this right, the resource tells you what to delete.
+  # Lets the operator delete its own StatefulSets, and create, enlarge and delete its own volume claims. It does so only when spec.storage or
+  # spec.volumeClaimTemplates change, and never deletes a claim that has a volume. Without this, volumes cannot be added or enlarged.
   correctStorage: true
 
 logging:

@@ -682,14 +682,15 @@ spec:
                 type: "integer"
               storage:
                 description: "A persistent volume for each agent's Raft log. If unset,\
-                  \ the log is in an emptyDir and is lost with the pod. Immutable\
-                  \ unless status.correctable lists it."
+                  \ the log is in an emptyDir and is lost with the pod. It can be\
+                  \ added and enlarged later; other changes need status.correctable."
                 properties:
                   size:
                     anyOf:
                     - type: "integer"
                     - type: "string"
-                    description: "Size of each agent's volume, for example 1Gi."
+                    description: "Size of each agent's volume, for example 1Gi. It\
+                      \ can grow if the storage class allows it."
                     maxLength: 32
                     minLength: 1
                     x-kubernetes-int-or-string: true
@@ -3898,6 +3899,244 @@ spec:
                         type: "array"
                     type: "object"
                 type: "object"
+              volumeClaimTemplates:
+                description: "Persistent volumes for the workload, as in a StatefulSet:\
+                  \ each pod gets its own claims. Templates can be added, removed\
+                  \ and enlarged later. Claims with a volume are never deleted."
+                items:
+                  properties:
+                    apiVersion:
+                      type: "string"
+                    kind:
+                      type: "string"
+                    metadata:
+                      properties:
+                        annotations:
+                          additionalProperties:
+                            type: "string"
+                          type: "object"
+                        creationTimestamp:
+                          nullable: true
+                          type: "string"
+                        deletionGracePeriodSeconds:
+                          type: "integer"
+                        deletionTimestamp:
+                          type: "string"
+                        finalizers:
+                          items:
+                            type: "string"
+                          type: "array"
+                        generateName:
+                          type: "string"
+                        generation:
+                          type: "integer"
+                        labels:
+                          additionalProperties:
+                            type: "string"
+                          type: "object"
+                        managedFields:
+                          items:
+                            properties:
+                              apiVersion:
+                                type: "string"
+                              fieldsType:
+                                type: "string"
+                              fieldsV1:
+                                type: "object"
+                              manager:
+                                type: "string"
+                              operation:
+                                type: "string"
+                              subresource:
+                                type: "string"
+                              time:
+                                type: "string"
+                            type: "object"
+                          type: "array"
+                        name:
+                          type: "string"
+                        namespace:
+                          type: "string"
+                        ownerReferences:
+                          items:
+                            properties:
+                              apiVersion:
+                                type: "string"
+                              blockOwnerDeletion:
+                                type: "boolean"
+                              controller:
+                                type: "boolean"
+                              kind:
+                                type: "string"
+                              name:
+                                type: "string"
+                              uid:
+                                type: "string"
+                            type: "object"
+                          type: "array"
+                        resourceVersion:
+                          type: "string"
+                        selfLink:
+                          type: "string"
+                        uid:
+                          type: "string"
+                      type: "object"
+                    spec:
+                      properties:
+                        accessModes:
+                          items:
+                            type: "string"
+                          type: "array"
+                        dataSource:
+                          properties:
+                            apiGroup:
+                              type: "string"
+                            kind:
+                              type: "string"
+                            name:
+                              type: "string"
+                          type: "object"
+                        dataSourceRef:
+                          properties:
+                            apiGroup:
+                              type: "string"
+                            kind:
+                              type: "string"
+                            name:
+                              type: "string"
+                            namespace:
+                              type: "string"
+                          type: "object"
+                        resources:
+                          properties:
+                            limits:
+                              additionalProperties:
+                                maxItems: 0
+                                maxProperties: 0
+                                minItems: 1
+                                minProperties: 1
+                                not:
+                                  enum:
+                                  - true
+                                  - false
+                                pattern: "^(\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\\\
+                                  +|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))))?$"
+                                x-kubernetes-preserve-unknown-fields: true
+                              type: "object"
+                            requests:
+                              additionalProperties:
+                                maxItems: 0
+                                maxProperties: 0
+                                minItems: 1
+                                minProperties: 1
+                                not:
+                                  enum:
+                                  - true
+                                  - false
+                                pattern: "^(\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\\\
+                                  +|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))))?$"
+                                x-kubernetes-preserve-unknown-fields: true
+                              type: "object"
+                          type: "object"
+                        selector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: "string"
+                                  operator:
+                                    type: "string"
+                                  values:
+                                    items:
+                                      type: "string"
+                                    type: "array"
+                                type: "object"
+                              type: "array"
+                            matchLabels:
+                              additionalProperties:
+                                type: "string"
+                              type: "object"
+                          type: "object"
+                        storageClassName:
+                          type: "string"
+                        volumeAttributesClassName:
+                          type: "string"
+                        volumeMode:
+                          type: "string"
+                        volumeName:
+                          type: "string"
+                      type: "object"
+                    status:
+                      properties:
+                        accessModes:
+                          items:
+                            type: "string"
+                          type: "array"
+                        allocatedResourceStatuses:
+                          additionalProperties:
+                            type: "string"
+                          type: "object"
+                        allocatedResources:
+                          additionalProperties:
+                            maxItems: 0
+                            maxProperties: 0
+                            minItems: 1
+                            minProperties: 1
+                            not:
+                              enum:
+                              - true
+                              - false
+                            pattern: "^(\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\\\
+                              +|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))))?$"
+                            x-kubernetes-preserve-unknown-fields: true
+                          type: "object"
+                        capacity:
+                          additionalProperties:
+                            maxItems: 0
+                            maxProperties: 0
+                            minItems: 1
+                            minProperties: 1
+                            not:
+                              enum:
+                              - true
+                              - false
+                            pattern: "^(\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\\\
+                              +|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))))?$"
+                            x-kubernetes-preserve-unknown-fields: true
+                          type: "object"
+                        conditions:
+                          items:
+                            properties:
+                              lastProbeTime:
+                                type: "string"
+                              lastTransitionTime:
+                                type: "string"
+                              message:
+                                type: "string"
+                              reason:
+                                type: "string"
+                              status:
+                                type: "string"
+                              type:
+                                type: "string"
+                            type: "object"
+                          type: "array"
+                        currentVolumeAttributesClassName:
+                          type: "string"
+                        modifyVolumeStatus:
+                          properties:
+                            status:
+                              type: "string"
+                            targetVolumeAttributesClassName:
+                              type: "string"
+                          type: "object"
+                        phase:
+                          type: "string"
+                      type: "object"
+                  type: "object"
+                maxItems: 16
+                type: "array"
               work:
                 description: "How pods that hold work items are treated by rolls,\
                   \ scale-ins and node autoscalers."
@@ -4348,13 +4587,17 @@ spec:
             \ + '-') && voter.substring(self.metadata.name.size() + 1).matches('^(0|[1-9][0-9]{0,3})$')\
             \ && int(voter.substring(self.metadata.name.size() + 1)) < self.spec.replicas)"
         - fieldPath: ".spec.storage"
-          message: "storage can neither be added nor changed nor removed, unless status.correctable\
-            \ lists it because members wait for their volumes: make another cluster"
-          rule: "!has(oldSelf.spec.storage) ? !has(self.spec.storage) : !has(self.spec.storage)\
-            \ ? 'storage' in (has(oldSelf.status) && has(oldSelf.status.correctable)\
-            \ ? oldSelf.status.correctable : []) : self.spec.storage == oldSelf.spec.storage\
+          message: "storage can neither shrink nor change its class nor be removed,\
+            \ unless status.correctable lists it: keep it, or restore a backup into\
+            \ another cluster"
+          rule: "!has(oldSelf.spec.storage) || (!has(self.spec.storage) ? 'storage'\
+            \ in (has(oldSelf.status) && has(oldSelf.status.correctable) ? oldSelf.status.correctable\
+            \ : []) : ((has(self.spec.storage.storageClassName) ? self.spec.storage.storageClassName\
+            \ : '') == (has(oldSelf.spec.storage.storageClassName) ? oldSelf.spec.storage.storageClassName\
+            \ : '') || 'storage.storageClassName' in (has(oldSelf.status) && has(oldSelf.status.correctable)\
+            \ ? oldSelf.status.correctable : [])) && (!quantity(string(self.spec.storage.size)).isLessThan(quantity(string(oldSelf.spec.storage.size)))\
             \ || 'storage.size' in (has(oldSelf.status) && has(oldSelf.status.correctable)\
-            \ ? oldSelf.status.correctable : [])"
+            \ ? oldSelf.status.correctable : [])))"
         - fieldPath: ".spec.workloadRef"
           message: "workloadRef can neither be added nor changed nor removed, unless\
             \ status.correctable lists its name because no workload got the agent:\

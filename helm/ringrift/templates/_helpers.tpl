@@ -218,13 +218,14 @@ Where nobody can be asked (`helm template`, GitOps tools, which may well say wha
   resources: [statefulsets]
   verbs: [get, list, watch, create, patch]
 {{- if dig "correctStorage" true .Values.rbac }}
-# Neither can be changed. After a correction of spec.storage it deletes its own StatefulSet without the pods, and its own claims that have no volume.
+# When claim templates change, it recreates its own StatefulSet without the pods, deletes its own claims that have no volume,
+# enlarges the others, and creates those that the StatefulSet's controller does not reach meanwhile.
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [delete]
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
-  verbs: [delete]
+  verbs: [create, patch, delete]
 {{- end }}
 # Only for clusters with spec.backup.
 - apiGroups: [batch]

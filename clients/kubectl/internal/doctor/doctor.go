@@ -459,7 +459,7 @@ func (e *examination) disks() {
 	}
 	if e.resource.Spec.Storage == nil {
 		e.find(stage, Warning, "disks", "Without spec.storage what Raft acknowledges does not outlive its pods",
-			"It cannot be added later: where the replicated state matters make another cluster with storage, or take backups.")
+			"If the replicated state matters, set spec.storage.size. The operator then replaces the voters one by one.")
 		return
 	}
 	size, err := resource.ParseQuantity(e.resource.Spec.Storage.Size)

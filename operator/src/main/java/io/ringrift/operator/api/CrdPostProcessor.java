@@ -53,6 +53,15 @@ public final class CrdPostProcessor implements CRDPostProcessor {
         property(spec, "rollout", "steps").setXKubernetesListType("atomic");
         boundStep(property(spec, "rollout", "steps").getItems().getSchema());
         takeWholeNumbers(property(spec, "storage", "size"));
+        // A template that is copied from a StatefulSet may have this null.
+        spec.get("volumeClaimTemplates")
+                .getItems()
+                .getSchema()
+                .getProperties()
+                .get("metadata")
+                .getProperties()
+                .get("creationTimestamp")
+                .setNullable(true);
         boundCorrectable(root.getProperties().get("status").getProperties().get("correctable"));
         root.setDescription("A cluster of workers with failure detection, a leader and replicated state.");
         root.getProperties().get("spec").setDescription("The desired state. Only stage is required.");

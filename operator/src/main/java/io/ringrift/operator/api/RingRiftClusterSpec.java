@@ -10,8 +10,10 @@ import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.model.annotation.SpecReplicas;
+import java.util.List;
 
 /**
  * What the user wants. What the user left out is filled with its default here, so that the rest of the operator never
@@ -32,6 +34,7 @@ import io.fabric8.kubernetes.model.annotation.SpecReplicas;
  * @param awaitReadiness false: a pod counts as ready once its agent is and all its containers have started; never null
  * @param work null: the defaults
  * @param backup null: no scheduled backups
+ * @param volumeClaimTemplates null: the workload has no volumes of its own
  * @param takeOverDisksOf null: the volumes are this cluster's own
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -47,13 +50,17 @@ public record RingRiftClusterSpec(
                         + " 3 or 4. A new cluster starts at this stage. Later the operator raises it one at a time,"
                         + " and lowers it at once.")
         @Required
-        @Min(0) @Max(4) Integer stage,
+        @Min(0)
+        @Max(4)
+        Integer stage,
 
         @SpecReplicas
         @JsonPropertyDescription(
                 "The number of members (pods), 1 to 1000. Ignored with workloadRef, because the workload's"
                         + " pods are the members.")
-        @Min(1) @Max(1000) @Default("3")
+        @Min(1)
+        @Max(1000)
+        @Default("3")
         Integer replicas,
 
         @JsonPropertyDescription(
@@ -80,7 +87,7 @@ public record RingRiftClusterSpec(
 
         @JsonPropertyDescription(
                 "A persistent volume for each agent's Raft log. If unset, the log is in an emptyDir and is"
-                        + " lost with the pod. Immutable unless status.correctable lists it.")
+                        + " lost with the pod. It can be added and enlarged later; other changes need status.correctable.")
         StorageSpec storage,
 
         @JsonPropertyDescription("How the operator changes the stage.")
@@ -118,10 +125,19 @@ public record RingRiftClusterSpec(
         BackupSpec backup,
 
         @JsonPropertyDescription(
+                "Persistent volumes for the workload, as in a StatefulSet: each pod gets its own claims. Templates can be"
+                        + " added, removed and enlarged later. Claims with a volume are never deleted.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Size(max = 16)
+        List<PersistentVolumeClaim> volumeClaimTemplates,
+
+        @JsonPropertyDescription(
                 "Consent to use volumes that hold the state of another cluster, as NAMESPACE/NAME, after a restore into"
                         + " another namespace. The status gives the value. Keep it from then on.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
-        @Size(max = 128) @Pattern("^[-a-z0-9]+/[-a-z0-9]+$") String takeOverDisksOf) {
+        @Size(max = 128)
+        @Pattern("^[-a-z0-9]+/[-a-z0-9]+$")
+        String takeOverDisksOf) {
     public RingRiftClusterSpec {
         stage = stage == null ? 0 : stage;
         replicas = replicas == null ? 3 : replicas;
@@ -153,7 +169,18 @@ public record RingRiftClusterSpec(
                 awaitReadiness,
                 work,
                 backup,
+                volumeClaimTemplates,
                 takeOverDisksOf);
+    }
+
+    /** The workload's claim templates; never null. */
+    public List<PersistentVolumeClaim> knownClaimTemplates() {
+        return volumeClaimTemplates == null ? List.of() : volumeClaimTemplates;
+    }
+
+    /** Whether the members have volume claims, for the agent or for the workload. */
+    public boolean hasClaims() {
+        return storage != null || !knownClaimTemplates().isEmpty();
     }
 
     /** The settings for work items, with defaults if the resource has none. */

@@ -88,11 +88,15 @@ final class Rules {
     private static final String IS_CORRECTABLE =
             " in (has(oldSelf.status) && has(oldSelf.status.correctable) ? oldSelf.status.correctable : [])";
 
-    static final String STORAGE_UNCHANGED = "!has(oldSelf.spec.storage) ? !has(self.spec.storage)"
-            + " : !has(self.spec.storage) ? 'storage'" + IS_CORRECTABLE
-            + " : self.spec.storage == oldSelf.spec.storage || 'storage.size'" + IS_CORRECTABLE;
-    static final String STORAGE_UNCHANGED_MESSAGE = "storage can neither be added nor changed nor removed, unless"
-            + " status.correctable lists it because members wait for their volumes: make another cluster";
+    static final String STORAGE_UNCHANGED = "!has(oldSelf.spec.storage)"
+            + " || (!has(self.spec.storage) ? 'storage'" + IS_CORRECTABLE
+            + " : ((has(self.spec.storage.storageClassName) ? self.spec.storage.storageClassName : '')"
+            + " == (has(oldSelf.spec.storage.storageClassName) ? oldSelf.spec.storage.storageClassName : '')"
+            + " || 'storage.storageClassName'" + IS_CORRECTABLE + ")"
+            + " && (!quantity(string(self.spec.storage.size)).isLessThan(quantity(string(oldSelf.spec.storage.size)))"
+            + " || 'storage.size'" + IS_CORRECTABLE + "))";
+    static final String STORAGE_UNCHANGED_MESSAGE = "storage can neither shrink nor change its class nor be removed,"
+            + " unless status.correctable lists it: keep it, or restore a backup into another cluster";
 
     static final String WORKLOAD_UNCHANGED = "has(self.spec.workloadRef) == has(oldSelf.spec.workloadRef)"
             + " && (!has(self.spec.workloadRef) || self.spec.workloadRef == oldSelf.spec.workloadRef"

@@ -43,7 +43,7 @@ public final class Electorates {
                 byNode(present, seen, outdated),
                 worked,
                 !raft,
-                raft && model.spec().storage() == null);
+                raft && !seen.isDurable(model.spec()));
     }
 
     /** In the order of a roll, so that the budget does not keep the very pod that is to make way next. */
@@ -60,7 +60,7 @@ public final class Electorates {
 
     /** While voters are exchanged both the old and the new ones count: Raft itself knows who does. */
     private static List<String> voters(ClusterModel model, int stage, ClusterObservation seen) {
-        if (model.spec().storage() != null && !seen.voters().isEmpty()) {
+        if (seen.isDurable(model.spec()) && !seen.voters().isEmpty()) {
             return seen.voters();
         }
         // Without volumes a voter that ends is out of the group until it is back with a new disk, and is missing all

@@ -12,7 +12,6 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.validation.SpecValidator;
-import io.ringrift.operator.workload.AgentVolumes;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -186,7 +185,7 @@ public record ClusterModel(
 
     /** The claim for the member's volume, as the StatefulSet's controller names it. */
     public static String claim(String member) {
-        return AgentVolumes.DATA + "-" + member;
+        return PodAgent.DATA_VOLUME + "-" + member;
     }
 
     /** The member's name in DNS; it resolves whether or not the pod is ready. */

@@ -11,6 +11,9 @@ import java.util.stream.Stream;
 public final class PodAgent {
     public static final String CONTAINER = "ringrift-agent";
 
+    /** The volume with Raft's log. */
+    public static final String DATA_VOLUME = "ringrift-data";
+
     public static final String CLUSTER_NAME = "RINGRIFT_CLUSTER_NAME";
     public static final String DISKS_OF = "RINGRIFT_RAFT_DISKS_OF";
 
@@ -21,6 +24,13 @@ public final class PodAgent {
         return agent.getEnv().stream()
                 .filter(variable -> CLUSTER_NAME.equals(variable.getName()) || DISKS_OF.equals(variable.getName()))
                 .toList();
+    }
+
+    /** Whether Raft's log is lost with that pod. */
+    public static boolean hasDataInEmptyDir(PodSpec pod) {
+        return pod != null
+                && pod.getVolumes().stream()
+                        .anyMatch(volume -> DATA_VOLUME.equals(volume.getName()) && volume.getEmptyDir() != null);
     }
 
     /** The agent is a native sidecar beside a workload, and an ordinary container if it is alone. */

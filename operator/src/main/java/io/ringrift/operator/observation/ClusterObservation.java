@@ -1,5 +1,6 @@
 package io.ringrift.operator.observation;
 
+import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.observation.AgentReply.Reported;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
@@ -219,6 +220,18 @@ public record ClusterObservation(
         return raftLeader()
                 .filter(peer -> peer.group().isPresent() && !peer.holdsState())
                 .isPresent();
+    }
+
+    /** The members whose pod has no volume for Raft's log, in order. */
+    public List<String> withDataInEmptyDir() {
+        return members.stream()
+                .filter(member -> pods.containsKey(member) && pods.get(member).dataInEmptyDir())
+                .toList();
+    }
+
+    /** Whether Raft's log outlives every pod. While storage is being added, it does not yet. */
+    public boolean isDurable(RingRiftClusterSpec spec) {
+        return spec.storage() != null && withDataInEmptyDir().isEmpty();
     }
 
     /** Which of the voters that answer have no part in Raft though it has a leader, and why, by node id. */

@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  * @param everReady it is ready, or was
  * @param trouble why it does not start, as a clause behind its name; empty where nothing is known to be wrong
  * @param waitsFor what is missing for it to be ready, likewise, whether or not that is a trouble
+ * @param dataInEmptyDir Raft's log is lost with it
  * @param proxy what a service mesh has put into it
  */
 @RecordBuilder
@@ -56,6 +57,7 @@ public record PodObservation(
         boolean everReady,
         Optional<String> trouble,
         Optional<String> waitsFor,
+        boolean dataInEmptyDir,
         Optional<Mesh.Proxy> proxy)
         implements PodObservationBuilder.With {
     /**
@@ -95,6 +97,7 @@ public record PodObservation(
                 wasReady(pod),
                 leaving || isReady(pod) ? Optional.empty() : PodTrouble.of(pod),
                 leaving || isReady(pod) ? Optional.empty() : waitsFor(pod),
+                PodAgent.hasDataInEmptyDir(pod.getSpec()),
                 Mesh.proxy(annotations));
     }
 

@@ -41,7 +41,10 @@ public record RollPod(
         return new RollPod(
                 pod.getMetadata().getName(),
                 pod.getMetadata().getUid(),
-                ORIGIN.stream().anyMatch(key -> !Objects.equals(annotations.get(key), template.get(key))),
+                // A recreated StatefulSet has forgotten the last restart, which is no reason for another.
+                ORIGIN.stream()
+                        .filter(template::containsKey)
+                        .anyMatch(key -> !Objects.equals(annotations.get(key), template.get(key))),
                 seen.leaving(),
                 seen.ready() ? seen.startedSince().or(() -> readySince(pod)) : Optional.empty(),
                 answers,

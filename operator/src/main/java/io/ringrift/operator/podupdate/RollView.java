@@ -96,7 +96,7 @@ public record RollView(
                 pods,
                 Set.copyOf(model.electors(stage)),
                 model.spec().modesAt(stage).consensus() != ConsensusMode.BULLY,
-                model.spec().storage() != null,
+                seen.isDurable(model.spec()),
                 seen.leadership().filter(leadership -> leadership.epoch() > 0).isPresent()
                         && (model.state() != null || !seen.stateIsEmpty()),
                 seen.leader(),

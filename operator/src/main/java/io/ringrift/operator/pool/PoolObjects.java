@@ -138,7 +138,7 @@ public final class PoolObjects {
     /** The cluster as it would be with the pool's pods: they get all its settings for the agent, but no volume. */
     private static RingRiftCluster withTemplate(RingRiftCluster cluster, PodTemplateSpec template, String agentImage) {
         ObjectNode spec = JSON.valueToTree(cluster.getSpec());
-        spec.remove(List.of("storage", "workloadRef"));
+        spec.remove(List.of("storage", "volumeClaimTemplates", "workloadRef"));
         spec.set("template", JSON.valueToTree(template));
         spec.withObject("/agent").put("image", agentImage);
         var changed = new RingRiftCluster();

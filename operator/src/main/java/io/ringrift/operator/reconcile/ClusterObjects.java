@@ -117,11 +117,15 @@ public final class ClusterObjects {
         Optional<StatefulSet> live = live(context, StatefulSet.class, model.name());
         List<Obstacle> taken = claims.taken(model, wanted, live);
         obstacles.addAll(taken);
-        boolean lacksNothing = obstacles.stream()
+        return taken.isEmpty() && (lacksNothing(model, obstacles) || live.isPresent());
+    }
+
+    /** Whether all that a pod needs is there, so that a missing StatefulSet is created. */
+    static boolean lacksNothing(ClusterModel model, List<Obstacle> obstacles) {
+        return obstacles.stream()
                 .noneMatch(obstacle -> obstacle.kind().equals("Secret")
                         || List.of(model.runtimeConfigMap(), model.peersService())
                                 .contains(obstacle.name()));
-        return taken.isEmpty() && (lacksNothing || live.isPresent());
     }
 
     private <T extends HasMetadata> Optional<Obstacle> apply(

@@ -173,7 +173,7 @@ final class ClusterSources {
                 : configuration;
     }
 
-    /** Of a pod's spec only the node and the agent's ports and identity are kept. */
+    /** Of a pod's spec only the node, the data volumes, and the agent's ports, ids and identity are kept. */
     private static Pod withoutTemplate(Pod pod) {
         PodSpec spec = new PodSpec();
         spec.setNodeName(pod.getSpec().getNodeName());
@@ -181,8 +181,13 @@ final class ClusterSources {
                 .ifPresent(agent -> spec.setContainers(List.of(new ContainerBuilder()
                         .withName(agent.getName())
                         .withPorts(agent.getPorts())
+                        .withSecurityContext(agent.getSecurityContext())
                         .withEnv(PodAgent.identity(agent))
                         .build())));
+        spec.setVolumes(pod.getSpec().getVolumes().stream()
+                .filter(volume ->
+                        volume.getPersistentVolumeClaim() != null || PodAgent.DATA_VOLUME.equals(volume.getName()))
+                .toList());
         Pod kept = new Pod();
         kept.setMetadata(pod.getMetadata());
         kept.setSpec(spec);

@@ -17,8 +17,11 @@ import io.ringrift.operator.secrets.ClusterSecrets;
 import io.ringrift.operator.secrets.GossipAnnotation;
 import io.ringrift.operator.secrets.KnownCertificates;
 import io.ringrift.operator.secrets.TokenHolders;
+import io.ringrift.operator.storage.OrphanedPods;
+import io.ringrift.operator.storage.VolumeReport;
 import io.ringrift.operator.storage.io.StorageCorrector;
 import io.ringrift.operator.storage.io.StorageCorrector.Volumes;
+import io.ringrift.operator.storage.io.VolumeChanger;
 import io.ringrift.operator.workload.io.PodMonitors;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -35,6 +38,7 @@ final class ObjectActor {
     private final PodMonitors podMonitors;
     private final SidecarInjector injector;
     private final StorageCorrector storage;
+    private final VolumeChanger changer;
     private final BackupJobs backups;
     private final EventRecorder events;
     private final KnownCertificates certificates = new KnownCertificates();
@@ -47,6 +51,7 @@ final class ObjectActor {
             PodMonitors podMonitors,
             SidecarInjector injector,
             StorageCorrector storage,
+            VolumeChanger changer,
             BackupJobs backups,
             EventRecorder events) {
         this.objects = objects;
@@ -55,6 +60,7 @@ final class ObjectActor {
         this.podMonitors = podMonitors;
         this.injector = injector;
         this.storage = storage;
+        this.changer = changer;
         this.backups = backups;
         this.events = events;
     }
@@ -65,7 +71,12 @@ final class ObjectActor {
      * @param obstacles why some objects are not as they should be
      * @param backups empty if the cluster has none, or not every agent has been asked yet
      */
-    record Result(ClusterSecrets secrets, Volumes volumes, List<Obstacle> obstacles, Optional<BackupReport> backups) {
+    record Result(
+            ClusterSecrets secrets,
+            Volumes volumes,
+            VolumeReport volumeChange,
+            List<Obstacle> obstacles,
+            Optional<BackupReport> backups) {
         /** The API server has refused nothing so far, and has yet to answer a write. */
         boolean awaitsAnswer() {
             return obstacles.stream().anyMatch(Obstacle::isUnanswered)
@@ -86,7 +97,7 @@ final class ObjectActor {
             agents.push(observed, plan.documents(), secrets);
         }
         DesiredObjects desired = DesiredObjects.of(
-                model,
+                OrphanedPods.asWorkloadOf(model, observed.pods()),
                 plan.electorate().map(electorate -> budgets.guard(model, electorate, context)),
                 plan.documents(),
                 secrets,
@@ -98,11 +109,18 @@ final class ObjectActor {
             agents.push(observed, plan.documents(), secrets);
         }
         Volumes volumes = storage.read(model, observed.seen());
-        obstacles.addAll(storage.correct(model, volumes, news -> events.publish(cluster, news)));
+        VolumeChanger.Result change = changer.change(
+                model,
+                cluster.knownStatus(),
+                model.spec().modesAt(plan.decision().state().stage()).raftEnabled());
+        if (!change.keepsWorkload() && ClusterObjects.lacksNothing(model, obstacles)) {
+            obstacles.addAll(storage.correct(model, volumes, news -> events.publish(cluster, news)));
+        }
+        obstacles.addAll(changer.createMissingPods(model, observed.pods()));
         Optional<BackupReport> backedUp = observed.complete()
                 ? backups.reconcile(model, cluster.knownStatus(), observed.seen())
                 : Optional.empty();
-        return new Result(secrets, volumes, obstacles, backedUp);
+        return new Result(secrets, volumes, change.report(), obstacles, backedUp);
     }
 
     /** Keeps only the Secrets and the disruption budget current. Returns whether all of them are as they should be. */

@@ -35,6 +35,12 @@ final class Requeue {
         plan.decision().recheck().ifPresent(due::add);
         SidecarInjector.recheck(observed.workload()).ifPresent(due::add);
         outcome.objects().backups().ifPresent(backups -> due.add(backups.recheck()));
+        switch (outcome.objects().volumeChange().state()) {
+            case CURRENT -> {}
+            case RECREATING -> due.add(FOR_ANSWERS);
+            // Claims and storage classes are not watched.
+            default -> due.add(FOR_OBSTACLES);
+        }
         outcome.pods().ifPresent(pods -> {
             // A member that was kept only for its vote or its work may go now.
             if (!reported.memberNames().equals(observed.model().members())) {

@@ -41,6 +41,7 @@ import io.ringrift.operator.status.io.StatusRecorder;
 import io.ringrift.operator.status.io.StatusWriter;
 import io.ringrift.operator.status.io.StatusWriter.StaleException;
 import io.ringrift.operator.storage.io.StorageCorrector;
+import io.ringrift.operator.storage.io.VolumeChanger;
 import io.ringrift.operator.validation.SpecValidator;
 import io.ringrift.operator.work.io.QueueWatcher;
 import io.ringrift.operator.work.io.WorkGuard;
@@ -126,6 +127,7 @@ public final class RingRiftClusterReconciler
                 new PodMonitors(client, clock),
                 injector,
                 new StorageCorrector(client, clock),
+                new VolumeChanger(client, clock),
                 new BackupJobs(client, clock),
                 events);
         var work = new WorkGuard(queues, patcher, clock);

@@ -17,6 +17,7 @@ import io.ringrift.operator.status.CorrectableFields;
 import io.ringrift.operator.status.Facts;
 import io.ringrift.operator.status.SecurityConditions;
 import io.ringrift.operator.status.StatusReport;
+import io.ringrift.operator.status.VolumeConditions;
 import io.ringrift.operator.status.io.StatusRecorder;
 import io.ringrift.operator.status.io.StatusWriter.StaleException;
 import io.ringrift.operator.validation.PlatformProblems;
@@ -73,12 +74,14 @@ final class StatusReporter {
                         plan.assignment().decidingStage(),
                         observed.seen(),
                         outcome.objects().volumes().lacking(),
+                        outcome.objects().volumeChange().storageTooSmall(),
                         SidecarInjector.isKept(observed.cluster())));
         status = SecurityConditions.addedTo(
                 status,
                 facts,
                 observed.model().protectsReads(),
                 outcome.objects().secrets().rotation());
+        status = VolumeConditions.addTo(status, outcome.objects().volumeChange(), recorded, observed.now());
         status = BackupCondition.addTo(status, outcome.objects().backups(), recorded, observed.now());
         RingRiftCluster reported = statuses.write(recorded, status, context);
         metrics.silent(observed.id(), observed.seen().silent().size());
@@ -98,6 +101,7 @@ final class StatusReporter {
                 .toList();
         List<String> warnings = new ArrayList<>(objects.secrets().problems());
         pods.stuck().ifPresent(warnings::add);
+        objects.volumeChange().problem().ifPresent(warnings::add);
         objects.backups().flatMap(BackupReport::problem).ifPresent(warnings::add);
         warnings.addAll(PlatformProblems.of(observed.model(), observed.workload()));
         RolloutAnnotation.problem(observed.cluster()).ifPresent(warnings::add);

@@ -14,6 +14,7 @@ import io.ringrift.operator.podupdate.Placement;
 import io.ringrift.operator.podupdate.RollProgress;
 import io.ringrift.operator.rollout.Assignment;
 import io.ringrift.operator.rollout.UnreachableMembers;
+import io.ringrift.operator.storage.VolumeReport;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,6 +84,7 @@ final class ClusterConditions {
                         VOTERS_SPREAD,
                         AGENTS_CURRENT,
                         DATA_DURABLE,
+                        VolumeReport.CONDITION,
                         DisksCondition.TYPE,
                         VotersCondition.TYPE,
                         MeshCondition.TYPE,
@@ -282,15 +284,7 @@ final class ClusterConditions {
         if (facts.cluster().getSpec().workloadRef() == null) {
             podsUpdated();
         }
-        if (facts.cluster().getSpec().storage() == null) {
-            conditions.put(
-                    DATA_DURABLE,
-                    false,
-                    "NoStorage",
-                    "spec.storage is not set: what Raft acknowledges lies in emptyDirs and does not outlive its pods.");
-        } else {
-            conditions.put(DATA_DURABLE, true, "Volumes", "Each member has a volume of its own.");
-        }
+        VolumeConditions.putDurable(conditions, facts.cluster().getSpec(), seen);
     }
 
     private static void leaderElected(Conditions conditions, ClusterObservation seen) {

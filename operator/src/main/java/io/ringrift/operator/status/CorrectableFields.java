@@ -19,11 +19,17 @@ public final class CorrectableFields {
      * @param cluster with the status as it was recorded last
      * @param stage the higher of the stages that agents are in
      * @param withoutVolume members that are known to have none
+     * @param tooSmall a volume has not grown to the size that the resource asks for
      * @param invited the owner of the workload that the resource refers to has agreed, now or before
      * @return paths below {@code spec}
      */
     public static List<String> fields(
-            RingRiftCluster cluster, int stage, ClusterObservation seen, Set<String> withoutVolume, boolean invited) {
+            RingRiftCluster cluster,
+            int stage,
+            ClusterObservation seen,
+            Set<String> withoutVolume,
+            boolean tooSmall,
+            boolean invited) {
         RingRiftClusterSpec spec = cluster.getSpec();
         RingRiftClusterStatus status = cluster.knownStatus();
         boolean neverBegan =
@@ -42,6 +48,8 @@ public final class CorrectableFields {
         }
         if (spec.storage() != null && !withoutVolume.isEmpty()) {
             fields.addAll(List.of("storage.size", "storage.storageClassName"));
+        } else if (tooSmall) {
+            fields.add("storage.size");
         }
         // Nobody would take the agent out of a workload that is no longer named.
         if (spec.workloadRef() != null && !invited) {

@@ -45,7 +45,8 @@ final class DisksCondition {
                 .toList();
         return affected.isEmpty()
                 ? Optional.empty()
-                : Optional.of("The disk with Raft's log is " + what + ": " + UnreachableMembers.names(affected)
-                        + ". Enlarge the volumes, or remove what else lies on them; no restart is needed.");
+                : Optional.of(
+                        "The disk with Raft's log is " + what + ": " + UnreachableMembers.names(affected)
+                                + ". Enlarge the volumes (spec.storage.size), or remove what else lies on them; no restart is needed.");
     }
 }

@@ -1,2 +1,2 @@
-/** Which {@code spec.storage} a StatefulSet or a volume claim was made from. Pure. */
+/** Volume claim templates, and what a change of them means for the StatefulSet, its claims and its pods. Pure. */
 package io.ringrift.operator.storage;

@@ -80,6 +80,7 @@ public final class SpecValidator {
         ports(spec.ports());
         memory(spec);
         problems.addAll(TemplateValidator.problems(spec.template()));
+        problems.addAll(ClaimTemplateValidator.problems(spec));
     }
 
     private void memory(RingRiftClusterSpec spec) {

@@ -1,20 +1,13 @@
 package io.ringrift.operator.workload;
 
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
-import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
-import io.ringrift.operator.api.StorageSpec;
 import io.ringrift.operator.model.ClusterModel;
-import io.ringrift.operator.model.Labels;
-import io.ringrift.operator.model.Quantities;
-import io.ringrift.operator.storage.StorageOrigin;
+import io.ringrift.operator.model.PodAgent;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -38,7 +31,7 @@ public final class AgentVolumes {
     private static final String TOKEN_RING = "ringrift-token-ring";
     private static final String GOSSIP = "ringrift-gossip";
     private static final String TLS = "ringrift-tls";
-    public static final String DATA = "ringrift-data";
+    private static final String DATA = PodAgent.DATA_VOLUME;
     private static final String TMP = "ringrift-tmp";
     private static final String NO_TOKEN = "ringrift-no-token";
 
@@ -107,39 +100,6 @@ public final class AgentVolumes {
                 .filter(volume -> volume.getEmptyDir() != null)
                 .map(Volume::getName)
                 .toList();
-    }
-
-    /**
-     * The claim for Raft's log, if the resource has storage. A StatefulSet's claims can never change: those of one that is there stay as they are. They
-     * are kept as one value, so every field that the API server fills in stands here, the status too.
-     */
-    static List<PersistentVolumeClaim> claims(ClusterModel model) {
-        List<PersistentVolumeClaim> existing = model.existing()
-                .map(workload -> workload.getSpec().getVolumeClaimTemplates())
-                .orElse(List.of());
-        StorageSpec storage = model.spec().storage();
-        if (storage == null || !existing.isEmpty()) {
-            return existing;
-        }
-        return List.of(new PersistentVolumeClaimBuilder()
-                .withNewMetadata()
-                .withName(DATA)
-                .withLabels(Labels.ofClaim(model.name()))
-                .addToAnnotations("argocd.argoproj.io/sync-options", "Prune=false")
-                .addToAnnotations(StorageOrigin.annotations(model))
-                .endMetadata()
-                .withNewSpec()
-                .withAccessModes("ReadWriteOnce")
-                .withVolumeMode("Filesystem")
-                .withStorageClassName(storage.storageClassName())
-                .withNewResources()
-                .withRequests(Map.of("storage", Quantities.canonical(new Quantity(storage.size()))))
-                .endResources()
-                .endSpec()
-                .withNewStatus()
-                .withPhase("Pending")
-                .endStatus()
-                .build());
     }
 
     private static Volume secret(String volume, String secret) {

@@ -3,6 +3,7 @@ package io.ringrift.operator.workload;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.storage.ClaimTemplates;
 import io.ringrift.operator.storage.StorageOrigin;
 
 /** The pods of a cluster. */
@@ -31,7 +32,7 @@ public final class DesiredStatefulSet {
                 // Volumes hold what Raft acknowledged. They outlive a cluster that is scaled down or deleted.
                 .withNewPersistentVolumeClaimRetentionPolicy("Retain", "Retain")
                 .withTemplate(PodTemplate.of(model))
-                .withVolumeClaimTemplates(AgentVolumes.claims(model))
+                .withVolumeClaimTemplates(ClaimTemplates.of(model))
                 .endSpec()
                 .build();
     }

@@ -1,9 +1,5 @@
 package io.ringrift.operator.workload;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.model.ClusterModel;
@@ -20,15 +16,11 @@ import java.util.stream.Stream;
  * are made anew for another reason.
  */
 public final class TemplateDigest {
-    private static final ObjectMapper JSON = JsonMapper.builder()
-            .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-            .build();
-
     private TemplateDigest() {}
 
     /** Digest of everything that a resource says, but for its number of members, which an autoscaler may write all day. */
     public static String ofWish(RingRiftClusterSpec spec) {
-        return digest(spec.withReplicas(1));
+        return Digest.ofJson(spec.withReplicas(1));
     }
 
     public static String of(ClusterModel model) {
@@ -53,14 +45,11 @@ public final class TemplateDigest {
                         model.spec().takeOverDisksOf())
                 .filter(Objects::nonNull)
                 .forEach(wishes::add);
-        return digest(wishes);
-    }
-
-    private static String digest(Object wishes) {
-        try {
-            return Digest.of(JSON.writeValueAsString(wishes));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a template that was read from JSON cannot be written as JSON", e);
-        }
+        // A new size reaches the claims without a restart; a new claim needs a new pod.
+        model.spec().knownClaimTemplates().stream()
+                .map(claim -> "claim " + claim.getMetadata().getName())
+                .sorted()
+                .forEach(wishes::add);
+        return Digest.ofJson(wishes);
     }
 }

@@ -18,7 +18,7 @@ class CrdReferenceTest {
             # The custom resource
 
             `RingRiftCluster`, `ringrift.io/v1alpha1`, short name `rrc`. `make crd` generates this page from the CRD. `kubectl explain rrc.spec` shows the same text.
-            The pod template has the standard Kubernetes schema, which is not repeated here.
+            Pod and claim templates have the standard Kubernetes schemas, which are not repeated here.
             """;
     private static final String POOL_HEAD = """
 
@@ -62,7 +62,10 @@ class CrdReferenceTest {
             JsonNode property = field.getValue();
             String name = path + field.getKey();
             out.append("| `%s` | %s | %s | %s |\n".formatted(name, type(property), preset(property), text(property)));
-            if (!name.equals("template") && !name.endsWith("resources") && !name.endsWith("securityContext")) {
+            if (!name.equals("template")
+                    && !name.equals("volumeClaimTemplates")
+                    && !name.endsWith("resources")
+                    && !name.endsWith("securityContext")) {
                 rows(property, name + ".", out);
                 rows(property.path("items"), name + "[].", out);
             }

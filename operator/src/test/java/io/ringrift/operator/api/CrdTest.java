@@ -86,7 +86,7 @@ class CrdTest {
         JsonNode spec = schema().at("/properties/spec/properties");
         List<String> unbounded = new ArrayList<>();
         spec.properties().forEach(field -> {
-            if (!field.getKey().equals("template")) {
+            if (!List.of("template", "volumeClaimTemplates").contains(field.getKey())) {
                 collectUnbounded(field.getValue(), field.getKey(), unbounded);
             }
         });
@@ -108,6 +108,7 @@ class CrdTest {
                 bare.add(child);
             }
             boolean foreign = child.equals("/spec/template")
+                    || child.equals("/spec/volumeClaimTemplates")
                     || child.equals("/spec/agent/resources")
                     || child.equals("/spec/agent/securityContext")
                     || child.equals("/status/conditions");

@@ -365,18 +365,24 @@ public final class RulesCorpus {
                 new GoodEdit(
                         "other voters", "{stage: 3, replicas: 5, consensus: {voters: 3}}", "{consensus: {voters: 5}}"),
                 new GoodEdit("the template", "{stage: 0}", "{template: {spec: {containers: [{name: a, image: b}]}}}"),
+                new GoodEdit("storage added", "{stage: 0}", "{storage: {size: 1Gi}}"),
+                new GoodEdit("storage enlarged", "{stage: 0, storage: {size: 900000000}}", "{storage: {size: 1Gi}}"),
+                new GoodEdit(
+                        "a claim template added",
+                        "{stage: 0}",
+                        "{volumeClaimTemplates: [{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: a},"
+                                + " spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]}"),
                 new GoodEdit("a recovery", "{stage: 3}", "{consensus: {recoveryGeneration: 1}}"),
                 new GoodEdit("no network policy", "{stage: 0}", "{security: {networkPolicy: false}}"));
     }
 
     /** Changes that are refused. */
     public static Stream<BadEdit> badEdits() {
-        String storage = "storage can neither be added nor changed nor removed";
+        String storage = "storage can neither shrink nor change its class nor be removed";
         String workload = "workloadRef can neither be added nor changed nor removed";
         return Stream.of(
-                new BadEdit("storage added", "{stage: 0}", "{storage: {size: 1Gi}}", storage),
                 new BadEdit("storage removed", "{stage: 0, storage: {size: 1Gi}}", "{storage: null}", storage),
-                new BadEdit("storage enlarged", "{stage: 0, storage: {size: 1Gi}}", "{storage: {size: 2Gi}}", storage),
+                new BadEdit("storage shrunk", "{stage: 0, storage: {size: 1Gi}}", "{storage: {size: 1G}}", storage),
                 new BadEdit(
                         "storage of another class",
                         "{stage: 0, storage: {size: 1Gi}}",

@@ -102,6 +102,7 @@ public final class Reports {
                 true,
                 Optional.empty(),
                 Optional.empty(),
+                false,
                 Optional.empty());
     }
 

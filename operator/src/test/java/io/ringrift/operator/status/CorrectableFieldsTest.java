@@ -44,6 +44,6 @@ class CorrectableFieldsTest {
 
     private static List<String> fields(RingRiftCluster cluster, int stage, PodObservation pod) {
         var seen = new ClusterObservation(List.of(pod.name()), Map.of(pod.name(), pod), Map.of());
-        return CorrectableFields.fields(cluster, stage, seen, Set.of(), true);
+        return CorrectableFields.fields(cluster, stage, seen, Set.of(), false, true);
     }
 }

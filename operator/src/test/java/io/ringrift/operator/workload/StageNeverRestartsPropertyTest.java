@@ -88,6 +88,7 @@ class StageNeverRestartsPropertyTest {
                         shape.awaitReadiness(),
                         new WorkSpec(soak, stage % 2 == 0),
                         new BackupSpec("0 3 * * *", null, 1 + stage, "backups", RestorePolicy.IF_EMPTY),
+                        null,
                         null));
     }
 

@@ -15,7 +15,6 @@ import io.ringrift.operator.model.Ownership;
 import io.ringrift.operator.storage.StorageOrigin;
 import java.net.HttpURLConnection;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -54,14 +53,21 @@ public final class Claims {
         return taken;
     }
 
+    /** The claims with the cluster's label. */
+    List<PersistentVolumeClaim> of(ClusterModel model) {
+        List<PersistentVolumeClaim> claims = new ArrayList<>();
+        forEach(
+                client.persistentVolumeClaims().inNamespace(model.namespace()).withLabels(model.selector()),
+                claims::add);
+        return claims;
+    }
+
     /** Whether a member's claim has a volume, or waits for one that is being restored. */
     public boolean holdData(ClusterModel model) {
-        Set<String> withData = new HashSet<>();
-        forEach(client.persistentVolumeClaims().inNamespace(model.namespace()).withLabels(model.selector()), claim -> {
-            if (!StorageOrigin.isEmpty(claim.getSpec())) {
-                withData.add(claim.getMetadata().getName());
-            }
-        });
+        Set<String> withData = of(model).stream()
+                .filter(claim -> !StorageOrigin.isEmpty(claim.getSpec()))
+                .map(claim -> claim.getMetadata().getName())
+                .collect(Collectors.toSet());
         return model.members().stream().map(ClusterModel::claim).anyMatch(withData::contains);
     }
 

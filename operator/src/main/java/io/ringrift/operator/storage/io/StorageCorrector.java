@@ -13,8 +13,10 @@ import io.ringrift.operator.kube.OneTry;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.Obstacle;
+import io.ringrift.operator.model.PodAgent;
 import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.storage.ClaimTemplates;
 import io.ringrift.operator.storage.StorageOrigin;
 import java.net.HttpURLConnection;
 import java.time.InstantSource;
@@ -25,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Has a corrected {@code spec.storage} reach the members that have no volume. It deletes the StatefulSet without its pods, so that it is made anew, and
+ * Has changed claim templates reach the members that have no volume. It deletes the StatefulSet without its pods, so that it is made anew, and
  * the claims that {@link StorageOrigin#isDisposable hold nothing}, which the StatefulSet's controller then makes anew. Thread-safe.
  */
 public final class StorageCorrector {
@@ -60,7 +62,7 @@ public final class StorageCorrector {
     /** Asks the API server only where a member's pod is on no node: the scheduler places none without its volume. */
     public Volumes read(ClusterModel model, ClusterObservation seen) {
         boolean outdated = StorageOrigin.outdatedWorkload(model).isPresent();
-        boolean waits = model.spec().storage() != null
+        boolean waits = model.spec().hasClaims()
                 && seen.members().stream()
                         .map(seen.pods()::get)
                         .anyMatch(pod -> pod == null || pod.node().isEmpty());
@@ -78,7 +80,12 @@ public final class StorageCorrector {
                 .withLabel(Labels.CLUSTER, model.name())
                 .list()
                 .getItems();
+        // While storage is still to be added, a volume under a member's name belongs to an earlier cluster.
+        boolean toBeAdded = model.existing().isPresent()
+                && ClaimTemplates.added(model).stream()
+                        .anyMatch(template -> template.getMetadata().getName().equals(PodAgent.DATA_VOLUME));
         Set<String> bound = claims.stream()
+                .filter(claim -> !toBeAdded)
                 .filter(claim -> StorageOrigin.hasVolume(claim.getSpec()))
                 .map(claim -> claim.getMetadata().getName())
                 .collect(Collectors.toSet());
@@ -103,8 +110,9 @@ public final class StorageCorrector {
                 .filter(workload -> workload.getMetadata().getDeletionTimestamp() == null)
                 .flatMap(workload -> delete(
                         workload,
-                        "Deleted StatefulSet " + model.name() + " without its pods, to make it anew: spec.storage has"
-                                + " changed. Members that have a volume keep it as it is.",
+                        "Deleted StatefulSet " + model.name()
+                                + " without its pods, to make it anew: its claim templates"
+                                + " have changed. Members that have a volume keep it.",
                         news));
         if (kept.isPresent()) {
             // It would make the same claims again.
@@ -114,7 +122,7 @@ public final class StorageCorrector {
                 .flatMap(claim -> delete(
                         claim,
                         "Deleted claim " + claim.getMetadata().getName()
-                                + ": it had no volume, and spec.storage has changed.",
+                                + ": it had no volume, and its template has changed.",
                         news)
                         .stream())
                 .toList();
@@ -130,7 +138,7 @@ public final class StorageCorrector {
                     }
                 })
                 .map(obstacle -> obstacle.prefaced(
-                        "spec.storage has changed, so run " + byHand + ", which the operator could not do"));
+                        "the claim templates have changed, so run " + byHand + ", which the operator could not do"));
     }
 
     /** False where it has changed since: a claim may have been bound, and a StatefulSet made anew. */

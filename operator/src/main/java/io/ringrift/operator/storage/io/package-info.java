@@ -1,2 +1,2 @@
-/** Checks volume claims, and applies a corrected {@code spec.storage}. */
+/** Checks volume claims, and carries out changes of their templates. */
 package io.ringrift.operator.storage.io;
