@@ -20,10 +20,10 @@ public final class BackupCondition {
                 recorded.knownStatus().conditions(), recorded.getMetadata().getGeneration(), now);
         backups.ifPresent(report -> added.put(
                 TYPE, report.good().orElse(null), report.reason(), ClusterConditions.sentence(report.message())));
-        return status.with()
-                .backup(backups.map(BackupReport::status).orElse(null))
-                .conditions(Stream.concat(status.conditions().stream(), added.list().stream())
-                        .toList())
-                .build();
+        RingRiftClusterStatus next =
+                status.withBackup(backups.map(BackupReport::status).orElse(null));
+        return next.withConditions(
+                Stream.concat(DataLossCondition.withRestore(recorded, next).stream(), added.list().stream())
+                        .toList());
     }
 }

@@ -1,10 +1,13 @@
 package io.ringrift.operator.status;
 
 import io.fabric8.kubernetes.api.model.Condition;
+import io.ringrift.operator.api.BackupSpec;
 import io.ringrift.operator.api.BackupStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
+import io.ringrift.operator.api.RestorePolicy;
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.rollout.UnreachableMembers;
 import java.time.Instant;
@@ -59,6 +62,18 @@ final class DataLossCondition {
         return conditions.list();
     }
 
+    /** The conditions of that status, with a loss described by the restore that the same status shows. */
+    static List<Condition> withRestore(RingRiftCluster cluster, RingRiftClusterStatus status) {
+        return lostState(status.replicatedState())
+                .map(lost -> lostStateSentence(cluster, status.backup(), lost))
+                .map(message -> status.conditions().stream()
+                        .map(condition -> STATE_IS_NEW.equals(condition.getReason())
+                                ? condition.edit().withMessage(message).build()
+                                : condition)
+                        .toList())
+                .orElse(status.conditions());
+    }
+
     /** What the agents say that find a majority of disks gone, and the one edit that goes on without them. */
     static Optional<String> majorityGone(RingRiftCluster cluster, ClusterObservation seen) {
         Map<String, String> losses = seen.dataLoss();
@@ -76,7 +91,11 @@ final class DataLossCondition {
 
     private static void put(Conditions conditions, RingRiftCluster cluster, Optional<LostState> state) {
         state.ifPresentOrElse(
-                lost -> conditions.put(TYPE, true, STATE_IS_NEW, lostStateSentence(cluster, lost)),
+                lost -> conditions.put(
+                        TYPE,
+                        true,
+                        STATE_IS_NEW,
+                        lostStateSentence(cluster, cluster.knownStatus().backup(), lost)),
                 () -> conditions.put(TYPE, false, "NoneKnown", "No agent finds a majority of Raft's disks gone."));
     }
 
@@ -84,20 +103,23 @@ final class DataLossCondition {
         return Optional.ofNullable(state).map(ReplicatedStateStatus::lost);
     }
 
-    private static String successor(BackupStatus backup, LostState lost) {
+    private static String successor(BackupSpec spec, BackupStatus backup, LostState lost) {
         boolean restored = backup != null
                 && backup.lastRestore() != null
                 && Instant.parse(backup.lastRestore()).isAfter(Instant.parse(lost.since()));
-        return restored
-                ? "spec.backup.restore has replaced it. " + backup.lastRestoreResult()
-                        + " Repeat any later changes from your own records."
+        if (restored) {
+            return "spec.backup.restore has replaced it. " + backup.lastRestoreResult()
+                    + " Repeat any later changes from your own records.";
+        }
+        return spec != null && spec.restore() == RestorePolicy.IF_EMPTY
+                ? "spec.backup.restore brings back the newest backup unless the new state is in use; see the condition BackedUp."
                 : "what is there now is new. Restore a backup, or repeat what your own records show.";
     }
 
-    private static String lostStateSentence(RingRiftCluster cluster, LostState lost) {
+    private static String lostStateSentence(RingRiftCluster cluster, BackupStatus backup, LostState lost) {
         String group = lost.group() == null ? "" : " of Raft group " + lost.group();
         return "The replicated state" + group + " is lost, for no disk held it any more at " + lost.since()
-                + ": " + successor(cluster.knownStatus().backup(), lost)
+                + ": " + successor(cluster.getSpec().backup(), backup, lost)
                 + " This is shown until the new state is an hour old, or until: kubectl annotate --overwrite rrc -n "
                 + cluster.getMetadata().getNamespace() + " "
                 + cluster.getMetadata().getName() + " " + RingRiftCluster.LOSS_ACKNOWLEDGED + "=" + lost.since();

@@ -1,0 +1,52 @@
+package io.ringrift.operator.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringrift.operator.api.BackupStatus;
+import io.ringrift.operator.api.ReplicatedStateStatus;
+import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.backup.BackupReport;
+import io.ringrift.operator.model.Clusters;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class BackupConditionTest {
+    private static final Instant LOST = Instant.parse("2026-01-02T12:00:00.500Z");
+    private static final String RESULT = "Restored demo/1-a/b.gz.";
+
+    @Test
+    void theStatusThatFirstShowsARestoreNoLongerAdvisesOne() {
+        assertThat(dataLoss("IfEmpty", "2026-01-02T12:00:09Z")).contains(RESULT).doesNotContain("Restore a backup");
+    }
+
+    @Test
+    void aRestoreFromBeforeTheLossIsNotTakenForItsRepair() {
+        assertThat(dataLoss("IfEmpty", "2026-01-02T11:00:00Z"))
+                .contains("see the condition BackedUp")
+                .doesNotContain(RESULT, "Restore a backup");
+        assertThat(dataLoss("Never", "2026-01-02T11:00:00Z")).contains("Restore a backup");
+    }
+
+    private static String dataLoss(String policy, String lastRestore) {
+        RingRiftCluster cluster =
+                Clusters.cluster("{stage: 4, backup: {schedule: '0 3 * * *', claimName: b, restore: " + policy + "}}");
+        cluster.getMetadata().setGeneration(1L);
+        var state = new ReplicatedStateStatus(null, null, null, 0, new LostState("1-a", LOST.toString()));
+        RingRiftClusterStatus status = RingRiftClusterStatus.UNKNOWN
+                .withReplicatedState(state)
+                .withConditions(DataLossCondition.withLostState(cluster, state, LOST));
+        cluster.setStatus(status);
+        var report = new BackupReport(
+                new BackupStatus("b", null, lastRestore, RESULT), Optional.empty(), "NoBackupYet", "x", Duration.ZERO);
+
+        return BackupCondition.addTo(status, Optional.of(report), cluster, LOST.plusSeconds(10)).conditions().stream()
+                .filter(condition -> condition.getType().equals(DataLossCondition.TYPE))
+                .findFirst()
+                .orElseThrow()
+                .getMessage();
+    }
+}
