@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
+import io.ringrift.operator.model.PodAgent;
 import io.ringrift.operator.workload.AgentContainer;
 import io.ringrift.operator.workload.AgentVolumes;
 import io.ringrift.operator.workload.PodAnnotations;
@@ -104,7 +105,15 @@ public final class ForeignWorkload {
                 && TemplateDigest.of(model).equals(annotations(template).get(Labels.TEMPLATE))
                 && template.getSpec().getInitContainers().stream()
                         .map(Container::getName)
-                        .anyMatch(AgentContainer.NAME::equals);
+                        .anyMatch(AgentContainer.NAME::equals)
+                && !isFromAnotherNamespace(model, template);
+    }
+
+    /** The digest leaves out the namespace, so a workload that was restored into another one still has the right one. */
+    private static boolean isFromAnotherNamespace(ClusterModel model, PodTemplateSpec template) {
+        return PodAgent.variable(template.getSpec(), PodAgent.CLUSTER_NAME)
+                .filter(name -> name.endsWith("/" + model.name()) && !name.equals(model.qualifiedName()))
+                .isPresent();
     }
 
     /** Whether that cluster's agent was applied to it. */

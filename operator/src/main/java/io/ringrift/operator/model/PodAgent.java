@@ -33,6 +33,15 @@ public final class PodAgent {
                         .anyMatch(volume -> DATA_VOLUME.equals(volume.getName()) && volume.getEmptyDir() != null);
     }
 
+    /** The value of one of the agent's variables. @param pod may be null */
+    public static Optional<String> variable(PodSpec pod, String name) {
+        return Optional.ofNullable(pod).flatMap(PodAgent::in).stream()
+                .flatMap(agent -> agent.getEnv().stream())
+                .filter(variable -> name.equals(variable.getName()))
+                .findFirst()
+                .map(EnvVar::getValue);
+    }
+
     /** The agent is a native sidecar beside a workload, and an ordinary container if it is alone. */
     public static Optional<Container> in(PodSpec pod) {
         return Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream())

@@ -1,6 +1,5 @@
 package io.ringrift.operator.podupdate;
 
-import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -18,8 +17,8 @@ final class ForeignPods {
 
     static boolean isForeign(Pod pod, StatefulSet workload, ClusterObservation seen) {
         PodSpec template = workload.getSpec().getTemplate().getSpec();
-        Optional<String> name = variable(pod.getSpec(), PodAgent.CLUSTER_NAME);
-        Optional<String> wanted = variable(template, PodAgent.CLUSTER_NAME);
+        Optional<String> name = PodAgent.variable(pod.getSpec(), PodAgent.CLUSTER_NAME);
+        Optional<String> wanted = PodAgent.variable(template, PodAgent.CLUSTER_NAME);
         if (name.isPresent() && wanted.isPresent() && !name.equals(wanted)) {
             return true;
         }
@@ -27,14 +26,7 @@ final class ForeignPods {
         return seen.report(pod.getMetadata().getName())
                         .flatMap(AgentReport::foreignDisk)
                         .isPresent()
-                && !variable(pod.getSpec(), PodAgent.DISKS_OF).equals(variable(template, PodAgent.DISKS_OF));
-    }
-
-    private static Optional<String> variable(PodSpec pod, String name) {
-        return Optional.ofNullable(pod).flatMap(PodAgent::in).stream()
-                .flatMap(agent -> agent.getEnv().stream())
-                .filter(variable -> name.equals(variable.getName()))
-                .findFirst()
-                .map(EnvVar::getValue);
+                && !PodAgent.variable(pod.getSpec(), PodAgent.DISKS_OF)
+                        .equals(PodAgent.variable(template, PodAgent.DISKS_OF));
     }
 }
