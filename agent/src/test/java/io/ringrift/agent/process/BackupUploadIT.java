@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of samples/backups against SeaweedFS. conda-forge has both programs: rclone and seaweedfs. */
+/** The commands of samples/backups against SeaweedFS. hack/s3 installs both programs. */
 @Tag("long")
 class BackupUploadIT {
     private static final Pattern ARGS = Pattern.compile("args: \\[(.*)]");
@@ -27,10 +27,15 @@ class BackupUploadIT {
     private Path root;
 
     private final List<Integer> ports = FreePorts.take(8);
+    private Path programs;
 
     @Test
     void aBackupComesBackFromTheBucketAfterTheClaimAndAllDisksAreLost() throws Exception {
-        assumeTrue(isInstalled("rclone") && isInstalled("weed"), "rclone and weed are not on the PATH");
+        assumeTrue(Stream.of("micromamba", "mamba", "conda").anyMatch(BackupUploadIT::isInstalled), "needs conda");
+        programs = Path.of(BackupJobs.output(new ProcessBuilder("../hack/s3"), 0)
+                .lines()
+                .toList()
+                .getLast());
         Process server = startS3();
         try (BackupJobs jobs = new BackupJobs(root, Map.of())) {
             jobs.start();
@@ -59,7 +64,7 @@ class BackupUploadIT {
                   "credentials": [{"accessKey": "test", "secretKey": "test-secret"}]}]}
                 """);
         List<String> line = new ArrayList<>(List.of(
-                "weed",
+                programs.resolve("weed").toString(),
                 "server",
                 "-ip=127.0.0.1",
                 "-dir=" + Files.createDirectory(root.resolve("s3")),
@@ -85,7 +90,7 @@ class BackupUploadIT {
     private void rclone(String sample, Path claim) throws IOException, InterruptedException {
         Matcher args = ARGS.matcher(Files.readString(Path.of("../samples/backups", sample + ".yaml")));
         assertThat(args.find()).isTrue();
-        List<String> line = new ArrayList<>(List.of("rclone"));
+        List<String> line = new ArrayList<>(List.of(programs.resolve("rclone").toString()));
         for (String argument : args.group(1).replace("\"", "").split(", ", -1)) {
             line.add(argument.equals("/backups") ? claim.toString() : argument);
         }
