@@ -1,0 +1,107 @@
+package io.ringrift.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Three voters with protected reads lose all pods and volumes, and get their data back from a scheduled backup. */
+@OnKubernetes
+@Order(5)
+@Tag("long")
+class AutomaticRestoreIT {
+    private static final String NAMESPACE = "restore";
+    private static final String SPEC = "{stage: 4, replicas: 3, storage: {size: 256Mi}, rollout: {verify: 0s},"
+            + " security: {protectReads: true},"
+            + " backup: {schedule: '* * * * *', keep: 2, claimName: backups, restore: IfEmpty}}";
+    private static final String CLAIM = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: backups},"
+            + " spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 100Mi}}}}";
+    private static final List<String> PODS = List.of("kept-0", "kept-1", "kept-2");
+    private static final String MEMBERS = "ringrift.io/cluster=kept";
+
+    private static RingRift ring;
+
+    @AfterAll
+    static void remove() {
+        if (ring != null) {
+            ring.close();
+        }
+    }
+
+    @Test
+    void theDataComesBackAfterAllPodsAndVolumesAreDeleted(Kubernetes kubernetes, Release release) {
+        ring = RingRift.of(kubernetes, NAMESPACE, "kept", SPEC);
+        kubernetes.kubectlWith(CLAIM, "apply", "-n", NAMESPACE, "-f", "-").ok();
+        awaitRestore("started empty");
+        patiently("a write through each pod").untilAsserted(() -> PODS.forEach(AutomaticRestoreIT::writeThrough));
+        awaitNextBackup(kubernetes);
+
+        ring.kubectl("delete", "pvc", "-l", MEMBERS, "--wait=false").ok();
+        ring.kubectl("delete", "pods", "-l", MEMBERS, "--wait=false").ok();
+
+        awaitRestore("Restored kept/");
+        patiently("the keys at each pod").untilAsserted(() -> PODS.forEach(AutomaticRestoreIT::readThrough));
+        patiently("DataLoss names the backup")
+                .untilAsserted(() -> assertThat(
+                                ring.condition("DataLoss").path("message").asText())
+                        .contains("Restored kept/")
+                        .doesNotContain("Restore a backup"));
+    }
+
+    private static void awaitRestore(String result) {
+        patiently("a restore that says: " + result)
+                .untilAsserted(() -> assertThat(
+                                ring.status().at("/backup/lastRestoreResult").asText())
+                        .contains(result));
+        ring.awaitReadyWith(PODS.size());
+    }
+
+    /** A backup that has already begun may lack the last write. */
+    private static void awaitNextBackup(Kubernetes kubernetes) {
+        Set<String> earlier = backupPods(kubernetes).stream()
+                .map(pod -> pod.getMetadata().getUid())
+                .collect(Collectors.toSet());
+        patiently("a scheduled backup")
+                .until(() -> backupPods(kubernetes).stream()
+                        .filter(pod -> !earlier.contains(pod.getMetadata().getUid()))
+                        .anyMatch(pod -> "Succeeded".equals(pod.getStatus().getPhase())));
+    }
+
+    private static List<Pod> backupPods(Kubernetes kubernetes) {
+        return kubernetes
+                .client()
+                .pods()
+                .inNamespace(NAMESPACE)
+                .withLabel("ringrift.io/backups-of", "kept")
+                .list()
+                .getItems();
+    }
+
+    private static void writeThrough(String pod) {
+        try (var worker = ring.worker(pod)) {
+            worker.client().keys().put(pod, "written");
+        }
+    }
+
+    private static void readThrough(String pod) {
+        try (var worker = ring.worker(pod)) {
+            PODS.forEach(key -> assertThat(worker.client().keys().get(key)).isPresent());
+        }
+    }
+
+    private static ConditionFactory patiently(String what) {
+        return await(what)
+                .atMost(Duration.ofMinutes(2))
+                .pollInterval(Duration.ofSeconds(1))
+                .ignoreExceptions();
+    }
+}
