@@ -71,7 +71,7 @@ final class AgentRoutes {
                 document("/leader", documents::leader),
                 document("/swim/status", documents::swimStatus),
                 document("/swim/members", documents::swimMembers),
-                document("/raft/status", documents::raftStatus),
+                document("/raft/status", seen -> documents.raftStatus(seen, state.use())),
                 Route.read("/events", events::open),
                 Route.read(
                         "/metrics",

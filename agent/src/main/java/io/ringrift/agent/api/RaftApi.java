@@ -2,6 +2,7 @@ package io.ringrift.agent.api;
 
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.StreamedBody;
+import io.ringrift.agent.http.validation.Body;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
@@ -25,6 +26,9 @@ public interface RaftApi {
 
     /** Everything that users put into the replicated state. @param stale as it is here, without asking the leader */
     Future<StreamedBody> backup(boolean stale, boolean handed);
+
+    /** How large a backup this agent can receive now. */
+    Future<Body.Upload.Limit> uploadLimit();
 
     /** Puts a backup in the place of what there is. @param ifEmpty only if the state waits for its first restore */
     Future<Void> restore(Queue<byte[]> backup, boolean ifEmpty);

@@ -12,8 +12,6 @@ import io.ringrift.agent.http.message.StreamedBody;
 import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.http.validation.Query;
 import io.ringrift.agent.http.validation.Shape;
-import io.ringrift.agent.state.RestoreNeeds;
-import io.ringrift.agent.state.StateMemory;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -59,10 +57,7 @@ final class RaftRoutes {
                         "POST",
                         "/raft/restore",
                         Route.Access.CHANGE,
-                        new Body.Upload(
-                                StateMemory.largestBackupBytes(
-                                        Runtime.getRuntime().maxMemory()),
-                                length -> RestoreNeeds.atLeast(length).advice()),
+                        new Body.Upload(raft::uploadLimit),
                         new Query(Map.of("if_empty", oneOf("true", "false")), Map.of(), true),
                         request -> raft.restore(
                                         ((Body.Parts) request.body()).queue(),

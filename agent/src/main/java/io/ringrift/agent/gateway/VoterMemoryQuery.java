@@ -5,9 +5,11 @@ import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.peers.PeerTransport.Ask;
 import io.ringrift.agent.state.StateMemory;
+import io.ringrift.agent.state.VoterMemory;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,15 +36,21 @@ public final class VoterMemoryQuery {
         return own;
     }
 
-    /** In bytes, one for each voter. Fails where one does not answer, or runs a version that does not say it. */
+    /** The room in bytes, one for each voter. Fails if one does not answer, or runs a version that does not say it. */
     public Future<List<Long>> ask() {
-        List<Future<Long>> rooms = askEach();
+        return askAll(new VoterMemory(own, 0, 0))
+                .map(all -> all.stream().map(VoterMemory::room).toList());
+    }
+
+    /** Like {@link #ask}. @param here stands for this node, if it votes */
+    public Future<List<VoterMemory>> askAll(VoterMemory here) {
+        List<Future<VoterMemory>> rooms = askEach(here);
         return Future.all(rooms).map(all -> rooms.stream().map(Future::result).toList());
     }
 
-    /** Like {@link #ask}, but leaves out the voters that do not say it. */
-    public Future<List<Long>> askThoseWhoAnswer() {
-        List<Future<Long>> rooms = askEach();
+    /** Like {@link #askAll}, but leaves out the voters that do not say it. */
+    public Future<List<VoterMemory>> askThoseWhoAnswer(VoterMemory here) {
+        List<Future<VoterMemory>> rooms = askEach(here);
         return Future.join(rooms)
                 .transform(all -> Future.succeededFuture(rooms.stream()
                         .filter(Future::succeeded)
@@ -50,14 +58,14 @@ public final class VoterMemoryQuery {
                         .toList()));
     }
 
-    private List<Future<Long>> askEach() {
+    private List<Future<VoterMemory>> askEach(VoterMemory here) {
         AgentView seen = view.get();
         return seen.voters().stream()
-                .map(voter -> voter.equals(seen.nodeId()) ? Future.succeededFuture(own) : room(seen, voter))
+                .map(voter -> voter.equals(seen.nodeId()) ? Future.succeededFuture(here) : memory(seen, voter))
                 .toList();
     }
 
-    private Future<Long> room(AgentView seen, String voter) {
+    private Future<VoterMemory> memory(AgentView seen, String voter) {
         Optional<Address> address = Course.address(seen, voter);
         return address.isEmpty()
                 ? Future.failedFuture("nobody knows where " + voter + " is")
@@ -66,8 +74,15 @@ public final class VoterMemoryQuery {
                                 address.get(),
                                 new Ask(HttpMethod.GET, "/raft/status", Optional.empty(), Buffer.buffer()),
                                 TIMEOUT)
-                        .map(answer -> Optional.ofNullable(
-                                        answer.body().toJsonObject().getLong(ROOM))
-                                .orElseThrow(() -> new IllegalStateException(voter + " does not say its room")));
+                        .map(answer -> memory(voter, answer.body().toJsonObject()));
+    }
+
+    /** Voters of earlier versions say only their room. */
+    private static VoterMemory memory(String voter, JsonObject status) {
+        return new VoterMemory(
+                Optional.ofNullable(status.getLong(ROOM))
+                        .orElseThrow(() -> new IllegalStateException(voter + " does not say its room")),
+                status.getLong("restore_room_bytes", Long.MAX_VALUE),
+                status.getLong("state_heap_bytes", 0L));
     }
 }

@@ -54,12 +54,23 @@ final class BodyReader {
         hasUpload = true;
         Queue<byte[]> parts = new ArrayDeque<>();
         ByteArrayOutputStream last = new ByteArrayOutputStream();
-        return receive(request, upload.maxBytes(), upload.advice(), busy, part -> {
-                    last.writeBytes(part.getBytes());
-                    if (last.size() >= PART) {
-                        parts.add(last.toByteArray());
-                        last.reset();
+        Consumer<Buffer> collect = part -> {
+            last.writeBytes(part.getBytes());
+            if (last.size() >= PART) {
+                parts.add(last.toByteArray());
+                last.reset();
+            }
+        };
+        Future<Body.Upload.Limit> known = upload.limit().get();
+        if (!known.isComplete()) {
+            request.pause();
+        }
+        return known.compose(limit -> {
+                    Future<Void> received = receive(request, limit.maxBytes(), limit.advice(), busy, collect);
+                    if (!request.isEnded()) {
+                        request.resume();
                     }
+                    return received;
                 })
                 .onFailure(refused -> parts.clear())
                 .compose(whole -> {
@@ -82,6 +93,9 @@ final class BodyReader {
             return Future.failedFuture(new ApiException(
                     ErrorCode.OVERLOADED, "This agent is receiving too many bodies at once; try again in a moment."));
         }
+        if (request.response().closed()) {
+            return Future.failedFuture(cutShort());
+        }
         if ("100-continue".equalsIgnoreCase(request.getHeader(HttpHeaders.EXPECT))) {
             request.response().writeContinue();
         }
@@ -101,8 +115,7 @@ final class BodyReader {
                 to.accept(part);
             }
         });
-        request.exceptionHandler(broken ->
-                promise.tryFail(new ApiException(ErrorCode.INVALID_REQUEST, "The body did not arrive whole.")));
+        request.exceptionHandler(broken -> promise.tryFail(cutShort()));
         request.endHandler(end -> promise.tryComplete());
         return promise.future();
     }
@@ -114,6 +127,10 @@ final class BodyReader {
         } catch (NumberFormatException e) {
             return OptionalLong.empty();
         }
+    }
+
+    private static ApiException cutShort() {
+        return new ApiException(ErrorCode.INVALID_REQUEST, "The body did not arrive whole.");
     }
 
     private static ApiException tooLarge(int maxBytes, String advice) {

@@ -5,6 +5,7 @@ import io.ringrift.agent.ratis.storage.SnapshotKeeper;
 import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.NewerEntryException;
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.StateHeap;
 import io.ringrift.agent.state.StateMemory;
 import io.ringrift.agent.state.model.EntryKinds;
 import java.io.BufferedInputStream;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,7 +46,7 @@ final class PeerStateMachine extends BaseStateMachine {
     private static final long CLOSING_SECONDS = 5;
 
     private final SnapshotKeeper snapshots;
-    private final ReplicatedState state = new ReplicatedState();
+    private final ReplicatedState state;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private final Map<Long, Pending> proposed = new ConcurrentHashMap<>();
     private final Runnable changed;
@@ -55,6 +57,9 @@ final class PeerStateMachine extends BaseStateMachine {
     private volatile int preferredEntry = EntryKinds.FIRST;
     private volatile long stateBytes;
 
+    /** The state was dropped to make room for a snapshot, and none has been read since. */
+    private volatile boolean dropped;
+
     /**
      * @param clock what time it is for entries
      * @param changed called, from Ratis' threads, after anything that a report shows has changed
@@ -64,6 +69,7 @@ final class PeerStateMachine extends BaseStateMachine {
     PeerStateMachine(
             EntryClock clock, Runnable changed, java.util.function.Consumer<String> failed, LongConsumer purge) {
         this.snapshots = new SnapshotKeeper(purge);
+        this.state = new ReplicatedState(new StateHeap(Runtime.getRuntime().maxMemory(), snapshots::awaitWritten));
         this.clock = clock;
         this.changed = changed;
         this.failed = failed;
@@ -135,6 +141,9 @@ final class PeerStateMachine extends BaseStateMachine {
     @Override
     public void reinitialize() throws IOException {
         snapshots.load(this::load);
+        if (dropped) {
+            throw new IOException("the snapshot that the leader sent cannot be read");
+        }
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);
             getLifeCycle().transition(LifeCycle.State.RUNNING);
@@ -180,10 +189,13 @@ final class PeerStateMachine extends BaseStateMachine {
         LogEntryProto entry = transaction.getLogEntry();
         byte[] data = entry.getStateMachineLogEntry().getLogData().toByteArray();
         Applied applied;
+        boolean wasPiece;
         boolean wasEmpty = stateBytes == 0;
         lock.writeLock().lock();
         try {
+            Optional<String> restoring = state.restoring();
             applied = state.apply(data);
+            wasPiece = state.restoring().isPresent() && !state.restoring().equals(restoring);
             noteKinds();
             stateBytes = state.bytes();
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
@@ -198,7 +210,8 @@ final class PeerStateMachine extends BaseStateMachine {
         } finally {
             lock.writeLock().unlock();
         }
-        if (snapshots.applied(data.length)) {
+        // A snapshot in the middle of a restore would write all pieces again, and be outdated by the last one.
+        if (snapshots.applied(data.length) && !wasPiece) {
             snapshot();
         }
         if (transaction.getStateMachineContext() instanceof Pending pending) {
@@ -263,7 +276,9 @@ final class PeerStateMachine extends BaseStateMachine {
         StateMemory.requireRoom(Files.size(file), Runtime.getRuntime().maxMemory());
         lock.writeLock().lock();
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+            dropped |= state.makeRoomForSnapshot();
             state.readSnapshot(in::read);
+            dropped = false;
             noteKinds();
             stateBytes = state.bytes();
             setLastAppliedTermIndex(index);

@@ -47,6 +47,12 @@ public final class Backup {
             long most = largest(limit);
             return new Limits(most, most, most, version);
         }
+
+        void requireState(long bytes) throws IOException {
+            if (bytes > state) {
+                throw Decoder.malformed("a state of more than " + state + " bytes");
+            }
+        }
     }
 
     /** Writes the next part of the content; returns false if nothing was left. */

@@ -3,12 +3,14 @@ package io.ringrift.agent.state;
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.model.WorkHistory;
 import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.work.WorkQueue;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
@@ -31,6 +33,7 @@ final class BackupCheck {
     private final LongStream.Builder keys = LongStream.builder();
     private final LongStream.Builder sequences = LongStream.builder();
     private final LongStream.Builder dependencies = LongStream.builder();
+    private final LongStream.Builder types = LongStream.builder();
     private boolean active = true;
 
     /** @param maxHeapBytes nothing is checked of a backup that takes more */
@@ -61,6 +64,7 @@ final class BackupCheck {
             }
             keys.add(hash(ID_OF_WORK, item.id()));
             sequences.add(item.sequence());
+            types.add(hash(ID_OF_WORK, item.type()));
             item.lease().dependsOn().forEach(id -> dependencies.add(hash(ID_OF_WORK, id)));
         }
     }
@@ -79,6 +83,21 @@ final class BackupCheck {
         return unknown * UNKNOWN_DEPENDENCY_BYTES;
     }
 
+    /** The heap that the index of the work types takes. Call it once, at the end. */
+    long typeBytes() {
+        long[] sorted = sorted(types);
+        long count = IntStream.range(0, sorted.length)
+                .filter(i -> i == 0 || sorted[i] != sorted[i - 1])
+                .count();
+        return count * WorkQueue.TYPE_BYTES;
+    }
+
+    private static long[] sorted(LongStream.Builder values) {
+        long[] all = values.build().toArray();
+        Arrays.sort(all);
+        return all;
+    }
+
     private static boolean isPossible(WorkItem item) {
         List<String> dependsOn = item.lease().dependsOn();
         WorkHistory history = item.lease().history();
@@ -91,8 +110,7 @@ final class BackupCheck {
     }
 
     private static long[] distinct(LongStream.Builder values, String what) throws IOException {
-        long[] sorted = values.build().toArray();
-        Arrays.sort(sorted);
+        long[] sorted = sorted(values);
         for (int i = 1; i < sorted.length; i++) {
             if (sorted[i] == sorted[i - 1]) {
                 throw Decoder.malformed(what + " is there twice");

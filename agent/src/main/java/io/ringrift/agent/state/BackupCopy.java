@@ -20,7 +20,7 @@ final class BackupCopy {
     /** The largest row is a work item with the configuration of one request and the result of another. */
     private static final int MAX_ROW = 4 << 20;
 
-    private static final int KEPT_BYTES = 1 << 20;
+    private static final int KEPT_BYTES = 256 << 10;
     private static final int ROW_OVERHEAD = 64;
 
     /** For rows that the state's estimate leaves out, such as the rules of work types. */

@@ -2,7 +2,6 @@ package io.ringrift.agent.state;
 
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Source;
-import io.ringrift.agent.state.codec.TableReader;
 import io.ringrift.agent.state.model.Formats;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -20,7 +19,7 @@ final class EarlyRestore {
     private static final int KEPT = 64 << 10;
 
     /** Unpacked at a time; a row is seldom longer. */
-    private static final int STEP = 1 << 20;
+    private static final int STEP = 128 << 10;
 
     private final Queue<byte[]> packed = new ArrayDeque<>();
     private long packedBytes;
@@ -31,27 +30,31 @@ final class EarlyRestore {
     private int at;
     private int end;
     private final CRC32 checksum = new CRC32();
-    private ReplicatedState state = new ReplicatedState();
-    private Queue<TableReader> tables;
-    private int version;
-    /** In the first of {@link #tables}; negative: it has not begun. */
-    private long rowsLeft = -1;
-
+    private final StateReader rows = new StateReader();
+    private long maxHeapBytes;
     private boolean whole;
     private boolean doubtful;
 
-    /** @param limits of this moment */
-    void add(byte[] piece, Backup.Limits limits) {
+    /**
+     * @param limits of this moment
+     * @param maxHeapBytes if the new state takes more, it is only checked and not kept
+     */
+    void add(byte[] piece, Backup.Limits limits, long maxHeapBytes) {
+        this.maxHeapBytes = maxHeapBytes;
         packed.add(piece);
         packedBytes += piece.length;
         read(KEPT, limits);
     }
 
-    /** When all pieces are there. Empty: {@link ReplicatedState#ofBackup} has to say what is wrong, if anything is. */
-    Optional<ReplicatedState> end(Backup.Limits limits) {
+    /** When all pieces are there: whether the backup is sound. If not, {@link StateReader#verify} has the last word. */
+    boolean end(Backup.Limits limits) {
         read(0, limits);
-        boolean fits = version <= limits.version() && state.bytes() <= limits.state();
-        return whole && fits && !doubtful ? Optional.of(state) : Optional.empty();
+        return whole && !doubtful && rows.fits(limits);
+    }
+
+    /** Of a sound backup. Empty if there was no memory for it. */
+    Optional<ReplicatedState> state() {
+        return rows.state();
     }
 
     private void read(int kept, Backup.Limits limits) {
@@ -113,9 +116,10 @@ final class EarlyRestore {
         Decoder in = new Decoder(buffer, at, end);
         int from = at;
         try {
-            while (tables == null || !tables.isEmpty()) {
-                readNext(in);
+            while (rows.readNext(in, Formats.NEWEST)) {
                 at = in.position();
+                // The state's estimate leaves out some texts, which a backup can make as long as it likes.
+                rows.keepAtMost(unpackedBytes > maxHeapBytes ? 0 : maxHeapBytes);
             }
             checksum.update(buffer, from, at - from);
             from = at;
@@ -127,24 +131,6 @@ final class EarlyRestore {
             doubtful |= !whole;
         } catch (Decoder.CutException more) {
             checksum.update(buffer, from, at - from);
-        }
-    }
-
-    private void readNext(Decoder in) throws IOException {
-        if (tables == null) {
-            // What was read of a head that was cut would else be there twice.
-            state = new ReplicatedState();
-            version = state.readHead(in, Formats.NEWEST);
-            tables = new ArrayDeque<>(state.rows(version));
-        } else if (rowsLeft < 0) {
-            tables.element().head().read(in);
-            rowsLeft = in.number();
-        } else if (rowsLeft == 0) {
-            tables.remove();
-            rowsLeft = -1;
-        } else {
-            tables.element().row().read(in);
-            rowsLeft--;
         }
     }
 }

@@ -37,6 +37,7 @@ import java.util.stream.LongStream;
 public final class ReplicatedState {
     private static final long LATE_MILLIS = 5_000;
 
+    private final StateHeap heap;
     private Tables tables = new Tables();
     private Deduplicator deduplicator = new Deduplicator();
     private KeyJournal journal = new KeyJournal();
@@ -49,6 +50,14 @@ public final class ReplicatedState {
     private long entries;
     /** Somebody began to lead, and nothing was proposed since. */
     private boolean begun;
+
+    public ReplicatedState() {
+        this(StateHeap.unlimited());
+    }
+
+    public ReplicatedState(StateHeap heap) {
+        this.heap = heap;
+    }
 
     /** An entry that makes {@code holder} the leader under {@code epoch}; refused where the epoch is not higher than the one before. */
     public static byte[] begin(long epoch, String holder) {
@@ -141,17 +150,26 @@ public final class ReplicatedState {
         backup.now = now;
         backup.tables = tables;
         // The limit belongs to the voters, not to what is in their state.
-        return DeferredBytes.of(out -> backup.write(out, Budget.MAX_BYTES, false));
+        return heap.track(DeferredBytes.of(out -> backup.write(out, Budget.MAX_BYTES, false)));
     }
 
     /** The state that a backup makes, before anything is continued from another one. @throws IOException no backup, a damaged or too large one */
     static ReplicatedState ofBackup(Source source, Backup.Limits limits) throws IOException {
         ReplicatedState backup = new ReplicatedState();
         backup.take(new Decoder(source), limits.version());
-        if (backup.bytes() > limits.state()) {
-            throw Decoder.malformed("a state of more than " + limits.state() + " bytes");
-        }
+        limits.requireState(backup.bytes());
         return backup;
+    }
+
+    /** Drops the content if a snapshot may not fit beside it, and returns true then: a snapshot must be read next. */
+    public boolean makeRoomForSnapshot() {
+        long held = heapBytes() + restoring.bytes();
+        if (held == 0 || heap.fitsSnapshot(held)) {
+            return false;
+        }
+        restoring = Restoring.NONE;
+        dropRows();
+        return true;
     }
 
     /** Takes the place of everything. Where it fails nothing has changed. @throws IOException no snapshot, or a damaged one */
@@ -311,6 +329,11 @@ public final class ReplicatedState {
         return tables.bytes();
     }
 
+    /** The heap that it takes, estimated. */
+    long heapBytes() {
+        return tables.heapBytes();
+    }
+
     /** Whether nothing was ever written or restored. */
     public boolean isUnused() {
         return tables.isUnused();
@@ -318,7 +341,7 @@ public final class ReplicatedState {
 
     /** How full it is. */
     public StateUse use() {
-        return tables.use();
+        return tables.use(restoring.bytes());
     }
 
     /** What everything that is not finished may take together, estimated. */
@@ -394,7 +417,7 @@ public final class ReplicatedState {
     private byte[] answer(byte[] encoded, int kind) {
         try {
             StateRequest request = StateRequest.decode(encoded, kind);
-            return deduplicator.answer(request, kind >= EntryKinds.ROOM, now, tables, this::fenced);
+            return deduplicator.answer(request, kind >= EntryKinds.ROOM, now, () -> tables, this::fenced);
         } catch (Refused refused) {
             return refused.answer().encode();
         } catch (IOException unreadable) {
@@ -508,16 +531,24 @@ public final class ReplicatedState {
                     Code.INVALID_REQUEST,
                     "The pieces of the backup did not come in order, or are too many. Restore again.");
         }
-        Restoring all = restoring.with(id, piece, content, limits);
+        Restoring all = restoring.with(id, piece, content, limits, heap.spareBytes(heapBytes()));
         restoring = last ? Restoring.NONE : all;
         if (last) {
-            ReplicatedState backup = all.end(limits);
+            ReplicatedState backup = all.end(limits, this::dropRows);
             backup.tables.continueFrom(tables);
             tables = backup.tables;
             journal.restored();
             tables.advance(now);
         }
         return new Answer.Done();
+    }
+
+    /** Keeps only what outlives a restore. */
+    private void dropRows() {
+        heap.release();
+        Tables empty = new Tables();
+        empty.continueFrom(tables);
+        tables = empty;
     }
 
     /** Into an empty one. @param newest the highest version that may come */

@@ -21,7 +21,8 @@ import java.util.stream.LongStream;
  * version make the same state of it. Not thread-safe.
  */
 public final class RestorePlan {
-    private static final int PIECE = 512 << 10;
+    /** A piece is copied about ten times on its way into the log. */
+    private static final int PIECE = 128 << 10;
 
     /** Leaves room for years of writes below the largest number that JSON parsers read exactly. */
     private static final long MAX_COUNTER = CopyingDecoder.MAX_EXACT - (1L << 48);
@@ -57,7 +58,7 @@ public final class RestorePlan {
         BackupCheck check = new BackupCheck(Backup.largest(room));
         BackupCopy survey = new BackupCopy(Pieces.source(parts), out, MAX_COUNTER, check);
         while (survey.copyNext()) {
-            RestoreNeeds soFar = new RestoreNeeds(0, unpacked[0], survey.heapBytes());
+            RestoreNeeds soFar = new RestoreNeeds(0, unpacked[0], survey.heapBytes(), 0);
             if (soFar.isBeyondEveryLimit()) {
                 return new RestorePlan(upload, 0, survey.version(), soFar);
             }
@@ -66,10 +67,11 @@ public final class RestorePlan {
         long heap = survey.heapBytes() + check.finish();
         long counter = counter(survey.highestCounter(), survey.takenMillis(), nowMillis);
         // Compressing takes time. A backup that is refused anyway gets a generous guess.
-        long packed = new RestoreNeeds(uploaded, unpacked[0], heap).fits(room)
+        long packed = new RestoreNeeds(uploaded, unpacked[0], heap, 0).fits(room)
                 ? Math.max(uploaded, packedBytes(copy(Pieces.source(parts), counter)))
                 : Math.max(uploaded, Math.min(unpacked[0], uploaded * 3 / 2));
-        return new RestorePlan(upload, counter, survey.version(), new RestoreNeeds(packed, unpacked[0], heap));
+        return new RestorePlan(
+                upload, counter, survey.version(), new RestoreNeeds(packed, unpacked[0], heap, check.typeBytes()));
     }
 
     /**

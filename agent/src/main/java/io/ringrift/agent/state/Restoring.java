@@ -7,9 +7,11 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Refused;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 
 /**
  * Pieces of a backup that came so far.
@@ -40,32 +42,57 @@ record Restoring(long id, List<byte[]> pieces, Optional<EarlyRestore> early) {
         return next && bytes() + content.length <= limits.packed();
     }
 
-    /** With that piece, which it {@link #takes}. */
-    Restoring with(long backup, int piece, byte[] content, Backup.Limits limits) {
+    /**
+     * With that piece, which it {@link #takes}.
+     *
+     * @param maxHeapBytes what the new state may take beside the present one
+     */
+    Restoring with(long backup, int piece, byte[] content, Backup.Limits limits, long maxHeapBytes) {
         Restoring before = piece == 0 ? NONE : this;
         List<byte[]> all = new ArrayList<>(before.pieces);
         all.add(content);
         EarlyRestore reader = before.early.orElseGet(EarlyRestore::new);
         all.subList(before.early.isPresent() ? before.pieces.size() : 0, all.size())
-                .forEach(one -> reader.add(one, limits));
-        return new Restoring(backup, List.copyOf(all), Optional.of(reader));
+                .forEach(one -> reader.add(one, limits, maxHeapBytes));
+        return new Restoring(backup, all, Optional.of(reader));
     }
 
-    /** The state that all pieces make. @throws Refused where that is none */
-    ReplicatedState end(Backup.Limits limits) {
-        return early.flatMap(reader -> reader.end(limits)).orElseGet(() -> whole(limits));
+    /**
+     * The state that all pieces make. This cannot be used afterwards.
+     *
+     * @param dropPresent is run once the backup is known to be sound, and before the rest of its memory is taken
+     * @throws Refused if it is no sound backup
+     */
+    ReplicatedState end(Backup.Limits limits, Runnable dropPresent) {
+        Optional<EarlyRestore> sound = early.filter(reader -> reader.end(limits));
+        if (sound.isEmpty()) {
+            verify(limits);
+        }
+        dropPresent.run();
+        return sound.flatMap(EarlyRestore::state).orElseGet(() -> build(limits));
     }
 
-    private ReplicatedState whole(Backup.Limits limits) {
+    private void verify(Backup.Limits limits) {
         try {
-            return ReplicatedState.ofBackup(Backup.unpack(Pieces.source(pieces), limits.unpacked()), limits);
+            StateReader.verify(Backup.unpack(Pieces.source(pieces), limits.unpacked()), limits);
         } catch (IOException e) {
             throw new Refused(
                     Answer.Code.INVALID_REQUEST, "This is no backup, or a damaged one: " + e.getMessage() + ".");
         }
     }
 
-    private int bytes() {
+    /** Each piece is freed when it has been read, so pieces and state together take no more than the whole state. */
+    private ReplicatedState build(Backup.Limits limits) {
+        Queue<byte[]> unread = new ArrayDeque<>(pieces);
+        pieces.clear();
+        try {
+            return ReplicatedState.ofBackup(Backup.unpack(Pieces.draining(unread), limits.unpacked()), limits);
+        } catch (IOException e) {
+            throw new IllegalStateException("a backup that was verified cannot be read", e);
+        }
+    }
+
+    int bytes() {
         return pieces.stream().mapToInt(piece -> piece.length).sum();
     }
 }

@@ -14,11 +14,13 @@ public final class StateMemory {
     /** However much memory there is: the collector stops a voter for longer the more it holds, and a backup comes as one request. */
     private static final long MOST = 512 * MIB;
 
+    /** The agent itself, and the pieces of a backup on their way into the log. */
+    private static final long RESERVED = 12 * MIB;
+
     private StateMemory() {}
 
     /**
-     * What a heap of that size has room for, in bytes, beside what an agent needs for itself. While a backup is restored there are the state before and after, and the
-     * backup twice.
+     * What a heap of that size has room for, in bytes, beside what an agent needs for itself.
      */
     public static long roomBytes(long heapBytes) {
         long heap = heapBytes / MIB;
@@ -26,9 +28,15 @@ public final class StateMemory {
         return Math.clamp(room * MIB, MIB, MOST);
     }
 
-    /** The largest backup, compressed and unpacked, that can be handed to an agent with such a heap. */
-    public static int largestBackupBytes(long heapBytes) {
-        return Math.toIntExact(Backup.largest(roomBytes(heapBytes)));
+    /** The most that states and compressed backups may take together in such a heap, at any moment of a restore. */
+    public static long capacityBytes(long heapBytes) {
+        // An eighth of the heap is the young generation.
+        return Math.max(MIB, heapBytes / 8 * 7 - RESERVED - 2L * logSegmentBytes(heapBytes));
+    }
+
+    /** The size of a file of Raft's log. The last two are cached in the heap, so the smallest heaps get small ones. */
+    public static int logSegmentBytes(long heapBytes) {
+        return heapBytes < 44 * MIB ? 1 << 20 : 4 << 20;
     }
 
     /**

@@ -11,6 +11,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Restores at agents with the image's heap, which end at the first lack of memory as they do there. */
 class RestoreIT {
@@ -88,6 +90,33 @@ class RestoreIT {
         }
     }
 
+    /** These are the heaps of the memory limits 128Mi and 160Mi. */
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"32, 92000, 18000, 16", "64, 250000, 50000, 36"})
+    void aSmallHeapRestoresOverAFullStateOrRefusesAndEndsNoVoter(int heapMib, int keyCount, int items, int pieces) {
+        try (AgentCluster cluster = new AgentCluster(root, 3, AgentCluster.THREE_VOTERS)) {
+            cluster.agents().forEach(agent -> start(agent, heapMib));
+            ready(cluster.agent("n-0"));
+            byte[] keys = CraftedBackups.tinyKeys(keyCount);
+            byte[] work = CraftedBackups.work(items, 0);
+            byte[] noise = CraftedBackups.noise(pieces, 512 << 10);
+            byte[] empty = CraftedBackups.tinyKeys(0);
+
+            int turn = 0;
+            for (byte[] backup : List.of(keys, keys, work, work, noise, empty, noise, noise, keys, noise)) {
+                awaitSameState(cluster);
+                StateClient client = new StateClient(cluster.agents().get(turn++ % 3));
+                StateClient.Answer answer = client.upload(RESTORE, backup);
+                assertThat(cluster.agents()).as("restore %d", turn).allMatch(AgentProcess::alive);
+                if (answer.status() != 200) {
+                    assertThat(turn).as(answer.text()).isIn(5, 8, 10);
+                    assertThat(answer.text()).contains("limits.memory to 256Mi", "the present state");
+                }
+            }
+        }
+    }
+
     @Tag("long")
     @Test
     void aVoterWithLessMemoryIsNotSentWhatWouldEndIt() {
@@ -102,6 +131,18 @@ class RestoreIT {
                     .contains("128 MiB", "A voter has less");
             assertThat(cluster.agents()).allMatch(AgentProcess::alive);
         }
+    }
+
+    /** A follower judges a backup by the state that it has applied so far. */
+    private static void awaitSameState(AgentCluster cluster) {
+        await().ignoreExceptions()
+                .atMost(AgentCluster.PATIENCE)
+                .until(() -> cluster.agents().stream()
+                                .map(agent ->
+                                        agent.get("/raft/status").orElseThrow().getLong("state_heap_bytes"))
+                                .distinct()
+                                .count()
+                        == 1);
     }
 
     private AgentCluster loneVoter(String directory) {

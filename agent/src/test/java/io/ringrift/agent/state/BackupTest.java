@@ -119,9 +119,10 @@ class BackupTest {
             EarlyRestore early = new EarlyRestore();
             for (int from = 0, to; from < backup.length; from = to) {
                 to = Math.min(backup.length, from + 1 + random.nextInt(most));
-                early.add(Arrays.copyOfRange(backup, from, to), Backup.LARGE);
+                early.add(Arrays.copyOfRange(backup, from, to), Backup.LARGE, Long.MAX_VALUE);
             }
-            assertThat(early.end(Backup.LARGE))
+            assertThat(early.end(Backup.LARGE)).isTrue();
+            assertThat(early.state())
                     .as("pieces of up to %d bytes", most)
                     .isPresent()
                     .get()

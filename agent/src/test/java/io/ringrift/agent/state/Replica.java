@@ -20,11 +20,16 @@ import java.util.Set;
 public final class Replica {
     public static final byte[] NOTHING = json("null");
 
-    public final ReplicatedState state = new ReplicatedState();
+    public final ReplicatedState state;
     long epoch = 1;
     long now = 1_000_000;
 
     public Replica() {
+        this(StateHeap.unlimited());
+    }
+
+    Replica(StateHeap heap) {
+        state = new ReplicatedState(heap);
         state.apply(ReplicatedState.begin(epoch, "n1"));
     }
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 class RestorePlanTest {
     private static final long NOW = 1_800_000_000_000L;
     private static final long USUAL = StateMemory.roomBytes(128 << 20);
+    private static final VoterMemory EMPTY = VoterMemory.of(128 << 20, 0);
 
     @Test
     void afterEachTotalLossEverythingIsAboveWhatTheLostGroupGranted() throws IOException {
@@ -109,15 +110,38 @@ class RestorePlanTest {
     }
 
     @Test
+    void theCompressedBackupHasToFitBesideThePresentState() throws IOException {
+        RestoreNeeds needs = Replica.plan(CraftedBackups.noise(8, 512 << 10)).needs();
+        VoterMemory full = VoterMemory.of(31 << 20, 11 << 20);
+
+        assertThat(needs.fits(VoterMemory.of(31 << 20, 0))).isTrue();
+        assertThat(needs.fits(full)).isFalse();
+        assertThat(needs.advice(full)).contains("256Mi", "present state, which takes 11 MiB");
+        assertThat(Replica.plan(CraftedBackups.tinyKeys(1)).needs().fits(VoterMemory.of(31 << 20, 20 << 20)))
+                .isTrue();
+    }
+
+    @Test
+    void theIndexOfWorkTypesIsCountedAlikeInABackupAndInItsState() throws IOException {
+        RestorePlan plan = Replica.plan(CraftedBackups.work(1_000, 0));
+        Replica replica = new Replica();
+        replica.restore(plan);
+
+        assertThat(plan.needs().heap() + plan.needs().index())
+                .isEqualTo(replica.state.heapBytes())
+                .isGreaterThan(replica.state.bytes());
+    }
+
+    @Test
     void aBackupThatIsTooLargeNamesMemoryThatIsEnough() throws IOException {
         byte[] backup = CraftedBackups.tinyKeys(300_000);
         RestoreNeeds refused =
                 RestorePlan.of(new ArrayDeque<>(List.of(backup)), NOW, USUAL).needs();
 
         assertThat(refused.fits(USUAL)).isFalse();
-        assertThat(refused.advice()).contains("224 MiB", "448Mi", "-Xmx224m");
-        assertThat(Replica.plan(backup).needs().fits(StateMemory.roomBytes(refused.neededHeapBytes())))
+        assertThat(refused.advice(EMPTY)).contains("224 MiB", "448Mi", "-Xmx224m");
+        assertThat(Replica.plan(backup).needs().fits(StateMemory.roomBytes(refused.neededHeapBytes(0))))
                 .isTrue();
-        assertThat(RestoreNeeds.atLeast(1L << 40).advice()).contains("at most 512 MiB");
+        assertThat(RestoreNeeds.atLeast(1L << 40).advice(EMPTY)).contains("at most 512 MiB");
     }
 }

@@ -12,7 +12,7 @@ import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.raft.DiskUse;
 import io.ringrift.agent.raft.RaftRole;
 import io.ringrift.agent.security.TokenUsage;
-import io.ringrift.agent.state.StateMemory;
+import io.ringrift.agent.state.VoterMemory;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.tables.StateUse;
 import io.vertx.core.json.JsonArray;
@@ -96,7 +96,9 @@ public record Documents(WallClock times, String version) {
                 .put("members", list(view.swim().members(), this::member));
     }
 
-    public JsonObject raftStatus(AgentView view) {
+    public JsonObject raftStatus(AgentView view, Optional<StateUse> state) {
+        VoterMemory memory = VoterMemory.of(
+                Runtime.getRuntime().maxMemory(), state.map(StateUse::heapBytes).orElse(0L));
         JsonObject status = new JsonObject()
                 .put("node_id", view.nodeId())
                 .put("raft_enabled", view.raft().enabled())
@@ -105,9 +107,9 @@ public record Documents(WallClock times, String version) {
                 .put("lost_state", lostState(view.raft()))
                 .put("consensus_mode", view.config().consensusMode().token())
                 .mergeIn(raftPeer(view.raft().peer()))
-                .put(
-                        "state_room_bytes",
-                        StateMemory.roomBytes(Runtime.getRuntime().maxMemory()))
+                .put("state_room_bytes", memory.room())
+                .put("restore_room_bytes", memory.capacity())
+                .put("state_heap_bytes", memory.held())
                 .put("fallback", fallback(view.consensusFallback()));
         return message(status, raftMessage(view));
     }

@@ -10,6 +10,7 @@ import io.ringrift.agent.gateway.restore.RestoreGate;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.http.message.StreamedBody;
+import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.peers.Download;
 import io.ringrift.agent.peers.PeerTransport;
@@ -114,6 +115,11 @@ public final class RaftOperations implements RaftApi {
         return vertx.executeBlocking(() -> log.readLocal(Backup::of))
                 .<StreamedBody>map(backup -> () -> vertx.executeBlocking(() -> Buffer.buffer(backup.next())))
                 .recover(failure -> Future.failedFuture(noQuorum(failure.getMessage())));
+    }
+
+    @Override
+    public Future<Body.Upload.Limit> uploadLimit() {
+        return restorer.uploadLimit();
     }
 
     @Override

@@ -4,12 +4,15 @@ import io.ringrift.agent.api.state.StateApi;
 import io.ringrift.agent.gateway.VoterMemoryQuery;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
+import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.state.RestoreNeeds;
 import io.ringrift.agent.state.RestorePlan;
+import io.ringrift.agent.state.VoterMemory;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.StateRequest.Once;
+import io.ringrift.agent.state.tables.StateUse;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -28,7 +31,11 @@ final class Restorer {
     /** How long one piece is sent again. */
     private static final Duration RESTORING = Duration.ofMinutes(1);
 
+    /** How long an upload waits for this agent to finish applying an earlier restore. */
+    private static final Duration EARLIER_RESTORE = Duration.ofSeconds(5);
+
     private static final String UNCHANGED = " Nothing was changed.";
+    private static final String BUSY = "Another restore is under way. Try again when it has ended.";
 
     private final Vertx vertx;
     private final StateApi state;
@@ -38,6 +45,37 @@ final class Restorer {
         this.vertx = vertx;
         this.state = state;
         this.voters = voters;
+    }
+
+    /** A follower may still hold the pieces of a restore that the leader has already answered. */
+    Future<Body.Upload.Limit> uploadLimit() {
+        return Retries.<Void>until(
+                        vertx,
+                        System.nanoTime() + EARLIER_RESTORE.toNanos(),
+                        Set.of(ErrorCode.OVERLOADED),
+                        () -> restoringBytes() == 0
+                                ? Future.succeededFuture()
+                                : Future.failedFuture(new ApiException(ErrorCode.OVERLOADED, BUSY)))
+                .transform(waited -> Future.succeededFuture(limit(restoringBytes())));
+    }
+
+    private Body.Upload.Limit limit(long restoringBytes) {
+        VoterMemory own = ownMemory();
+        return new Body.Upload.Limit(
+                new VoterMemory(own.room(), own.capacity(), own.held() + restoringBytes).largestUpload(),
+                length -> length <= own.largestUpload()
+                        ? BUSY
+                        : RestoreNeeds.atLeast(length).advice(own));
+    }
+
+    private long restoringBytes() {
+        return state.use().map(StateUse::restoringBytes).orElse(0L);
+    }
+
+    private VoterMemory ownMemory() {
+        return VoterMemory.of(
+                Runtime.getRuntime().maxMemory(),
+                state.use().map(StateUse::heapBytes).orElse(0L));
     }
 
     Future<Void> restore(Queue<byte[]> backup) {
@@ -52,25 +90,29 @@ final class Restorer {
 
     /** Returns the room of the smallest voter, if they were asked. */
     private Future<OptionalLong> requireMemory(RestoreNeeds needs) {
-        if (!needs.fits(voters.own())) {
-            return Future.failedFuture(
-                    new ApiException(ErrorCode.INVALID_REQUEST, needs.advice() + " This agent has less." + UNCHANGED));
+        VoterMemory own = ownMemory();
+        if (!needs.fits(own)) {
+            return Future.failedFuture(new ApiException(
+                    ErrorCode.INVALID_REQUEST, needs.advice(own) + " This agent has less memory." + UNCHANGED));
         }
-        Future<List<Long>> rooms;
+        Future<List<VoterMemory>> rooms;
         if (needs.isBeyondUsualLimit()) {
-            rooms = voters.ask()
+            rooms = voters.askAll(own)
                     .recover(away -> Future.failedFuture(new ApiException(
                             ErrorCode.NO_QUORUM,
                             "This backup is so large that every voter has to say whether it has the memory: "
                                     + away.getMessage() + "." + UNCHANGED)));
         } else {
-            rooms = needs.isSmall() ? Future.succeededFuture(List.of()) : voters.askThoseWhoAnswer();
+            rooms = needs.isSmall() ? Future.succeededFuture(List.of()) : voters.askThoseWhoAnswer(own);
         }
         return rooms.map(all -> {
-            if (!all.stream().allMatch(needs::fits)) {
-                throw new ApiException(ErrorCode.LIMIT_EXCEEDED, needs.advice() + " A voter has less." + UNCHANGED);
+            for (VoterMemory voter : all) {
+                if (!needs.fits(voter)) {
+                    throw new ApiException(
+                            ErrorCode.LIMIT_EXCEEDED, needs.advice(voter) + " A voter has less memory." + UNCHANGED);
+                }
             }
-            return all.stream().mapToLong(Long::longValue).min();
+            return all.stream().mapToLong(VoterMemory::room).min();
         });
     }
 

@@ -2,11 +2,13 @@ package io.ringrift.agent.http.validation;
 
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
+import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.Queue;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /** What a route takes as body, and the check of it. */
 public sealed interface Body {
@@ -63,9 +65,12 @@ public sealed interface Body {
     /**
      * Bytes that may take a large part of the heap. The handler gets them as {@link Parts}.
      *
-     * @param advice says what to do about a body of the given length, which is too large
+     * @param limit is asked before each body is read
      */
-    record Upload(int maxBytes, LongFunction<String> advice) implements Body {
+    record Upload(Supplier<Future<Limit>> limit) implements Body {
+        /** @param advice says what to do about a body of the given length, which is too large */
+        public record Limit(int maxBytes, LongFunction<String> advice) {}
+
         @Override
         public Object check(MultiMap headers, Buffer content) {
             throw new UnsupportedOperationException("an upload is never in one buffer");

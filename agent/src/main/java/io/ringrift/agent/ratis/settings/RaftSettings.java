@@ -2,6 +2,7 @@ package io.ringrift.agent.ratis.settings;
 
 import io.ringrift.agent.raft.RaftTimes;
 import io.ringrift.agent.ratis.leader.VoterRpc;
+import io.ringrift.agent.state.StateMemory;
 import io.ringrift.agent.time.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,8 +16,8 @@ import org.apache.ratis.util.TimeDuration;
 
 /** Ratis' settings. Most close a trap that was measured; the rest keeps it small. */
 public final class RaftSettings {
-    /** Bytes of a file of the log, and as much more as its last entry has: what is purged goes file by file. */
-    public static final int SEGMENT = 4 << 20;
+    /** Bytes of a file of the log at most, and as much more as its last entry has: what is purged goes file by file. */
+    public static final int SEGMENT = StateMemory.logSegmentBytes(Long.MAX_VALUE);
 
     /** The largest command in bytes: a body of the REST API with everything that belongs to it fits well. */
     public static final int MAX_COMMAND = 3 << 19;
@@ -76,7 +77,10 @@ public final class RaftSettings {
         // Direct memory, resident from the start. Ratis wants it to hold the largest entry with length and checksum.
         RaftServerConfigKeys.Log.setWriteBufferSize(to, SizeInBytes.valueOf(MAX_ENTRY + 1_024));
         RaftServerConfigKeys.Log.setPreallocatedSize(to, SizeInBytes.valueOf("1MB"));
-        RaftServerConfigKeys.Log.setSegmentSizeMax(to, SizeInBytes.valueOf(SEGMENT));
+        RaftServerConfigKeys.Log.setSegmentSizeMax(
+                to,
+                SizeInBytes.valueOf(
+                        StateMemory.logSegmentBytes(Runtime.getRuntime().maxMemory())));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(to, 1);
         RaftServerConfigKeys.Log.setQueueByteLimit(to, SizeInBytes.valueOf("4MB"));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(to, SizeInBytes.valueOf(MAX_ENTRY));

@@ -2,6 +2,7 @@ package io.ringrift.agent.ratis.storage;
 
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.state.Snapshot;
+import io.ringrift.agent.state.codec.Sink;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -10,6 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -30,6 +33,8 @@ public final class SnapshotKeeper {
     /** So often at most one is taken because there is no room. */
     private static final long FOR_ROOM_NANOS = Duration.ofSeconds(30).toNanos();
 
+    private static final long WRITING_SECONDS = 20;
+
     private final System.Logger log = System.getLogger(LoggerNames.SNAPSHOT_KEEPER);
     private final SnapshotFiles files = new SnapshotFiles();
     private final LongConsumer purge;
@@ -38,6 +43,7 @@ public final class SnapshotKeeper {
     private volatile DiskShare share = new DiskShare(Long.MAX_VALUE / 2, 0, 0);
     private volatile long purgeable = -1;
     private CompletableFuture<Long> writing = CompletableFuture.completedFuture(-1L);
+    private volatile CountDownLatch contentFreed = new CountDownLatch(0);
     /** How much larger a snapshot is than what users have put into it. */
     private volatile long beside;
 
@@ -111,6 +117,20 @@ public final class SnapshotKeeper {
         return writing.handle((index, failure) -> null);
     }
 
+    /**
+     * Waits until no snapshot holds rows of the state, unless the disk hangs. Unlike {@link #idle}, this may be called
+     * with the state's lock, which the stages that follow a snapshot take.
+     */
+    public void awaitWritten() {
+        try {
+            if (!contentFreed.await(WRITING_SECONDS, TimeUnit.SECONDS)) {
+                log.log(Level.WARNING, "[Raft] A snapshot is still being written after {0} s", WRITING_SECONDS);
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /** Up to which entry the log may go. */
     public long purgeable() {
         return purgeable;
@@ -131,17 +151,25 @@ public final class SnapshotKeeper {
             CompletableFuture<Long> begun = new CompletableFuture<>();
             writing = begun;
             fresh.set(0);
+            CountDownLatch freed = new CountDownLatch(1);
+            contentFreed = freed;
             Thread.ofPlatform().daemon().name("ringrift-snapshot").start(() -> {
                 try {
-                    take(applied, content, state);
+                    take(applied, sink -> writeAndSignal(content, sink, freed), state);
                     begun.complete(applied.getIndex());
                 } catch (IOException | RuntimeException failed) {
+                    freed.countDown();
                     log.log(Level.WARNING, "[Raft] No snapshot was written: {0}", failed.getMessage());
                     begun.completeExceptionally(failed);
                 }
             });
         }
         return writing;
+    }
+
+    private static void writeAndSignal(Snapshot content, Sink sink, CountDownLatch freed) throws IOException {
+        content.writeTo(sink);
+        freed.countDown();
     }
 
     private void take(TermIndex applied, Snapshot content, long state) throws IOException {

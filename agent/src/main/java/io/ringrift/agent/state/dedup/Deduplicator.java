@@ -11,6 +11,7 @@ import io.ringrift.agent.state.tables.Tables;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Gives requests that come again the answer of the first time: those of clients by their key, those of agents by their attempt. */
 public final class Deduplicator {
@@ -24,7 +25,11 @@ public final class Deduplicator {
      * @throws Refused by {@code apply}, or because of the key or the attempt: then nothing is remembered
      */
     public byte[] answer(
-            StateRequest request, boolean makesRoom, long now, Tables tables, Function<StateRequest, Answer> apply) {
+            StateRequest request,
+            boolean makesRoom,
+            long now,
+            Supplier<Tables> tables,
+            Function<StateRequest, Answer> apply) {
         return switch (request.once().orElse(null)) {
             case null -> apply.apply(request).encode();
             case Once.Key key -> once(key, request, makesRoom, now, tables, apply);
@@ -68,12 +73,12 @@ public final class Deduplicator {
             StateRequest request,
             boolean makesRoom,
             long now,
-            Tables tables,
+            Supplier<Tables> tables,
             Function<StateRequest, Answer> apply) {
         byte[] content = request.content();
         Optional<byte[]> before = clients.find(key.key(), content);
         if (before.isPresent()) {
-            return BriefAnswers.whole(before.get(), tables);
+            return BriefAnswers.whole(before.get(), tables.get());
         }
         if (!makesRoom && clients.isFull()) {
             throw new Refused(
@@ -88,8 +93,7 @@ public final class Deduplicator {
             clients.put(key.key(), content, kept, now);
         }
         if (makesRoom) {
-            // A restore that was just applied has made other tables, with the same limit.
-            clients.makeRoom(tables.limit() / 3);
+            clients.makeRoom(tables.get().limit() / 3);
         }
         return encoded;
     }

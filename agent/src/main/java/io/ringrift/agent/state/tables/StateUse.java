@@ -12,8 +12,11 @@ import java.util.Map;
  * @param limitBytes where that much is taken nothing new is
  * @param work how many pieces there are in each status, zeros included
  * @param unused nothing was ever written or restored
+ * @param heapBytes the heap that all of it takes, estimated
+ * @param restoringBytes the pieces of a restore that is under way
  */
-public record StateUse(long bytes, long limitBytes, Map<Status, Long> work, boolean unused) {
+public record StateUse(
+        long bytes, long limitBytes, Map<Status, Long> work, boolean unused, long heapBytes, long restoringBytes) {
     public StateUse {
         work = Collections.unmodifiableMap(new EnumMap<>(work));
     }

@@ -108,8 +108,10 @@ public final class Tables {
                 .min();
     }
 
-    public StateUse use() {
-        return new StateUse(budget.unfinished(), budget.limit(), work.counts(), isUnused());
+    /** @param restoringBytes the pieces of a restore that is under way */
+    public StateUse use(long restoringBytes) {
+        return new StateUse(
+                budget.unfinished(), budget.limit(), work.counts(), isUnused(), heapBytes(), restoringBytes);
     }
 
     /** Whether nothing was ever written. Even restoring an empty backup ends this: it raises the counters. */
@@ -128,6 +130,11 @@ public final class Tables {
 
     public long unfinished() {
         return budget.unfinished();
+    }
+
+    /** The limit counts {@link #bytes} alone, because the log's answers depend on it. */
+    public long heapBytes() {
+        return bytes() + (long) work.typeCount() * WorkQueue.TYPE_BYTES;
     }
 
     public long bytes() {

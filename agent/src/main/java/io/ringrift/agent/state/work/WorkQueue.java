@@ -30,6 +30,9 @@ import java.util.TreeSet;
 
 /** Work: added, claimed, started, and completed or failed. Every piece is in exactly one state, and held by one node at most. */
 public final class WorkQueue {
+    /** The heap that the index takes for each type, beyond the estimates of its items. */
+    public static final int TYPE_BYTES = 250;
+
     private static final byte[] NOTHING = "null".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] TOO_LARGE =
             "\"the error was not kept: the replicated state is full\"".getBytes(StandardCharsets.US_ASCII);
@@ -363,6 +366,11 @@ public final class WorkQueue {
 
     public Collection<WorkItem> items() {
         return Collections.unmodifiableCollection(table.items().values());
+    }
+
+    /** The number of types that have items. */
+    public int typeCount() {
+        return index.types().size();
     }
 
     /** Whether a work item was ever added. */

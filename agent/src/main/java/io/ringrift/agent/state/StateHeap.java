@@ -1,0 +1,54 @@
+package io.ringrift.agent.state;
+
+import io.ringrift.agent.state.codec.DeferredBytes;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
+
+/**
+ * Keeps a state and its successor within one voter's heap. It decides only when memory is taken and freed, so voters
+ * with different heaps still make the same state. Thread-safe.
+ */
+public final class StateHeap {
+    private final VoterMemory empty;
+    private final Runnable awaitSnapshot;
+
+    /** Weak, because nobody says when a client has stopped reading. */
+    private final Set<DeferredBytes> backups = Collections.newSetFromMap(new WeakHashMap<>());
+
+    /** @param awaitSnapshot returns when no snapshot is being written */
+    public StateHeap(long heapBytes, Runnable awaitSnapshot) {
+        this.empty = VoterMemory.of(heapBytes, 0);
+        this.awaitSnapshot = awaitSnapshot;
+    }
+
+    static StateHeap unlimited() {
+        return new StateHeap(Long.MAX_VALUE, () -> {});
+    }
+
+    /**
+     * What a new state may take beside the present one. Room for the largest compressed backup stays free, and so does
+     * a quarter of the capacity, because the collector runs all the time in a heap that is nearly full.
+     */
+    long spareBytes(long held) {
+        return empty.capacity() / 4 * 3 - held - empty.largestUpload();
+    }
+
+    /** Whether any snapshot fits beside what is held. It can contain a state and a compressed backup. */
+    boolean fitsSnapshot(long held) {
+        return spareBytes(held) >= Backup.largest(empty.room());
+    }
+
+    /** Notes a backup, which keeps the rows of the present state in memory until it has been read. */
+    synchronized DeferredBytes track(DeferredBytes backup) {
+        backups.add(backup);
+        return backup;
+    }
+
+    /** Ends everything that would keep the present state in memory after it is replaced. */
+    synchronized void release() {
+        backups.forEach(DeferredBytes::cancel);
+        backups.clear();
+        awaitSnapshot.run();
+    }
+}
