@@ -28,7 +28,7 @@ class RestoredNamespaceIT {
                         .resources(CronJob.class)
                         .inNamespace(namespace)
                         .withName("demo-backup");
-                cluster.create("{stage: 4, rollout: {verify: 0s}, storage: {size: 1Gi},"
+                cluster.create("{stage: 4, rollout: {verify: 0s},"
                         + " backup: {schedule: '0 3 * * *', claimName: backups, restore: IfEmpty}}");
                 cluster.run(3).awaitCondition("Ready", "True");
                 await().atMost(PATIENCE).until(() -> cronJob.get() != null);
