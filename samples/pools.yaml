@@ -1,7 +1,7 @@
 # Three small voters, and two pools of Python workers that follow the queue: "short" keeps one pod, "long" goes down to none.
 # The workers' image has to be there first, as for worker.yaml. On the cluster of `make demo`:
 #   hack/images worker && hack/cluster load demo target/images/worker.tar
-# After `kubectl wait --for=condition=Ready rrc/fleet rrp/short --timeout=3m`, add work and watch the pool grow and shrink:
+# After `kubectl wait --for=condition=RolledOut rrc/fleet rrp/short --timeout=3m`, add work and watch the pool grow and shrink:
 #   kubectl exec "$(kubectl get pods -l ringrift.io/pool=short -o name | head -n 1)" -c worker -- ringrift work add long '{"seconds": 60}'
 #   kubectl get rrp --watch
 apiVersion: ringrift.io/v1alpha1

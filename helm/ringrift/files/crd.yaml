@@ -266,6 +266,26 @@ spec:
                 - "claimName"
                 - "schedule"
                 type: "object"
+              commonMetadata:
+                description: "Labels and annotations for every generated object, also\
+                  \ pods, volume claims and pools' pods. A change restarts nothing."
+                properties:
+                  annotations:
+                    additionalProperties:
+                      maxLength: 2048
+                      type: "string"
+                    description: "At most 64 annotations. ringrift.io/ is reserved."
+                    maxProperties: 64
+                    type: "object"
+                  labels:
+                    additionalProperties:
+                      maxLength: 63
+                      type: "string"
+                    description: "At most 64 labels. app.kubernetes.io/managed-by\
+                      \ and ringrift.io/ are reserved."
+                    maxProperties: 64
+                    type: "object"
+                type: "object"
               consensus:
                 default:
                   profile: "default"
@@ -581,20 +601,31 @@ spec:
                     x-kubernetes-validations:
                     - message: "progressDeadline must be a time greater than 0 and\
                         \ at most 24h, such as 10m"
-                      rule: "self.matches('^([0-9]{1,6}(\\\\.[0-9]{1,3})?(ms|s|m|h)){1,4}$')\
-                        \ && duration(self) > duration('0s') && duration(self) <=\
-                        \ duration('24h')"
+                      rule: "self.matches('^[0-9]{1,6}(\\\\.[0-9]{1,3})?d([0-9]{1,6}(\\\
+                        \\.[0-9]{1,3})?(ms|s|m|h)){0,4}$') ? (self.contains('d') ?\
+                        \ double(self.substring(0, self.indexOf('d'))) * 86400.0 :\
+                        \ 0.0) + (self.endsWith('d') ? 0.0 : double(duration(self.substring(self.indexOf('d')\
+                        \ + 1)).getSeconds())) > 0.0 && (self.contains('d') ? double(self.substring(0,\
+                        \ self.indexOf('d'))) * 86400.0 : 0.0) + (self.endsWith('d')\
+                        \ ? 0.0 : double(duration(self.substring(self.indexOf('d')\
+                        \ + 1)).getSeconds())) <= 86400.0 : self.matches('^([0-9]{1,6}(\\\
+                        \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) > duration('0s')\
+                        \ && duration(self) <= duration('24h')"
                   soak:
                     default: "24h"
                     description: "How long the current stage must be healthy before\
-                      \ the next one starts. 0s means no wait. At most 720h."
+                      \ the next one starts. 0s means no wait. At most 30d."
                     maxLength: 24
                     type: "string"
                     x-kubernetes-validations:
-                    - message: "soak must be a time of at most 720h, such as 0s, 30m\
-                        \ or 24h"
-                      rule: "self.matches('^([0-9]{1,6}(\\\\.[0-9]{1,3})?(ms|s|m|h)){1,4}$')\
-                        \ && duration(self) <= duration('720h')"
+                    - message: "soak must be a time of at most 720h (30d), such as\
+                        \ 0s, 30m or 1d"
+                      rule: "self.matches('^[0-9]{1,6}(\\\\.[0-9]{1,3})?d([0-9]{1,6}(\\\
+                        \\.[0-9]{1,3})?(ms|s|m|h)){0,4}$') ? (self.contains('d') ?\
+                        \ double(self.substring(0, self.indexOf('d'))) * 86400.0 :\
+                        \ 0.0) + (self.endsWith('d') ? 0.0 : double(duration(self.substring(self.indexOf('d')\
+                        \ + 1)).getSeconds())) <= 2592000.0 : self.matches('^([0-9]{1,6}(\\\
+                        \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) <= duration('720h')"
                   steps:
                     default:
                     - "1"
@@ -626,13 +657,25 @@ spec:
                     x-kubernetes-validations:
                     - message: "verify must be a time of at most 24h, such as 0s,\
                         \ 30s or 5m"
-                      rule: "self.matches('^([0-9]{1,6}(\\\\.[0-9]{1,3})?(ms|s|m|h)){1,4}$')\
-                        \ && duration(self) <= duration('24h')"
+                      rule: "self.matches('^[0-9]{1,6}(\\\\.[0-9]{1,3})?d([0-9]{1,6}(\\\
+                        \\.[0-9]{1,3})?(ms|s|m|h)){0,4}$') ? (self.contains('d') ?\
+                        \ double(self.substring(0, self.indexOf('d'))) * 86400.0 :\
+                        \ 0.0) + (self.endsWith('d') ? 0.0 : double(duration(self.substring(self.indexOf('d')\
+                        \ + 1)).getSeconds())) <= 86400.0 : self.matches('^([0-9]{1,6}(\\\
+                        \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) <= duration('24h')"
                 type: "object"
                 x-kubernetes-validations:
                 - message: "verify must be less than progressDeadline; unset they\
                     \ are 30s and 10m"
-                  rule: "duration(self.verify) < duration(self.progressDeadline)"
+                  rule: "self.verify.contains('d') || self.progressDeadline.contains('d')\
+                    \ ? (self.verify.contains('d') ? double(self.verify.substring(0,\
+                    \ self.verify.indexOf('d'))) * 86400.0 : 0.0) + (self.verify.endsWith('d')\
+                    \ ? 0.0 : double(duration(self.verify.substring(self.verify.indexOf('d')\
+                    \ + 1)).getSeconds())) < (self.progressDeadline.contains('d')\
+                    \ ? double(self.progressDeadline.substring(0, self.progressDeadline.indexOf('d')))\
+                    \ * 86400.0 : 0.0) + (self.progressDeadline.endsWith('d') ? 0.0\
+                    \ : double(duration(self.progressDeadline.substring(self.progressDeadline.indexOf('d')\
+                    \ + 1)).getSeconds())) : duration(self.verify) < duration(self.progressDeadline)"
               security:
                 default:
                   gossipEncryption: true
@@ -670,6 +713,27 @@ spec:
                     - message: "tls cannot be changed: agents with and without TLS\
                         \ cannot hear each other"
                       rule: "self == oldSelf"
+                type: "object"
+              service:
+                description: "The Service NAME, which leads to any ready member."
+                properties:
+                  annotations:
+                    additionalProperties:
+                      maxLength: 2048
+                      type: "string"
+                    description: "At most 64 annotations for this Service alone, such\
+                      \ as a load balancer's."
+                    maxProperties: 64
+                    type: "object"
+                  type:
+                    default: "ClusterIP"
+                    description: "The Service's type. Set security.protectReads before\
+                      \ you expose it."
+                    enum:
+                    - "ClusterIP"
+                    - "LoadBalancer"
+                    - "NodePort"
+                    type: "string"
                 type: "object"
               stage:
                 description: "The desired stage. 0: HTTP polling and Bully. 1: SWIM\
@@ -4144,15 +4208,19 @@ spec:
                   finishWithin:
                     description: "How long a roll or a scale-in waits for the work\
                       \ of a pod, from when it stops giving the pod new work. At most\
-                      \ 720h. Unset: running work is interrupted. Lowering the stage\
+                      \ 30d. Unset: running work is interrupted. Lowering the stage\
                       \ never waits."
                     maxLength: 24
                     type: "string"
                     x-kubernetes-validations:
-                    - message: "finishWithin must be a time of at most 720h, such\
-                        \ as 90s, 30m or 12h"
-                      rule: "self.matches('^([0-9]{1,6}(\\\\.[0-9]{1,3})?(ms|s|m|h)){1,4}$')\
-                        \ && duration(self) <= duration('720h')"
+                    - message: "finishWithin must be a time of at most 720h (30d),\
+                        \ such as 90s, 30m or 12h"
+                      rule: "self.matches('^[0-9]{1,6}(\\\\.[0-9]{1,3})?d([0-9]{1,6}(\\\
+                        \\.[0-9]{1,3})?(ms|s|m|h)){0,4}$') ? (self.contains('d') ?\
+                        \ double(self.substring(0, self.indexOf('d'))) * 86400.0 :\
+                        \ 0.0) + (self.endsWith('d') ? 0.0 : double(duration(self.substring(self.indexOf('d')\
+                        \ + 1)).getSeconds())) <= 2592000.0 : self.matches('^([0-9]{1,6}(\\\
+                        \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) <= duration('720h')"
                   protect:
                     default: false
                     description: "Annotate a pod that has held a work item for 10\
@@ -4431,6 +4499,10 @@ spec:
                     description: "The generation of the resource whose change of stage\
                       \ failed."
                     type: "integer"
+                  failedSince:
+                    description: "When the change of stage first failed. Unset if\
+                      \ it is not retried automatically."
+                    type: "string"
                   failedWish:
                     description: "Digest of the spec whose change of stage failed.\
                       \ The operator tries again when the digest changes."

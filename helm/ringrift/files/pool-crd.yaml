@@ -85,10 +85,14 @@ spec:
                     maxLength: 24
                     type: "string"
                     x-kubernetes-validations:
-                    - message: "idleFor must be a time of at most 720h, such as 30s\
-                        \ or 5m"
-                      rule: "self.matches('^([0-9]{1,6}(\\\\.[0-9]{1,3})?(ms|s|m|h)){1,4}$')\
-                        \ && duration(self) <= duration('720h')"
+                    - message: "idleFor must be a time of at most 720h (30d), such\
+                        \ as 30s or 5m"
+                      rule: "self.matches('^[0-9]{1,6}(\\\\.[0-9]{1,3})?d([0-9]{1,6}(\\\
+                        \\.[0-9]{1,3})?(ms|s|m|h)){0,4}$') ? (self.contains('d') ?\
+                        \ double(self.substring(0, self.indexOf('d'))) * 86400.0 :\
+                        \ 0.0) + (self.endsWith('d') ? 0.0 : double(duration(self.substring(self.indexOf('d')\
+                        \ + 1)).getSeconds())) <= 2592000.0 : self.matches('^([0-9]{1,6}(\\\
+                        \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) <= duration('720h')"
                   max:
                     description: "The most pods, including those that are terminating."
                     maximum: 1000.0
@@ -3315,15 +3319,19 @@ spec:
                   finishWithin:
                     description: "How long a roll or a scale-in waits for the work\
                       \ of a pod, from when it stops giving the pod new work. At most\
-                      \ 720h. Unset: running work is interrupted. Lowering the stage\
+                      \ 30d. Unset: running work is interrupted. Lowering the stage\
                       \ never waits."
                     maxLength: 24
                     type: "string"
                     x-kubernetes-validations:
-                    - message: "finishWithin must be a time of at most 720h, such\
-                        \ as 90s, 30m or 12h"
-                      rule: "self.matches('^([0-9]{1,6}(\\\\.[0-9]{1,3})?(ms|s|m|h)){1,4}$')\
-                        \ && duration(self) <= duration('720h')"
+                    - message: "finishWithin must be a time of at most 720h (30d),\
+                        \ such as 90s, 30m or 12h"
+                      rule: "self.matches('^[0-9]{1,6}(\\\\.[0-9]{1,3})?d([0-9]{1,6}(\\\
+                        \\.[0-9]{1,3})?(ms|s|m|h)){0,4}$') ? (self.contains('d') ?\
+                        \ double(self.substring(0, self.indexOf('d'))) * 86400.0 :\
+                        \ 0.0) + (self.endsWith('d') ? 0.0 : double(duration(self.substring(self.indexOf('d')\
+                        \ + 1)).getSeconds())) <= 2592000.0 : self.matches('^([0-9]{1,6}(\\\
+                        \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) <= duration('720h')"
                   protect:
                     default: false
                     description: "Annotate a pod that has held a work item for 10\
@@ -3356,7 +3364,7 @@ spec:
                   \ now."
                 type: "integer"
               conditions:
-                description: "Ready, Degraded, QueueReadable and PodsUpdated."
+                description: "RolledOut, Ready, Degraded, QueueReadable and PodsUpdated."
                 items:
                   properties:
                     lastTransitionTime:

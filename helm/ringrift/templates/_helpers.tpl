@@ -210,10 +210,10 @@ Where nobody can be asked (`helm template`, GitOps tools, which may well say wha
 - apiGroups: [""]
   resources: [pods/eviction]
   verbs: [create]
-# A pod gets whatever volume claim has the right name: others' are looked for before there is one.
+# A pod gets whatever volume claim has the right name: others' are looked for before there is one. Its own get spec.commonMetadata.
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
-  verbs: [list]
+  verbs: [list, patch]
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get, list, watch, create, patch]

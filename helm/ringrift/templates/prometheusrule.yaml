@@ -73,7 +73,7 @@ spec:
             severity: warning
           annotations:
             summary: {{ printf "A change of the stage of %s has failed." $cluster | quote }}
-            description: {{ printf "%s works on, and the change is not tried again by itself. What was seen: %s" $cluster $look | quote }}
+            description: {{ printf "%s works on, and no retry of the change has succeeded yet. What was seen: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "a-roll-out-failed") }}
         - alert: RingRiftRolloutStuck
           expr: |-

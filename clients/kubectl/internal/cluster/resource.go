@@ -224,6 +224,9 @@ func ordinal(name string) (string, int) {
 
 // Time reads a time that the resource's schema has checked, such as 30s or 24h; 0 where none is set.
 func Time(words string) time.Duration {
+	if days, rest, found := strings.Cut(words, "d"); found {
+		return 24*Time(days+"h") + Time(rest)
+	}
 	d, err := time.ParseDuration(words)
 	if err != nil {
 		return 0

@@ -3,6 +3,7 @@ package cluster
 import (
 	"slices"
 	"testing"
+	"time"
 )
 
 func TestWhatDoesNotRunYet(t *testing.T) {
@@ -34,5 +35,13 @@ func TestMembersAreCountedAsPeopleDo(t *testing.T) {
 	want := []string{"demo-0", "demo-1", "demo-2", "demo-10"}
 	if got := r.Members([]string{"demo-10", "demo-2", "demo-1"}); !slices.Equal(got, want) {
 		t.Errorf("got %v", got)
+	}
+}
+
+func TestTimesMayHaveDays(t *testing.T) {
+	for words, hours := range map[string]time.Duration{"2h": 2, "1d": 24, "1.5d": 36, "2d3h": 51} {
+		if got := Time(words); got != hours*time.Hour {
+			t.Errorf("%s is %s", words, got)
+		}
 	}
 }

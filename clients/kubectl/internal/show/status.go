@@ -121,8 +121,9 @@ func members(seen Snapshot) []Member {
 // badWhileTrue are the conditions that tell of trouble by being true. What merely tells what goes on is in neither list.
 var badWhileTrue = []string{"Degraded", "DataLoss"}
 
-// unwatched are conditions that say no in healthy clusters: Progressing at rest, DataDurable wherever no storage was asked for.
-var unwatched = []string{"Progressing", "DataDurable"}
+// unwatched are conditions that say no in healthy clusters: Progressing at rest, DataDurable wherever no storage was asked for,
+// RolledOut during every change.
+var unwatched = []string{"Progressing", "RolledOut", "DataDurable"}
 
 // risks are conditions that say no of a cluster in which nothing is wrong.
 var risks = []string{"VotersSpread", "AgentsCurrent", "ReadsProtected", "CredentialCurrent"}

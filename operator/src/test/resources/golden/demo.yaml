@@ -337,6 +337,8 @@ spec:
 apiVersion: "apps/v1"
 kind: "StatefulSet"
 metadata:
+  annotations:
+    ringrift.io/inherited-additions: "none"
   labels:
     app.kubernetes.io/instance: "demo"
     app.kubernetes.io/managed-by: "ringrift-operator"

@@ -62,6 +62,9 @@ public final class CrdPostProcessor implements CRDPostProcessor {
                 .getProperties()
                 .get("creationTimestamp")
                 .setNullable(true);
+        boundEntries(property(spec, "commonMetadata", "labels"), 63);
+        boundEntries(property(spec, "commonMetadata", "annotations"), 2048);
+        boundEntries(property(spec, "service", "annotations"), 2048);
         boundCorrectable(root.getProperties().get("status").getProperties().get("correctable"));
         root.setDescription("A cluster of workers with failure detection, a leader and replicated state.");
         root.getProperties().get("spec").setDescription("The desired state. Only stage is required.");
@@ -126,6 +129,12 @@ public final class CrdPostProcessor implements CRDPostProcessor {
             }
         });
         section.setDefault(defaults);
+    }
+
+    /** Kubernetes allows 256 KiB of annotations on one object. */
+    private static void boundEntries(JSONSchemaProps map, long maxValueLength) {
+        map.setMaxProperties(64L);
+        map.getAdditionalProperties().getSchema().setMaxLength(maxValueLength);
     }
 
     /** Several writers can own a condition each, and server-side apply merges them by type. */

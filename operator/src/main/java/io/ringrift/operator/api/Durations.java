@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as resources write them: {@code 500ms}, {@code 5s}, {@code 2m}, {@code 24h}, {@code 1h30m}. */
+/** Durations as resources write them: {@code 500ms}, {@code 5s}, {@code 2m}, {@code 24h}, {@code 1d12h}. */
 public final class Durations {
     /** What a time handed to agents looks like: one number, one unit. */
     static final String AGENT_PATTERN = "^[0-9]{1,6}(\\\\.[0-9]{1,3})?(ms|s|m)$";
@@ -13,7 +13,10 @@ public final class Durations {
     /** What a time of the roll-out looks like: hours too, and several parts. */
     static final String ROLLOUT_PATTERN = "^([0-9]{1,6}(\\\\.[0-9]{1,3})?(ms|s|m|h)){1,4}$";
 
-    private static final Pattern PART = Pattern.compile("([0-9]{1,6}(?:\\.[0-9]{1,3})?)(ms|s|m|h)");
+    /** The same with days, which come first. */
+    static final String DAYS_PATTERN = "^[0-9]{1,6}(\\\\.[0-9]{1,3})?d([0-9]{1,6}(\\\\.[0-9]{1,3})?(ms|s|m|h)){0,4}$";
+
+    private static final Pattern PART = Pattern.compile("([0-9]{1,6}(?:\\.[0-9]{1,3})?)(ms|s|m|h|d)");
 
     private Durations() {}
 
@@ -27,12 +30,16 @@ public final class Durations {
         int end = 0;
         while (part.find() && part.start() == end) {
             BigDecimal milliseconds = new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unit(part.group(2))));
-            sum = sum.plusNanos(milliseconds.movePointRight(6).longValue());
+            sum = sum.plusMillis(milliseconds.longValue())
+                    .plusNanos(milliseconds
+                            .remainder(BigDecimal.ONE)
+                            .movePointRight(6)
+                            .longValue());
             end = part.end();
         }
         if (end == 0 || end != text.length()) {
-            throw new IllegalArgumentException(
-                    "\"" + text + "\" is not a duration: write a number and ms, s, m or h, such as 500ms, 5s or 1h30m");
+            throw new IllegalArgumentException("\"" + text
+                    + "\" is not a duration: write a number and ms, s, m, h or d, such as 500ms, 5s or 1h30m");
         }
         return sum;
     }
@@ -42,6 +49,7 @@ public final class Durations {
             case "ms" -> 1;
             case "s" -> 1_000;
             case "m" -> 60_000;
+            case "d" -> 86_400_000;
             default -> 3_600_000;
         };
     }

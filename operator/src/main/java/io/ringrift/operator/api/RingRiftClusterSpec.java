@@ -36,6 +36,8 @@ import java.util.List;
  * @param backup null: no scheduled backups
  * @param volumeClaimTemplates null: the workload has no volumes of its own
  * @param takeOverDisksOf null: the volumes are this cluster's own
+ * @param commonMetadata null: none
+ * @param service null: the defaults
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @ValidationRule(value = Rules.VOTERS_AT_MOST_REPLICAS, message = Rules.VOTERS_AT_MOST_REPLICAS_MESSAGE)
@@ -137,7 +139,17 @@ public record RingRiftClusterSpec(
         @JsonInclude(JsonInclude.Include.NON_NULL)
         @Size(max = 128)
         @Pattern("^[-a-z0-9]+/[-a-z0-9]+$")
-        String takeOverDisksOf) {
+        String takeOverDisksOf,
+
+        @JsonPropertyDescription(
+                "Labels and annotations for every generated object, also pods, volume claims and pools' pods. A change"
+                        + " restarts nothing.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        CommonMetadata commonMetadata,
+
+        @JsonPropertyDescription("The Service NAME, which leads to any ready member.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        ServiceSettings service) {
     public RingRiftClusterSpec {
         stage = stage == null ? 0 : stage;
         replicas = replicas == null ? 3 : replicas;
@@ -170,7 +182,9 @@ public record RingRiftClusterSpec(
                 work,
                 backup,
                 volumeClaimTemplates,
-                takeOverDisksOf);
+                takeOverDisksOf,
+                commonMetadata,
+                service);
     }
 
     /** The workload's claim templates; never null. */

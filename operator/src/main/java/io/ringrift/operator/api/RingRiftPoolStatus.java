@@ -54,7 +54,7 @@ public record RingRiftPoolStatus(
         @JsonPropertyDescription("The pods that finish their work before they go; at most 100 are listed.")
         List<DrainingPod> draining,
 
-        @JsonPropertyDescription("Ready, Degraded, QueueReadable and PodsUpdated.")
+        @JsonPropertyDescription("RolledOut, Ready, Degraded, QueueReadable and PodsUpdated.")
         List<Condition> conditions)
         implements RingRiftPoolStatusBuilder.With {
 

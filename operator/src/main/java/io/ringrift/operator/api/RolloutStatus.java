@@ -27,7 +27,7 @@ import java.util.List;
  * @param failingSince since when a gate says no
  * @param reason why the cluster goes down
  * @param healthySince since when the stage that was reached is healthy; the soak counts from here
- * @param failedGeneration the resource's generation whose change of stage failed; it is not tried again
+ * @param failedGeneration the resource's generation whose change of stage failed
  * @param failure why it failed
  * @param pausedSince since when the roll-out is held by annotation
  * @param voters who votes in Raft, as far as the agents were told; never null, empty: nobody was told yet
@@ -37,6 +37,7 @@ import java.util.List;
  * @param soakRestarted why the soak began anew; null: it did not
  * @param directive the text of the annotation {@code ringrift.io/rollout} that was acted on and stands there still
  * @param waitingFor the gates that do not hold, such as {@code OneLeader}; never null, empty: all do
+ * @param failedSince when the change first failed; null: it is not retried automatically
  */
 @RecordBuilder
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -123,7 +124,10 @@ public record RolloutStatus(
         String directive,
 
         @JsonPropertyDescription("The gates that do not pass, such as OneLeader. The message says why.")
-        List<String> waitingFor)
+        List<String> waitingFor,
+
+        @JsonPropertyDescription("When the change of stage first failed. Unset if it is not retried automatically.")
+        String failedSince)
         implements RolloutStatusBuilder.With {
     public RolloutStatus {
         voters = voters == null ? List.of() : List.copyOf(voters);

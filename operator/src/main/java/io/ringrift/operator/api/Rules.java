@@ -9,19 +9,27 @@ final class Rules {
             + "') && duration(self) > duration('0s') && duration(self) <= duration('10m')";
     static final String AGENT_TIME_MESSAGE = "must be a time greater than 0 and at most 10m, such as 500ms, 5s or 2m";
 
-    static final String SOAK =
-            "self.matches('" + Durations.ROLLOUT_PATTERN + "') && duration(self) <= duration('720h')";
-    static final String SOAK_MESSAGE = "soak must be a time of at most 720h, such as 0s, 30m or 24h";
+    /** CEL's durations know no days, so a time with days is compared in seconds. */
+    private static final String SECONDS =
+            "(self.contains('d') ? double(self.substring(0, self.indexOf('d'))) * 86400.0 : 0.0)"
+                    + " + (self.endsWith('d') ? 0.0"
+                    + " : double(duration(self.substring(self.indexOf('d') + 1)).getSeconds()))";
+
+    private static final String IF_DAYS = "self.matches('" + Durations.DAYS_PATTERN + "') ? ";
+    private static final String ELSE_TIME = " : self.matches('" + Durations.ROLLOUT_PATTERN + "') && ";
+
+    static final String SOAK = IF_DAYS + SECONDS + " <= 2592000.0" + ELSE_TIME + "duration(self) <= duration('720h')";
+    static final String SOAK_MESSAGE = "soak must be a time of at most 720h (30d), such as 0s, 30m or 1d";
 
     static final String FINISH_WITHIN = SOAK;
-    static final String FINISH_WITHIN_MESSAGE = "finishWithin must be a time of at most 720h, such as 90s, 30m or 12h";
+    static final String FINISH_WITHIN_MESSAGE =
+            "finishWithin must be a time of at most 720h (30d), such as 90s, 30m or 12h";
 
-    static final String VERIFY =
-            "self.matches('" + Durations.ROLLOUT_PATTERN + "') && duration(self) <= duration('24h')";
+    static final String VERIFY = IF_DAYS + SECONDS + " <= 86400.0" + ELSE_TIME + "duration(self) <= duration('24h')";
     static final String VERIFY_MESSAGE = "verify must be a time of at most 24h, such as 0s, 30s or 5m";
 
-    static final String PROGRESS_DEADLINE = "self.matches('" + Durations.ROLLOUT_PATTERN
-            + "') && duration(self) > duration('0s') && duration(self) <= duration('24h')";
+    static final String PROGRESS_DEADLINE = IF_DAYS + SECONDS + " > 0.0 && " + SECONDS + " <= 86400.0" + ELSE_TIME
+            + "duration(self) > duration('0s') && duration(self) <= duration('24h')";
     static final String PROGRESS_DEADLINE_MESSAGE =
             "progressDeadline must be a time greater than 0 and at most 24h, such as 10m";
 
@@ -46,7 +54,14 @@ final class Rules {
             "http.pollInterval must be less than http.suspectAfter, and that less than http.failedAfter;"
                     + " unset they are 15s, 45s and 75s";
 
-    static final String VERIFY_BEFORE_DEADLINE = "duration(self.verify) < duration(self.progressDeadline)";
+    static final String VERIFY_BEFORE_DEADLINE = "self.verify.contains('d') || self.progressDeadline.contains('d') ? "
+            + "(self.verify.contains('d') ? double(self.verify.substring(0, self.verify.indexOf('d'))) * 86400.0 : 0.0)"
+            + " + (self.verify.endsWith('d') ? 0.0"
+            + " : double(duration(self.verify.substring(self.verify.indexOf('d') + 1)).getSeconds()))" + " < "
+            + "(self.progressDeadline.contains('d') ? double(self.progressDeadline.substring(0, self.progressDeadline.indexOf('d'))) * 86400.0 : 0.0)"
+            + " + (self.progressDeadline.endsWith('d') ? 0.0"
+            + " : double(duration(self.progressDeadline.substring(self.progressDeadline.indexOf('d') + 1)).getSeconds()))"
+            + " : duration(self.verify) < duration(self.progressDeadline)";
     static final String VERIFY_BEFORE_DEADLINE_MESSAGE =
             "verify must be less than progressDeadline; unset they are 30s and 10m";
 

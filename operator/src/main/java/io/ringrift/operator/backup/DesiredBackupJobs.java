@@ -3,6 +3,7 @@ package io.ringrift.operator.backup;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.KeyToPath;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSecurityContextBuilder;
@@ -21,6 +22,7 @@ import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Digest;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.PodAgent;
+import io.ringrift.operator.model.UserMetadata;
 import io.ringrift.operator.secrets.ClusterSecrets;
 import io.ringrift.operator.secrets.pki.ClusterTls;
 import io.ringrift.operator.workload.PodTemplate;
@@ -77,7 +79,7 @@ public final class DesiredBackupJobs {
                 .withSuccessfulJobsHistoryLimit(1)
                 .withFailedJobsHistoryLimit(1)
                 .withNewJobTemplate()
-                .withNewMetadata()
+                .withNewMetadataLike(UserMetadata.of(model.spec()).addedTo(new ObjectMeta()))
                 .addToLabels(LABEL, model.name())
                 .endMetadata()
                 .withNewSpec()
@@ -128,9 +130,9 @@ public final class DesiredBackupJobs {
                         .toList())
                 .build();
         return new PodTemplateSpecBuilder()
-                .withNewMetadata()
+                .withNewMetadataLike(UserMetadata.of(model.spec()).addedTo(new ObjectMeta()))
                 // A mesh's proxy would keep the Job from ending.
-                .withLabels(new TreeMap<>(Map.of(LABEL, model.name(), "sidecar.istio.io/inject", "false")))
+                .addToLabels(new TreeMap<>(Map.of(LABEL, model.name(), "sidecar.istio.io/inject", "false")))
                 .addToAnnotations("linkerd.io/inject", "disabled")
                 .endMetadata()
                 .withNewSpec()

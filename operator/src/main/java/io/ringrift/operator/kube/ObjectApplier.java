@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.model.Digest;
+import io.ringrift.operator.model.UserMetadata;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,7 +60,9 @@ public final class ObjectApplier {
         }
         boolean surplusKeys =
                 live.filter(object -> hasSurplusKeys(wanted, object)).isPresent();
-        if (live.isPresent() && !surplusKeys && isAsWanted(tree, digest, live.get())) {
+        boolean surplusMetadata =
+                live.filter(object -> hasSurplusMetadata(wanted, object)).isPresent();
+        if (live.isPresent() && !surplusKeys && !surplusMetadata && isAsWanted(tree, digest, live.get())) {
             return Optional.empty();
         }
         T request = json.convertValue(tree, type(wanted));
@@ -69,6 +72,19 @@ public final class ObjectApplier {
             }
             return apply(request, tree, digest, live.isPresent());
         });
+    }
+
+    /**
+     * A Secret has no digest that would tell that the last entry of {@code spec.commonMetadata} is gone. An apply removes
+     * only what is ours, so what a restore has written would be asked for again and again.
+     */
+    private static boolean hasSurplusMetadata(HasMetadata wanted, HasMetadata live) {
+        return wanted instanceof Secret
+                && !UserMetadata.isOn(wanted.getMetadata())
+                && UserMetadata.isOn(live.getMetadata())
+                && live.getMetadata().getManagedFields().stream()
+                        .anyMatch(entry -> FIELD_MANAGER.equals(entry.getManager())
+                                && String.valueOf(entry.getFieldsV1()).contains(UserMetadata.KEYS));
     }
 
     private static boolean hasSurplusKeys(HasMetadata wanted, HasMetadata live) {

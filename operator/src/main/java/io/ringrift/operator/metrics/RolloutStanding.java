@@ -23,7 +23,7 @@ enum RolloutStanding {
     PAUSED,
     /** The resource is refused, or the operator fails: it stands where it is. */
     HELD,
-    /** A step has failed: it went back, or stands there where the resource wants that, and is not tried again by itself. */
+    /** A step has failed: it went back, or stands there where the resource wants that, and no retry has succeeded yet. */
     FAILED;
 
     /** Why the operator does nothing about a cluster, as the condition Degraded says it. */

@@ -211,14 +211,15 @@ public record ClusterModel(
         return Map.of(Labels.CLUSTER, name);
     }
 
-    /** Name, namespace, labels and owner of an object that is made for this cluster. */
+    /** Name, namespace, labels, annotations and owner of an object that is made for this cluster. */
     public ObjectMeta metadata(String objectName) {
-        return new ObjectMetaBuilder()
-                .withNamespace(namespace)
-                .withName(objectName)
-                .withLabels(Labels.of(name))
-                .withOwnerReferences(owner())
-                .build();
+        return UserMetadata.of(spec)
+                .addedTo(new ObjectMetaBuilder()
+                        .withNamespace(namespace)
+                        .withName(objectName)
+                        .withLabels(Labels.of(name))
+                        .withOwnerReferences(owner())
+                        .build());
     }
 
     private OwnerReference owner() {

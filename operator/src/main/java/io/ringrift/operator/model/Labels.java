@@ -42,7 +42,8 @@ public final class Labels {
     /** Labels and annotations that begin so are the operator's. */
     public static final String PREFIX = "ringrift.io/";
 
-    private static final String INSTANCE = "app.kubernetes.io/instance";
+    /** The recommended label for the name of an application's instance. */
+    public static final String INSTANCE = "app.kubernetes.io/instance";
 
     private Labels() {}
 

@@ -5,10 +5,10 @@ import io.fabric8.kubernetes.api.model.PodCondition;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.observation.PodObservation;
+import io.ringrift.operator.workload.TemplateAdditions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -35,7 +35,12 @@ public record RollPod(
     private static final List<String> ORIGIN = List.of(Labels.TEMPLATE, "kubectl.kubernetes.io/restartedAt");
 
     /** @param template annotations of the workload's template as it is stored now */
-    static RollPod of(Pod pod, Map<String, String> template, RingRiftClusterSpec spec, boolean answers) {
+    static RollPod of(
+            Pod pod,
+            Map<String, String> template,
+            TemplateAdditions additions,
+            RingRiftClusterSpec spec,
+            boolean answers) {
         Map<String, String> annotations = orEmpty(pod.getMetadata().getAnnotations());
         PodObservation seen = PodObservation.of(pod, spec, answers);
         return new RollPod(
@@ -43,8 +48,9 @@ public record RollPod(
                 pod.getMetadata().getUid(),
                 // A recreated StatefulSet has forgotten the last restart, which is no reason for another.
                 ORIGIN.stream()
-                        .filter(template::containsKey)
-                        .anyMatch(key -> !Objects.equals(annotations.get(key), template.get(key))),
+                                .filter(template::containsKey)
+                                .anyMatch(key -> !template.get(key).equals(annotations.get(key)))
+                        || additions.areMissingIn(pod),
                 seen.leaving(),
                 seen.ready() ? seen.startedSince().or(() -> readySince(pod)) : Optional.empty(),
                 answers,

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.workload.TemplateAdditions;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.HashMap;
@@ -79,6 +80,8 @@ public record RollView(
         Map<String, String> template = workload.map(set -> RollPod.orEmpty(
                         set.getSpec().getTemplate().getMetadata().getAnnotations()))
                 .orElse(Map.of());
+        TemplateAdditions additions =
+                workload.map(set -> TemplateAdditions.of(model, set)).orElse(TemplateAdditions.NONE);
         Map<String, RollPod> pods = new HashMap<>();
         List<Pod> live = livePods.toList();
         Set<String> foreign = workload.stream()
@@ -90,7 +93,8 @@ public record RollView(
                 .filter(pod -> workload.isPresent())
                 .filter(pod -> model.members().contains(pod.getMetadata().getName()))
                 .forEach(pod -> pods.put(
-                        pod.getMetadata().getName(), RollPod.of(pod, template, model.spec(), answers(pod, seen))));
+                        pod.getMetadata().getName(),
+                        RollPod.of(pod, template, additions, model.spec(), answers(pod, seen))));
         return new RollView(
                 model.members(),
                 pods,

@@ -63,14 +63,18 @@ public final class PoolObjects {
                 .orElse(null));
         PodAgent.in(spec).orElseThrow().getEnv().add(new EnvVar("RINGRIFT_POOL", name(), null));
         return new PodBuilder()
-                .withMetadata(metadata(name, template.getMetadata().getLabels()))
+                .withMetadata(metadata(name, template.getMetadata()))
                 .editMetadata()
-                .addToAnnotations(template.getMetadata().getAnnotations())
                 .addToAnnotations(Labels.TEMPLATE, digest())
                 .addToAnnotations(PodObservation.TOUCH_ANNOTATION, Long.toString(generation))
                 .endMetadata()
                 .withSpec(spec)
                 .build();
+    }
+
+    /** Returns the labels and annotations that the template and {@code spec.commonMetadata} give a new pod. */
+    public ObjectMeta podMetadata() {
+        return PodTemplate.metadata(model);
     }
 
     /**
@@ -82,21 +86,21 @@ public final class PoolObjects {
             return List.of();
         }
         List<Map<String, String>> peers = List.of(model.selector(), Map.of(Labels.POOL_OF, model.name()));
-        Map<String, String> labels = Labels.of(model.name());
+        ObjectMeta common = model.metadata(model.name());
         List<String> names = policyNames(name());
         NetworkPolicy own =
-                DesiredNetworkPolicy.of(model, metadata(names.get(0), labels), Map.of(Labels.POOL, name()), peers);
+                DesiredNetworkPolicy.of(model, metadata(names.get(0), common), Map.of(Labels.POOL, name()), peers);
         // The members of a workload that others own have no policy, and must not get one.
         return members.spec().workloadRef() != null
                 ? List.of(own)
                 : List.of(
                         own,
-                        DesiredNetworkPolicy.of(members, metadata(names.get(1), labels), members.selector(), peers));
+                        DesiredNetworkPolicy.of(members, metadata(names.get(1), common), members.selector(), peers));
     }
 
     /** The pool is its only owner, so that Kubernetes deletes it with the pool. */
     public GenericKubernetesResource podMonitor() {
-        ObjectMeta metadata = metadata(name() + ".pool", Labels.of(model.name()));
+        ObjectMeta metadata = metadata(name() + ".pool", model.metadata(model.name()));
         metadata.getOwnerReferences().removeIf(owner -> !owner.getKind().equals(RingRiftPool.KIND));
         return DesiredPodMonitor.ofPool(model, metadata, name());
     }
@@ -110,7 +114,7 @@ public final class PoolObjects {
      * The cluster is a second owner. Otherwise a deletion of the pool in the foreground, as Argo CD makes it, would
      * have Kubernetes delete busy pods before they are drained.
      */
-    private ObjectMeta metadata(String objectName, Map<String, String> labels) {
+    private ObjectMeta metadata(String objectName, ObjectMeta common) {
         var ofPool = new OwnerReference(
                 pool.getApiVersion(),
                 null,
@@ -123,7 +127,8 @@ public final class PoolObjects {
         return new ObjectMetaBuilder()
                 .withNamespace(model.namespace())
                 .withName(objectName)
-                .addToLabels(labels)
+                .addToLabels(common.getLabels())
+                .addToAnnotations(common.getAnnotations())
                 .removeFromLabels(Labels.CLUSTER)
                 .addToLabels(Labels.POOL, name())
                 .addToLabels(Labels.POOL_OF, model.name())

@@ -11,6 +11,7 @@ import io.ringrift.operator.observation.HeldWork;
 import io.ringrift.operator.observation.QueueLoad;
 import io.ringrift.operator.pool.ScalePlan.Cause;
 import io.ringrift.operator.status.Conditions;
+import io.ringrift.operator.status.RolledOutCondition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -56,6 +57,7 @@ public record PoolReport(
             RingRiftPool pool, RingRiftPoolStatus before, List<PoolPod> pods, Reason problem, Instant now) {
         var conditions = new Conditions(before.conditions(), pool.getMetadata().getGeneration(), now);
         conditions.put(READY, false, problem.reason(), problem.message());
+        conditions.put(RolledOutCondition.TYPE, false, problem.reason(), problem.message());
         conditions.put(DEGRADED, !problem.reason().equals("WaitingForCluster"), problem.reason(), problem.message());
         return counted(pool, before, pods).withConditions(conditions.list());
     }
@@ -191,6 +193,8 @@ public record PoolReport(
             conditions.put(
                     PODS_UPDATED, false, "Rolling", "Still to be replaced: " + pods(outdated) + "." + waitsFor());
         }
+        conditions.putAllOf(
+                RolledOutCondition.TYPE, List.of(PODS_UPDATED, READY), "All desired pods run the present template.");
         return conditions.list();
     }
 

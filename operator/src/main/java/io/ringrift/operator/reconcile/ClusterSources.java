@@ -1,6 +1,7 @@
 package io.ringrift.operator.reconcile;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
@@ -25,6 +26,7 @@ import io.ringrift.operator.kube.PackedStore;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.PodAgent;
 import io.ringrift.operator.observation.PodObservation;
+import io.ringrift.operator.workload.TemplateAdditions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What wakes the reconciler beside the resource itself: objects that carry a cluster's label, and disruption budgets of anybody, because two
@@ -173,17 +176,25 @@ final class ClusterSources {
                 : configuration;
     }
 
-    /** Of a pod's spec only the node, the data volumes, and the agent's ports, ids and identity are kept. */
+    /** Of a pod's spec only the node, data volumes, the agent's ports, ids and identity, and compared variables stay. */
     private static Pod withoutTemplate(Pod pod) {
         PodSpec spec = new PodSpec();
         spec.setNodeName(pod.getSpec().getNodeName());
-        PodAgent.in(pod.getSpec())
-                .ifPresent(agent -> spec.setContainers(List.of(new ContainerBuilder()
-                        .withName(agent.getName())
-                        .withPorts(agent.getPorts())
-                        .withSecurityContext(agent.getSecurityContext())
-                        .withEnv(PodAgent.identity(agent))
-                        .build())));
+        Optional<String> agent = PodAgent.in(pod.getSpec()).map(Container::getName);
+        spec.setContainers(Stream.concat(
+                        pod.getSpec().getInitContainers().stream(), pod.getSpec().getContainers().stream())
+                .map(container -> {
+                    ContainerBuilder kept = new ContainerBuilder()
+                            .withName(container.getName())
+                            .withEnv(TemplateAdditions.compared(container));
+                    if (agent.equals(Optional.of(container.getName()))) {
+                        kept.withPorts(container.getPorts())
+                                .withSecurityContext(container.getSecurityContext())
+                                .addAllToEnv(PodAgent.identity(container));
+                    }
+                    return kept.build();
+                })
+                .toList());
         spec.setVolumes(pod.getSpec().getVolumes().stream()
                 .filter(volume ->
                         volume.getPersistentVolumeClaim() != null || PodAgent.DATA_VOLUME.equals(volume.getName()))

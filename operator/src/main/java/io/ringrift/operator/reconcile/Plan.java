@@ -17,6 +17,7 @@ import io.ringrift.operator.rollout.RolloutRecord;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
 import io.ringrift.operator.rollout.io.RolloutAnnotation;
 import io.ringrift.operator.rollout.io.RolloutPlanner;
+import io.ringrift.operator.status.RolledOutCondition;
 import io.ringrift.operator.status.StateMemory;
 import io.ringrift.operator.status.StatusReport;
 import java.time.Instant;
@@ -48,9 +49,11 @@ record Plan(
                 decision,
                 RolloutRecord.write(decision, cluster.knownStatus().rollout(), now));
         int stage = decision.assignment().decidingStage();
+        RingRiftClusterStatus decided =
+                StatusReport.decided(cluster, decision, rollout, model.state(), seen, observed.agentImage(), now);
         return new Plan(
                 decision,
-                StatusReport.decided(cluster, decision, rollout, model.state(), seen, observed.agentImage(), now)
+                RolledOutCondition.beforeRoll(decided, cluster, pods.progress(), now)
                         .withProtectReadsByDefault(model.platform().protectReads() ? true : null),
                 RolloutPlanner.documents(model, decision.assignment()),
                 observed.complete() ? Optional.of(electorate(model, stage, seen, pods)) : Optional.empty());

@@ -10,6 +10,8 @@ import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.secrets.TokenRotation;
 import io.ringrift.operator.work.io.WorkGuard;
+import io.ringrift.operator.workload.PodTemplate;
+import io.ringrift.operator.workload.io.ClaimPatcher;
 import io.ringrift.operator.workload.io.PodPatch;
 import io.ringrift.operator.workload.io.PodPatcher;
 import java.time.Duration;
@@ -19,11 +21,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** Patches the labels and annotations of a cluster's pods, and has those evicted that must be replaced. */
+/** Patches the labels and annotations of a cluster's pods and claims, and has those pods evicted that must be replaced. */
 final class PodActor {
     private final ClusterObserver observer;
     private final PodPatcher patcher;
+    private final ClaimPatcher claims;
     private final RollActor rolls;
     private final WorkGuard work;
     private final SidecarInjector injector;
@@ -33,6 +37,7 @@ final class PodActor {
     PodActor(
             ClusterObserver observer,
             PodPatcher patcher,
+            ClaimPatcher claims,
             RollActor rolls,
             WorkGuard work,
             SidecarInjector injector,
@@ -40,6 +45,7 @@ final class PodActor {
             InstantSource clock) {
         this.observer = observer;
         this.patcher = patcher;
+        this.claims = claims;
         this.rolls = rolls;
         this.work = work;
         this.injector = injector;
@@ -74,7 +80,13 @@ final class PodActor {
         List<PodPatch> due = new ArrayList<>(patches.now());
         due.addAll(PodPatch.votes(model, pods.stream()));
         rotation.ifPresent(known -> due.addAll(PodPatch.tokens(known, pods.stream())));
-        Optional<Obstacle> unpatched = patcher.patch(model.namespace(), due);
+        if (model.spec().workloadRef() == null) {
+            Stream<Pod> members = pods.stream()
+                    .filter(pod ->
+                            observed.seen().pods().containsKey(pod.getMetadata().getName()));
+            due.addAll(PodPatch.commonMetadata(PodTemplate.metadata(model), members));
+        }
+        Optional<Obstacle> unpatched = patcher.patch(model.namespace(), due).or(() -> claims.patch(model, pods));
 
         RollActor.Result rolled = rolls.step(observed, plan, news, context);
         WorkGuard.Protection protection = work.protect(model, plan.assignment().decidingStage(), pods);

@@ -45,6 +45,7 @@ import io.ringrift.operator.storage.io.VolumeChanger;
 import io.ringrift.operator.validation.SpecValidator;
 import io.ringrift.operator.work.io.QueueWatcher;
 import io.ringrift.operator.work.io.WorkGuard;
+import io.ringrift.operator.workload.io.ClaimPatcher;
 import io.ringrift.operator.workload.io.PodMonitors;
 import io.ringrift.operator.workload.io.PodPatcher;
 import java.time.Duration;
@@ -133,7 +134,8 @@ public final class RingRiftClusterReconciler
         var work = new WorkGuard(queues, patcher, clock);
         var rollActor =
                 new RollActor(observer, work, new PodRoller(client, agents, clock), new VoterMoves(client, clock));
-        var podActor = new PodActor(observer, patcher, rollActor, work, injector, events, clock);
+        var podActor = new PodActor(
+                observer, patcher, new ClaimPatcher(client, clock), rollActor, work, injector, events, clock);
         this.resumer = new Resumer(client, observer, objectActor, statuses, clock);
         this.reconciliation = new Reconciliation(
                 observer,

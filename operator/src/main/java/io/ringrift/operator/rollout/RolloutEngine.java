@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,7 +21,7 @@ import java.util.Set;
  * reports and time always give the same decision, and asking again with its outcome changes nothing.
  *
  * <p>Going up is gated: soak, then step by step, each verified. Going down reaches everybody at once. A step that fails goes
- * back to the last good stage and is not tried again until the user changes what it may have depended on.
+ * back to the last good stage and is tried again after a delay, or when the user changes what it may have depended on.
  *
  * <p>A new cluster has nothing to protect: it starts at its stage in one step, under the same gates.
  *
@@ -34,6 +35,9 @@ public final class RolloutEngine {
     private static final Duration BEARABLE = Duration.ofMinutes(5);
 
     private static final int TENTH = 10;
+
+    private static final Duration MIN_RETRY_DELAY = Duration.ofMinutes(2);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofHours(1);
 
     private final RolloutRequest spec;
     private final Ascent ascent;
@@ -82,8 +86,9 @@ public final class RolloutEngine {
         }
         if (spec.directive() == Directive.ABORT) {
             directiveDone = true;
+            state = state.withFailedSince(Optional.empty());
             if (state.goesUp() || state.isStarting()) {
-                state = rollBack(state, "aborted by annotation");
+                state = rollBack(state, "aborted by annotation", Optional.empty());
             }
         }
         int target = target(state);
@@ -125,7 +130,9 @@ public final class RolloutEngine {
                 .orElse(state.failedGeneration().getAsLong() == spec.generation());
         boolean once = spec.directive() == Directive.PROMOTE && state.move().isEmpty();
         directiveDone |= once;
-        return same && !once ? state : state.withoutFailure();
+        // Scaling back can take away the change of voters that failed.
+        boolean moot = state.move().isEmpty() && spec.targetStage() <= state.stage() && !votersDiffer(state);
+        return same && !once && !moot ? state : state.withoutFailure();
     }
 
     private RolloutState followPause(RolloutState state) {
@@ -143,11 +150,14 @@ public final class RolloutEngine {
         return state;
     }
 
-    /** Before Raft runs nobody can be taken into its group. */
     private boolean wantsOtherVoters(RolloutState state) {
+        return votersDiffer(state) && state.failedGeneration().isEmpty();
+    }
+
+    /** Before Raft runs nobody can be taken into its group. */
+    private boolean votersDiffer(RolloutState state) {
         return !spec.voters().equals(state.voters())
-                && spec.ladder().get(state.stage()).raftEnabled()
-                && state.failedGeneration().isEmpty();
+                && spec.ladder().get(state.stage()).raftEnabled();
     }
 
     private boolean leadsToVotersOfThePast(RolloutState state) {
@@ -158,9 +168,9 @@ public final class RolloutEngine {
                         .isPresent();
     }
 
-    /** The stage to walk to: what failed is not tried again for the same wish. */
+    /** The stage to walk to: after a failure, only a retry goes beyond the last good one. */
     private int target(RolloutState state) {
-        return state.failedGeneration().isPresent()
+        return state.failedGeneration().isPresent() && !state.goesUp()
                 ? Math.min(spec.targetStage(), state.lastGoodStage())
                 : spec.targetStage();
     }
@@ -172,13 +182,52 @@ public final class RolloutEngine {
         Answers answers = ask(assignment);
         RolloutState seen = followHealth(state, answers);
         if (state.failedGeneration().isPresent()) {
-            String message = state.failure().orElse("it failed") + "; stage " + spec.targetStage()
-                    + " is not tried again until the resource changes, or its annotation ringrift.io/rollout is promote";
-            return decision(seen, assignment, Phase.DEGRADED, message, answers, Optional.empty());
+            return awaitRetry(seen, answers);
         }
         Phase phase = answers.acknowledged() ? Phase.STABLE : Phase.PENDING;
         String message = answers.complaint().orElse("at stage " + state.stage() + votersLater(state));
         return decision(seen, assignment, phase, message, answers, Optional.empty());
+    }
+
+    /**
+     * Only another attempt shows whether the cause of a failure has gone. The failure stays recorded until one succeeds,
+     * so that its alert does not end and fire again with each attempt.
+     */
+    private Decision awaitRetry(RolloutState state, Answers answers) {
+        Optional<Instant> due =
+                retryTime(state).filter(any -> state.pausedSince().isEmpty());
+        boolean mayRetry = due.filter(time -> !now.isBefore(time)).isPresent() && answers.passing();
+        int next = state.stage() + 1;
+        if (mayRetry && votersDiffer(state)) {
+            return climb(changeVoters(state));
+        }
+        Answers shown = answers;
+        if (mayRetry && next <= spec.targetStage() && missingVoters(state, next).isEmpty()) {
+            Optional<Gate> withheld = withheld(state);
+            if (withheld.isEmpty()) {
+                return climb(goUp(state, next));
+            }
+            shown = answers.with(withheld.get());
+        }
+        String byItself = due.map(time -> wholeSecond(time) + ", or until ")
+                .orElse(
+                        state.failedSince().isPresent() && state.pausedSince().isEmpty()
+                                ? "the cluster is healthy, or "
+                                : "");
+        String message = state.failure().orElse("it failed") + "; stage " + spec.targetStage()
+                + " is not tried again until " + byItself
+                + "the resource changes, or its annotation ringrift.io/rollout is promote";
+        Optional<Duration> recheck = due.map(time -> now.isBefore(time) ? Duration.between(now, time) : WATCHFUL);
+        return decision(state, assignment(state), Phase.DEGRADED, message, shown, recheck);
+    }
+
+    /** The delay is the age of the failure, so it doubles with each attempt. A retry soaks like any other change. */
+    private Optional<Instant> retryTime(RolloutState state) {
+        return state.failedSince()
+                .flatMap(failed -> state.healthySince().map(healthy -> {
+                    Duration age = Collections.min(List.of(Duration.between(failed, healthy), MAX_RETRY_DELAY));
+                    return healthy.plus(Collections.max(List.of(age, MIN_RETRY_DELAY, spec.soak())));
+                }));
     }
 
     private String votersLater(RolloutState state) {
@@ -374,7 +423,7 @@ public final class RolloutEngine {
 
     private Decision fail(RolloutState state, String why, Answers answers) {
         return spec.automaticRollback()
-                ? descend(rollBack(state, why))
+                ? descend(rollBack(state, why, state.failedSince().or(() -> Optional.of(now))))
                 : decision(state, assignment(state), Phase.DEGRADED, why, answers, Optional.empty());
     }
 
@@ -422,7 +471,7 @@ public final class RolloutEngine {
                 voters ? String.join(", ", move.voters()) + " vote in Raft" : whoRuns(move.to()),
                 move.from(),
                 move.to()));
-        return decide(state.arrived(move).soakingFrom(Optional.of(now)));
+        return decide(state.arrived(move).withoutFailure().soakingFrom(Optional.of(now)));
     }
 
     // ---------------------------------------------------------------- down
@@ -437,10 +486,10 @@ public final class RolloutEngine {
         return begin(state, Direction.DOWN, to, Optional.of(reason), state.voters());
     }
 
-    private RolloutState rollBack(RolloutState state, String reason) {
+    private RolloutState rollBack(RolloutState state, String reason, Optional<Instant> failedSince) {
         int to = state.lastGoodStage();
         transitions.add(new Transition(Kind.FAILED, "RollbackStarted", reason, state.heading(), to));
-        RolloutState failed = state.withFailure(spec, reason);
+        RolloutState failed = state.withFailure(spec, reason, failedSince);
         return begin(failed, Direction.ROLLBACK, to, Optional.of(reason), state.voters());
     }
 

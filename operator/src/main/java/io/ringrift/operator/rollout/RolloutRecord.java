@@ -41,7 +41,8 @@ public final class RolloutRecord {
                 Optional.ofNullable(rollout.failedWish()),
                 Optional.ofNullable(rollout.failure()),
                 instant(rollout.pausedSince()),
-                rollout.voters());
+                rollout.voters(),
+                instant(rollout.failedSince()));
     }
 
     /**
@@ -87,7 +88,8 @@ public final class RolloutRecord {
                 decision.gates().stream()
                         .filter(gate -> gate.verdict() != Gate.Verdict.PASS)
                         .map(gate -> gate.name().word())
-                        .toList());
+                        .toList(),
+                text(state.failedSince()));
     }
 
     private static String handedOut(RolloutState state, Integer step, RolloutStatus before, Instant now) {

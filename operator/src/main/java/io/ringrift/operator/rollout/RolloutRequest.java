@@ -10,7 +10,7 @@ import java.util.Optional;
  * What the user asks of the roll-out, and what it has to know of the cluster.
  *
  * @param generation the resource's {@code metadata.generation}
- * @param wish changes whenever the resource does, but for the number of members: a failed roll-out is not tried again until then
+ * @param wish changes whenever the resource does, but for the number of members: a failed roll-out is then forgotten
  * @param targetStage {@code spec.stage}, 0 to 4
  * @param content changes whenever the agents' configuration changes for another reason than the stage and the voters
  * @param ladder the modes of every stage, by stage, the user's own modes applied

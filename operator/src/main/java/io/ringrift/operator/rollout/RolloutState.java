@@ -24,6 +24,7 @@ import java.util.OptionalLong;
  * @param failure why that one failed
  * @param pausedSince since when the roll-out is held by annotation
  * @param voters node ids that vote in Raft, or did before the present move; empty: nothing was decided yet
+ * @param failedSince when this wish first failed; empty if it is not retried automatically, as after an abort
  */
 @RecordBuilder
 public record RolloutState(
@@ -39,7 +40,8 @@ public record RolloutState(
         Optional<String> failedWish,
         Optional<String> failure,
         Optional<Instant> pausedSince,
-        List<String> voters)
+        List<String> voters,
+        Optional<Instant> failedSince)
         implements RolloutStateBuilder.With {
     public RolloutState {
         voters = List.copyOf(voters);
@@ -60,7 +62,8 @@ public record RolloutState(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     /** The stage that it is at or on its way to. */
@@ -82,8 +85,9 @@ public record RolloutState(
         return isStarting() && heading() > 0;
     }
 
-    RolloutState withFailure(RolloutRequest failed, String why) {
+    RolloutState withFailure(RolloutRequest failed, String why, Optional<Instant> since) {
         return with().failedGeneration(OptionalLong.of(failed.generation()))
+                .failedSince(since)
                 .failedWish(Optional.of(failed.wish()))
                 .failure(Optional.of(why))
                 .build();
@@ -93,6 +97,7 @@ public record RolloutState(
         return with().failedGeneration(OptionalLong.empty())
                 .failedWish(Optional.empty())
                 .failure(Optional.empty())
+                .failedSince(Optional.empty())
                 .build();
     }
 

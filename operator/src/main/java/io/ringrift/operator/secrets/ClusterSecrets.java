@@ -166,7 +166,7 @@ public record ClusterSecrets(
         ring.fulfilled().ifPresent(request -> annotations.put(FULFILLED, request));
         return new SecretBuilder(secret(model, model.gossipSecret(), "Opaque", Map.of(GOSSIP_KEYS, ring.text())))
                 .editMetadata()
-                .withAnnotations(annotations)
+                .addToAnnotations(annotations)
                 .endMetadata()
                 .build();
     }

@@ -72,6 +72,7 @@ final class ClusterConditions {
         String message = sentence(String.join("; ", problems)) + " What runs stays as it is.";
         var conditions = new Conditions(previous, generation, now);
         conditions.put(READY, false, "SpecRefused", message);
+        conditions.put(RolledOutCondition.TYPE, false, "SpecRefused", message);
         conditions.put(PROGRESSING, false, "SpecRefused", message);
         conditions.put(DEGRADED, true, "SpecRefused", message);
         List.of(CONVERGED, LEADER_ELECTED).forEach(conditions::keep);

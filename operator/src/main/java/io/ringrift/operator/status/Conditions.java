@@ -55,6 +55,17 @@ public final class Conditions {
                         .build());
     }
 
+    /** Puts a condition that is true if all those are that were put before; otherwise it repeats the first that is not. */
+    public void putAllOf(String type, List<String> parts, String message) {
+        parts.stream()
+                .map(next::get)
+                .filter(part -> !"True".equals(part.getStatus()))
+                .findFirst()
+                .ifPresentOrElse(
+                        part -> put(type, false, part.getReason(), part.getMessage()),
+                        () -> put(type, true, "AsSpecified", message));
+    }
+
     /** Whether that condition has not been true for so long; false where it is still, or was never known. */
     boolean lasts(String type, Duration patience) {
         return previous.stream()

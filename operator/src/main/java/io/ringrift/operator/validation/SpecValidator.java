@@ -79,6 +79,7 @@ public final class SpecValidator {
         backup(spec.backup());
         ports(spec.ports());
         memory(spec);
+        problems.addAll(MetadataValidator.problems(spec));
         problems.addAll(TemplateValidator.problems(spec.template()));
         problems.addAll(ClaimTemplateValidator.problems(spec));
     }

@@ -6,9 +6,11 @@ import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.ServicePortBuilder;
 import io.ringrift.operator.api.PortsSpec;
+import io.ringrift.operator.api.ServiceSettings;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -27,10 +29,13 @@ public final class DesiredServices {
     }
 
     private static Service any(ClusterModel model) {
+        ServiceSettings settings = Objects.requireNonNullElse(model.spec().service(), ServiceSettings.UNSET);
         return new ServiceBuilder()
-                .withMetadata(model.metadata(model.name()))
+                .withNewMetadataLike(model.metadata(model.name()))
+                .addToAnnotations(new TreeMap<>(settings.annotations()))
+                .endMetadata()
                 .withNewSpec()
-                .withType("ClusterIP")
+                .withType(settings.type().token())
                 .withSelector(model.selector())
                 .withPorts(http(model))
                 .endSpec()

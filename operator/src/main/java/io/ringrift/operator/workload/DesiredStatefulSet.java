@@ -15,6 +15,8 @@ public final class DesiredStatefulSet {
         return new StatefulSetBuilder()
                 .withNewMetadataLike(model.metadata(model.name()))
                 .addToAnnotations(StorageOrigin.annotations(model))
+                .addToAnnotations(TemplateAdditions.INHERITED, TemplateAdditions.inherited(model))
+                .addToAnnotations(Reloader.exclusions(model))
                 .endMetadata()
                 .withNewSpec()
                 .withReplicas(model.members().size())

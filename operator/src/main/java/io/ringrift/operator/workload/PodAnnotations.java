@@ -58,7 +58,7 @@ public final class PodAnnotations {
         return List.of(String.valueOf(ports.http()), String.valueOf(ports.raft()));
     }
 
-    private static String joined(String users, List<String> ours) {
+    static String joined(String users, List<String> ours) {
         Set<String> all = items(users);
         all.addAll(ours);
         return String.join(",", all);

@@ -21,6 +21,7 @@ import io.ringrift.operator.secrets.ClusterSecrets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -30,7 +31,8 @@ import java.util.stream.Stream;
  * <p>With a workload, the agent is a native sidecar: the first init container, restarted for ever, so that it is there
  * before the workload starts and until after it has ended. Without one it is the pod's only container.
  *
- * <p>What comes out depends on what {@link TemplateDigest} covers, whose change rolls every pod, and on the {@link Platform}, whose change rolls none. It
+ * <p>What comes out depends on what {@link TemplateDigest} covers, whose change rolls every pod, and on the {@link Platform} and
+ * {@code spec.commonMetadata}, whose change rolls none. It
  * must not depend on anything else, least of all the stage.
  */
 public final class PodTemplate {
@@ -52,7 +54,7 @@ public final class PodTemplate {
                 : model.spec().template();
         PodSpec workload = wanted.getSpec() == null ? new PodSpec() : ServerDefaults.in(wanted.getSpec());
         return new PodTemplateSpecBuilder()
-                .withMetadata(metadata(model, wanted.getMetadata()))
+                .withMetadata(metadata(model))
                 .withSpec(spec(model, workload))
                 .build();
     }
@@ -61,11 +63,16 @@ public final class PodTemplate {
      * The user's labels and annotations, but none that begin with ringrift.io/: those say who belongs to a cluster and who
      * leads it. The app.kubernetes.io labels are the user's where set: they name the workload, which the pod is about.
      */
-    private static ObjectMeta metadata(ClusterModel model, ObjectMeta wanted) {
-        ObjectMeta users = wanted == null ? new ObjectMeta() : wanted;
-        var labels = new TreeMap<>(Labels.of(model.name()));
+    public static ObjectMeta metadata(ClusterModel model) {
+        ObjectMeta users = Optional.ofNullable(model.spec().template())
+                .map(PodTemplateSpec::getMetadata)
+                .orElseGet(ObjectMeta::new);
+        ObjectMeta common = model.metadata(model.name());
+        var labels = new TreeMap<>(common.getLabels());
         labels.putAll(withoutOurs(users.getLabels()));
-        Map<String, String> annotations = PodAnnotations.with(model, withoutOurs(users.getAnnotations()));
+        var wanted = new TreeMap<>(common.getAnnotations());
+        wanted.putAll(withoutOurs(users.getAnnotations()));
+        Map<String, String> annotations = PodAnnotations.with(model, wanted);
         annotations.put(Labels.TEMPLATE, TemplateDigest.of(model));
         return new ObjectMetaBuilder(users)
                 .withLabels(labels)

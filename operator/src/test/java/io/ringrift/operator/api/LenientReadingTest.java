@@ -74,18 +74,29 @@ class LenientReadingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"500ms,500", "5s,5000", "2m,120000", "24h,86400000", "1h30m,5400000", "1.5s,1500", "0s,0"})
+    @CsvSource({
+        "500ms,500",
+        "5s,5000",
+        "2m,120000",
+        "24h,86400000",
+        "1h30m,5400000",
+        "1.5s,1500",
+        "0s,0",
+        "1.5d,129600000",
+        "1d1h,90000000",
+        "999999d,86399913600000"
+    })
     void readsDurations(String text, long milliseconds) {
         assertThat(Durations.parse(text)).isEqualTo(Duration.ofMillis(milliseconds));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "5", "s", "5 s", "-5s", "5d", "5s5", "soon"})
+    @ValueSource(strings = {"", "5", "s", "5 s", "-5s", "5w", "5s5", "soon"})
     void saysWhatADurationIs(String text) {
         assertThatThrownBy(() -> Durations.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("\"" + text
-                        + "\" is not a duration: write a number and ms, s, m or h, such as 500ms, 5s or 1h30m");
+                        + "\" is not a duration: write a number and ms, s, m, h or d, such as 500ms, 5s or 1h30m");
     }
 
     private static RingRiftCluster read(String yaml) {

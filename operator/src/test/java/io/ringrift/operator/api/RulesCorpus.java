@@ -82,6 +82,13 @@ public final class RulesCorpus {
                 new Good(
                         "no soak",
                         "{stage: 1, rollout: {soak: 0s, verify: 0s, steps: [\"1\", \"10%\", \"7\", \"100%\"], progressDeadline: 1h30m}}"),
+                new Good(
+                        "days",
+                        "{stage: 3, rollout: {soak: 1d12h, verify: 0.5d, progressDeadline: 1d}, work: {finishWithin: 30d}}"),
+                new Good("a deadline of a day", "{stage: 0, rollout: {progressDeadline: 1d}}"),
+                new Good(
+                        "metadata and a Service's type",
+                        "{stage: 0, commonMetadata: {labels: {team: ml}}, service: {type: NodePort}}"),
                 new Good("work that is waited for", "{stage: 3, work: {finishWithin: 1h30m, protect: true}}"),
                 new Good(
                         "protected work of somebody else", "{stage: 3, workloadRef: {name: a}, work: {protect: true}}"),
@@ -330,6 +337,12 @@ public final class RulesCorpus {
                         "waiting for pods that somebody else replaces",
                         "{stage: 3, workloadRef: {name: a}, work: {finishWithin: 1h}}",
                         "set work.finishWithin or workloadRef, not both"),
+                new Bad("a soak of too many days", "{stage: 0, rollout: {soak: 30d1s}}", "at most 720h (30d)"),
+                new Bad("a deadline of no days", "{stage: 0, rollout: {progressDeadline: 0d}}", "greater than 0"),
+                new Bad(
+                        "a verify of a day",
+                        "{stage: 0, rollout: {verify: 1d, progressDeadline: 24h}}",
+                        "verify must be less than progressDeadline"),
                 new Bad("a soak of years", "{stage: 0, rollout: {soak: 9000h}}", "soak must be a time of at most 720h"),
                 new Bad(
                         "a verify beyond its deadline",

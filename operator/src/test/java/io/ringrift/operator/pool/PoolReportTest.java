@@ -43,6 +43,18 @@ class PoolReportTest {
     }
 
     @Test
+    void isRolledOutOnceItsPodsRun() {
+        report(0, State.UNSCHEDULED, Optional.of("not scheduled: Insufficient gpu"));
+        assertThat(pool.getStatus().conditions())
+                .anyMatch(now ->
+                        now.getType().equals("RolledOut") && now.getStatus().equals("False"));
+        report(1, State.READY, Optional.empty());
+        assertThat(pool.getStatus().conditions())
+                .anyMatch(now ->
+                        now.getType().equals("RolledOut") && now.getStatus().equals("True"));
+    }
+
+    @Test
     void aPodThatNeverClaimsIsExplainedAfterHalfAMinute() {
         assertThat(report(0, State.READY, Optional.empty())).isEmpty();
         assertThat(report(29, State.READY, Optional.empty())).isEmpty();

@@ -218,7 +218,7 @@ class RolloutEngineTest {
     }
 
     @Test
-    void aRefusedConfigurationRollsBackAtOnceAndIsNotTriedAgain() {
+    void aRefusedConfigurationRollsBackAndIsNotTriedAgainAtOnce() {
         script.settle();
         script.target = 1;
         script.step();
@@ -236,6 +236,52 @@ class RolloutEngineTest {
         assertThat(script.last.state().generation()).isEqualTo(generation);
         script.specGeneration++;
         script.until(Phase.CANARY);
+    }
+
+    @Test
+    void aFailureIsRetriedLessAndLessOftenAndClearsWhenItsCauseHasGone() {
+        script.settle();
+        script.target = 1;
+        List<Long> delays = new ArrayList<>();
+        script.until(Phase.CANARY);
+        for (int attempt = 0; attempt < 4; attempt++) {
+            script.agents.refusals.put("n-4", "RINGRIFT_MEMBERSHIP_MODE: ...");
+            script.until(Phase.ROLLING_BACK);
+            script.agents.refusals.clear();
+            Instant failed = script.now;
+            assertThat(script.until(Phase.CANARY).state().failure()).isPresent();
+            delays.add(Duration.between(failed, script.now).toMinutes());
+        }
+        assertThat(delays).containsExactly(2L, 2L, 4L, 8L);
+        script.settleAt(1);
+        assertThat(script.state.failure()).isEmpty();
+    }
+
+    @Test
+    void anAbortedChangeIsNotRetried() {
+        script.settle();
+        script.target = 1;
+        script.until(Phase.CANARY);
+        script.directive = Directive.ABORT;
+        script.step();
+        script.directive = Directive.NONE;
+        script.until(Phase.DEGRADED);
+        script.now = script.now.plus(Duration.ofDays(9));
+        assertThat(script.step().phase()).isEqualTo(Phase.DEGRADED);
+    }
+
+    @Test
+    void aFailedChangeOfVotersIsForgottenWhenScalingTakesItBack() {
+        script.settleAt(3);
+        List<String> voters = script.voters;
+        script.voters = List.of("n-0", "n-1", "n-3");
+        script.step();
+        script.agents.refusals.put("n-4", "RINGRIFT_RAFT_VOTERS: ...");
+        script.until(Phase.ROLLING_BACK);
+        script.agents.refusals.clear();
+        script.until(Phase.DEGRADED);
+        script.voters = voters;
+        assertThat(script.step().state().failure()).isEmpty();
     }
 
     @Test

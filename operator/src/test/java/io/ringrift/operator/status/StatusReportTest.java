@@ -19,6 +19,7 @@ import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutStatus;
+import io.ringrift.operator.model.Clusters;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.observation.AgentReply;
@@ -32,12 +33,14 @@ import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.rollout.RolloutRecord;
 import io.ringrift.operator.rollout.RolloutState;
 import io.ringrift.operator.rollout.Setting;
+import io.ringrift.operator.workload.PodTemplate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class StatusReportTest {
@@ -666,6 +669,31 @@ class StatusReportTest {
                 NOW);
     }
 
+    @Test
+    void rolledOutNeedsTheStageTheTemplateAndTheReplicasAlthoughTheClusterIsReady() {
+        String spec = "{stage: 0, replicas: 3}";
+        assertThat(rolledOut(spec, spec, 3).getStatus()).isEqualTo("True");
+        assertThat(rolledOut("{stage: 1, replicas: 3}", spec, 3).getStatus()).isEqualTo("False");
+        assertThat(rolledOut("{stage: 0, replicas: 3, agent: {image: newer}}", spec, 3)
+                        .getReason())
+                .isEqualTo("Rolling");
+        assertThat(rolledOut(spec, spec, 4).getMessage()).isEqualTo("Still to be removed: demo-3.");
+    }
+
+    private static Condition rolledOut(String spec, String specOfPods, int podCount) {
+        Facts facts = facts(cluster(spec, null), allHealthy(), rest(0, 1));
+        RingRiftClusterStatus status = StatusReport.of(facts);
+        assertThat(condition(status, "Ready").getStatus()).isEqualTo("True");
+        List<Pod> pods = IntStream.range(0, podCount)
+                .mapToObj(ordinal -> new PodBuilder()
+                        .withNewMetadataLike(PodTemplate.metadata(Clusters.model(specOfPods)))
+                        .withName("demo-" + ordinal)
+                        .endMetadata()
+                        .build())
+                .toList();
+        return condition(RolledOutCondition.addTo(status, facts, Clusters.model(spec), pods), "RolledOut");
+    }
+
     private static ClusterObservation allHealthy() {
         return three(
                 healthy("demo-0", 1, "demo-2", 4),
@@ -735,7 +763,8 @@ class StatusReportTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                VOTERS);
+                VOTERS,
+                Optional.empty());
         return new Decision(state, assignment, phase, 3, message, List.of(), List.of(), false, Optional.empty());
     }
 

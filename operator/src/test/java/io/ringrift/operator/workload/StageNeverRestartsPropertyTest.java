@@ -16,6 +16,8 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutSpec;
+import io.ringrift.operator.api.ServiceSettings;
+import io.ringrift.operator.api.ServiceType;
 import io.ringrift.operator.api.SwimProfile;
 import io.ringrift.operator.api.SwimSpec;
 import io.ringrift.operator.api.WorkSpec;
@@ -89,7 +91,9 @@ class StageNeverRestartsPropertyTest {
                         new WorkSpec(soak, stage % 2 == 0),
                         new BackupSpec("0 3 * * *", null, 1 + stage, "backups", RestorePolicy.IF_EMPTY),
                         null,
-                        null));
+                        null,
+                        null,
+                        new ServiceSettings(stage % 2 == 0 ? ServiceType.NODE_PORT : null, null)));
     }
 
     private static Arbitrary<MembershipSpec> membership() {

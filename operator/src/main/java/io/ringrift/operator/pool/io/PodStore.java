@@ -120,6 +120,7 @@ final class PodStore implements ItemStore<Pod> {
                 .withResourceVersion(all.getResourceVersion())
                 .withCreationTimestamp(all.getCreationTimestamp())
                 .withDeletionTimestamp(all.getDeletionTimestamp())
+                .withLabels(all.getLabels())
                 .withAnnotations(all.getAnnotations())
                 .endMetadata()
                 .build();

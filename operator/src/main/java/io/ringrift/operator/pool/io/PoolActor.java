@@ -261,6 +261,11 @@ final class PoolActor {
                         change.annotations())));
     }
 
+    /** Brings the cluster's {@code spec.commonMetadata} to the pods that run. */
+    void relabel(List<PoolPod> pods, PoolObjects objects) {
+        patch(PodPatch.commonMetadata(objects.podMetadata(), metadata(pods)).stream());
+    }
+
     /** Has the kubelets refresh the mounted configuration now, instead of within a minute or two. */
     void touch(List<PoolPod> pods, long generation) {
         patch(metadata(pods)

@@ -138,6 +138,7 @@ final class PoolReconciler {
                 pool, goal, pods, queue, plan -> actor.create(objects, plan.create(), generation), Optional.empty());
         actor.protect(pods, work.protect(), queue);
         actor.applyPodMonitor(objects);
+        actor.relabel(pods, objects);
         recorder.record(pool, report.status(recorder.status()).withAgentImage(granted.agentImage()), report.news());
         return report;
     }

@@ -1,8 +1,10 @@
 package io.ringrift.operator.workload.io;
 
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
+import io.ringrift.operator.model.MetadataChange;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.rollout.Assignment;
@@ -39,6 +41,9 @@ public sealed interface PodPatch {
      */
     record Annotate(PodObservation pod, String resourceVersion, Map<String, Optional<String>> changes)
             implements PodPatch {}
+
+    /** It gets the present {@code spec.commonMetadata}. */
+    record Relabel(PodObservation pod, MetadataChange change) implements PodPatch {}
 
     /** Its kubelet is to look at the mounted configuration now. */
     record Touch(PodObservation pod, long generation) implements PodPatch {}
@@ -151,6 +156,18 @@ public sealed interface PodPatch {
                         PodObservation.of(pod),
                         pod.getMetadata().getResourceVersion(),
                         Map.of(key, Optional.of(revision))))
+                .toList();
+    }
+
+    /**
+     * Brings {@code spec.commonMetadata} to the pods that run.
+     *
+     * @param wanted the metadata of a new pod
+     */
+    static List<PodPatch> commonMetadata(ObjectMeta wanted, Stream<Pod> pods) {
+        return pods.filter(pod -> pod.getMetadata().getDeletionTimestamp() == null)
+                .<PodPatch>flatMap(pod -> MetadataChange.between(pod.getMetadata(), wanted).stream()
+                        .map(change -> new Relabel(PodObservation.of(pod), change)))
                 .toList();
     }
 

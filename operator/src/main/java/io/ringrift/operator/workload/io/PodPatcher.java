@@ -66,6 +66,7 @@ public final class PodPatcher {
                 annotate.changes().forEach((key, value) -> annotations.put(key, value.orElse(null)));
                 metadata.put("resourceVersion", annotate.resourceVersion()).put("annotations", annotations);
             }
+            case PodPatch.Relabel relabel -> relabel.change().asMergePatch().forEach(metadata::put);
             case PodPatch.Touch touch ->
                 metadata.put(
                         "annotations",
