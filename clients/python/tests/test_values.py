@@ -165,3 +165,9 @@ except Interrupted:
     (lambda: print("went on"))()
 """
     assert subprocess.check_output([sys.executable, "-c", script], timeout=60) == b"went on\n"
+
+
+def test_text_in_other_scripts_counts_with_its_size_in_utf_8() -> None:
+    text = "\u8a9e" * 300_000 + "\\\udcff"
+    assert Outcome.of_result(text).kind == "completed"
+    assert json.loads(encode(text).decode()) == text

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, fields
+from dataclasses import dataclass
 from typing import Any, TypeVar
 
 T = TypeVar("T")
@@ -11,7 +11,7 @@ T = TypeVar("T")
 
 def read(kind: type[T], document: Mapping[str, Any]) -> T:
     """A value of what is known here; fields that came with a later version are passed over."""
-    known = {field.name for field in fields(kind)}  # type: ignore[arg-type]
+    known = kind.__dataclass_fields__  # type: ignore[attr-defined]  # `fields` is too slow for every work item.
     return kind(**{name: value for name, value in document.items() if name in known})
 
 

@@ -26,6 +26,7 @@ _MAX_INTEGER = 10**63
 _MAX_DEPTH = 32
 _MAX_PROGRESS_DEPTH = 16
 _SHORT_TEXT = 200
+_ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
 
 
 def encode(value: Any) -> bytes:
@@ -91,7 +92,8 @@ def cut(text: str, limit: int) -> str:
 
 
 def _dumps(value: Any) -> bytes:
-    return json.dumps(value, allow_nan=False, separators=(",", ":")).encode()
+    # Escapes would make text in other scripts up to three times as large. Only lone surrogates need them.
+    return _ENCODER.encode(value).encode(errors="backslashreplace")
 
 
 class _Converter:

@@ -56,9 +56,9 @@ class Outcome:
         if isinstance(error, SystemExit) and error.code in (None, 0):
             return INTERRUPTED if stopping else Outcome("completed")
         if isinstance(error, Retry):
-            return Outcome("failed", error=_message(error), pause=_pause(error.after))
+            return Outcome("failed", error=_message(error) or "it raised Retry", pause=_pause(error.after))
         if isinstance(error, GiveUp):
-            return Outcome("fatal", error=_message(error))
+            return Outcome("fatal", error=_message(error) or "it raised GiveUp")
         interrupted = isinstance(error, (Interrupted, asyncio.CancelledError))
         return Outcome("interrupted" if interrupted else "failed", error=_with_traceback(error))
 
