@@ -50,6 +50,40 @@ def test_an_item_runs_in_the_main_thread_of_its_own_process(
     assert pid != worker.pid and not alive(pid)
 
 
+def test_settings_under_the_guard_reach_the_function_and_a_missing_name_is_explained(
+    client: ringrift.Client, programs: Programs, work_type: str
+) -> None:
+    worker = programs.worker(
+        """
+        import logging
+
+        def job(work):
+            logging.getLogger("app").info("uses %s", multiprocessing.get_start_method())
+            return arguments
+
+        if __name__ == "__main__":
+            arguments = []
+            multiprocessing.set_start_method("spawn")
+            logging.basicConfig(level=logging.INFO, format="<%(name)s> %(message)s")
+        """,
+        isolate=True,
+    )
+
+    failed = client.work.wait(client.work.submit(work_type, max_attempts=1).work_id, 60)
+
+    assert "'arguments' is not defined (with isolate=True, code under the `__main__` guard" in failed.error
+    assert "<app> uses spawn" in worker.output()
+
+
+def test_a_function_named_main_in_a_program_without_a_file_can_be_isolated(
+    client: ringrift.Client, programs: Programs, work_type: str
+) -> None:
+    source = "import ringrift\ndef main(work): return 5\nclient = ringrift.Client()\n"
+    programs.start(sys.executable, "-c", f"{source}client.worker({work_type!r}, isolate=True)(main)\nclient.run()")
+
+    assert client.work.wait(client.work.submit(work_type, max_attempts=1).work_id, 60).result == 5
+
+
 def test_a_closure_can_be_isolated(client: ringrift.Client, work_type: str) -> None:
     factor = 6
 

@@ -33,6 +33,7 @@ from ..process.awaited import awaited_process
 from ..signals import die_of
 from ..transport import close_connections
 from ..values import encode
+from . import inherited
 from .handle import Work
 from .outcome import INTERRUPTED, Outcome
 from .startup import StartedByImport
@@ -146,6 +147,7 @@ def main() -> None:
     try:
         _import_main(assignment["preparation"])
         function = _load(assignment["function"], channel)
+        inherited.apply(assignment["settings"])
     except BaseException as error:  # noqa: BLE001 (every failure is reported)
         text = Outcome.of_error(error, stopping=False).error or "it called sys.exit()"
         outcome = Outcome("failed", error=f"The function could not be imported in its new process: {text}")

@@ -10,17 +10,18 @@ import base64
 import json
 import logging
 import os
+import re
 import socket
 import sys
 from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 import cloudpickle
 
 from ..values import describe, encode
-from . import child
+from . import child, inherited
 from .execution import function_name
 from .handle import Work
 from .outcome import MAX_RESULT_BYTES, Outcome
@@ -28,7 +29,10 @@ from .supervised import SupervisedExecution
 
 log = logging.getLogger("ringrift")
 
-_BOOTSTRAP = f"import json, sys; sys.path[:] = json.loads(sys.argv[1]); from {child.__name__} import main; main()"
+# It defines no name that a user's function could have, because that is looked up in `__main__` too.
+_BOOTSTRAP = (
+    f"import json, sys; sys.path[:] = json.loads(sys.argv[1]); import {child.__name__}; {child.__name__}.main()"
+)
 _LAST_MESSAGES_SECONDS = 1.0
 
 
@@ -86,7 +90,7 @@ class IsolatedExecution(SupervisedExecution):
                 listening.cancel()
                 self._writer.close()
         if self._outcome.done():
-            return self._outcome.result()
+            return _with_hint(self._outcome.result())
         ending = self._describe_exit(tree.exited.result())
         return Outcome("failed", error=f"The process of {function_name(self._function)} {ending}.")
 
@@ -105,6 +109,7 @@ class IsolatedExecution(SupervisedExecution):
                 "inputs": work.inputs,
             },
             "preparation": {"sys_argv": sys.argv, **_main_module()},
+            "settings": inherited.collect(),
             "function": [module, name] if importable else None,
         }
 
@@ -139,6 +144,17 @@ class IsolatedExecution(SupervisedExecution):
     def _send(self, message: dict[str, Any]) -> None:
         if self._writer is not None and not self._writer.is_closing():
             self._writer.write(encode(message) + b"\n")
+
+
+def _with_hint(outcome: Outcome) -> Outcome:
+    """Explains a name that only the worker's process has."""
+    missing = re.match(r"NameError: name '(\w+)' is not defined", outcome.error)
+    if missing is None or not hasattr(sys.modules["__main__"], missing[1]):
+        return outcome
+    hint = (
+        " (with isolate=True, code under the `__main__` guard does not run: set it above the guard, or in the function)"
+    )
+    return replace(outcome, error=missing[0] + hint + outcome.error[missing.end() :])
 
 
 def _command(channel: int) -> list[str]:
