@@ -164,32 +164,88 @@ def test_other_items_finish_before_a_function_that_hangs_ends_the_worker(
     assert client.work.get(healthy.work_id).status == "completed"
 
 
-@pytest.mark.parametrize(
-    "waits",
-    ['subprocess.run(["sh", "-c", f"sleep 600 & echo $! > p; mv p child; wait"])', "start_and_join()"],
-    ids=["subprocess", "multiprocessing"],
-)
-def test_cancelling_ends_the_process_that_a_function_waits_for(
-    client: ringrift.Client, programs: Programs, work_type: str, waits: str
+WAYS_TO_WAIT = """
+import concurrent.futures
+
+SAVES = "trap 'sleep 0.2; touch saved-$0; exit' TERM; sleep 600 & echo $! > $0.new; mv $0.new $0; wait"
+shared = []
+
+def script(work):
+    return ["sh", "-c", SAVES, work.config["way"]]
+
+def sleeper(name):
+    mark(name)
+    time.sleep(600)
+
+def runs(work):
+    subprocess.run(script(work))
+
+def polls(work):
+    shared.append(subprocess.Popen(["sleep", "600"]))
+    server, process = shared[0], subprocess.Popen(script(work))
+    while process.poll() is None:
+        time.sleep(0.01)
+
+def reads(work):
+    with subprocess.Popen(script(work), stdout=subprocess.PIPE) as process:
+        process.stdout.read()
+
+def waits_for_another(work):
+    for process in [subprocess.Popen(["sleep", "600"]), subprocess.Popen(script(work))]:
+        process.wait()
+
+async def awaits(work):
+    process = await asyncio.create_subprocess_exec(*script(work))
+    await process.wait()
+
+def joins(work):
+    process = multiprocessing.get_context("spawn").Process(target=sleeper, args=("joins",))
+    process.start()
+    process.join()
+
+def pools(work):
+    with concurrent.futures.ProcessPoolExecutor(1, multiprocessing.get_context("spawn")) as pool:
+        pool.submit(sleeper, "pools").result()
+
+def stops_server(work):
+    running = shared[0].poll() is None
+    shared[0].kill()
+    return running
+
+def job(work):
+    return globals()[work.config["way"]](work)
+"""
+
+
+def test_cancelling_ends_the_processes_of_a_function_but_no_shared_one(
+    client: ringrift.Client, programs: Programs, work_type: str
 ) -> None:
-    programs.worker(f"""
-        def start_and_join():
-            process = multiprocessing.get_context("fork").Process(target=lambda: (mark("child"), time.sleep(600)))
-            process.start()
-            process.join()
+    saving = ["runs", "polls", "reads", "waits_for_another", "awaits"]
+    ways = [*saving, "joins", "pools"]
+    programs.worker(WAYS_TO_WAIT, options=f"at_once={len(ways)}")
+    items = [client.work.submit(work_type, {"way": way}) for way in ways]
+    children = [programs.marked(way) for way in ways]
 
+    for item in items:
+        client.work.cancel(item.work_id)
+
+    all_end(*children)
+    for way in saving:
+        until(f"the state that {way} saves", (programs.directory / f"saved-{way}").exists)
+    assert client.work.wait(client.work.submit(work_type, {"way": "stops_server"}).work_id, 60).result is True
+
+
+def test_a_function_that_closes_the_client_or_stderr_leaves_the_worker_working(
+    client: ringrift.Client, programs: Programs, work_type: str
+) -> None:
+    programs.worker("""
         def job(work):
-            if work.config:
-                work.progress("waits")
-                {waits}
+            sys.stderr.close()
+            with client:
+                return client.kv.get(work.id, "done")
     """)
-    item = client.work.submit(work_type, {"waits": True})
-    child = programs.marked("child")
-
-    client.work.cancel(item.work_id)
-
-    all_end(child)
-    assert client.work.wait(client.work.submit(work_type).work_id, 60).status == "completed"
+    for _ in range(2):
+        assert client.work.wait(client.work.submit(work_type).work_id, 60).result == "done"
 
 
 def test_a_spawned_child_does_not_become_a_worker(client: ringrift.Client, programs: Programs, work_type: str) -> None:

@@ -44,16 +44,19 @@ def test_work_that_is_given_back_returns_at_once_with_its_progress(
         assert client.work.wait(item.work_id, 60).result == {"epoch": 7}
 
 
-@pytest.mark.parametrize("isolate", [False, True], ids=["thread", "isolated"])
+@pytest.mark.parametrize(
+    ("isolate", "number"), [(False, signal.SIGHUP), (True, signal.SIGTERM)], ids=["thread", "isolated"]
+)
 def test_work_may_finish_in_the_grace_period(
-    client: ringrift.Client, programs: Programs, work_type: str, isolate: bool
+    client: ringrift.Client, programs: Programs, work_type: str, isolate: bool, number: int
 ) -> None:
-    worker = programs.worker(UNTIL_STOPPING + "return 'finished'", isolate=isolate)
+    not_under_nohup = "signal.signal(signal.SIGHUP, signal.SIG_DFL)"
+    worker = programs.worker(not_under_nohup + UNTIL_STOPPING + "return 'finished'", isolate=isolate)
     item, later = client.work.submit(work_type), client.work.submit(work_type)
     programs.marked("began")
     until("its start", lambda: client.work.get(item.work_id).status == "running")
 
-    worker.terminate()
+    worker.send_signal(number)
 
     assert worker.wait(60) == 0
     assert client.work.get(item.work_id).result == "finished"

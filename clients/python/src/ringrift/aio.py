@@ -124,6 +124,7 @@ class AsyncClient:
         await self.close()
 
     async def close(self) -> None:
+        """While a worker of this client runs, the connections stay open until it has ended."""
         await self.transport.close()
 
     async def request(
@@ -248,7 +249,7 @@ class AsyncClient:
         """
         log_by_default()
         worker = await self.make_worker(at_once, grace, max_items, max_idle)
-        with on_signals(worker.handle_signal):
+        with on_signals(worker.handle_signal, hangup=True):
             await worker.run()
 
     async def make_worker(

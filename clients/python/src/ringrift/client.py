@@ -71,7 +71,10 @@ class Client:
         self.close()
 
     def close(self) -> None:
-        self._portal.close()
+        """While a worker of this client runs, it does nothing: the worker still has to report."""
+        inside = self._portal.inside_if_started
+        if inside is None or not inside.transport.workers:
+            self._portal.close()
 
     def request(
         self,
@@ -178,7 +181,7 @@ class Client:
 
         log_by_default()
         worker = self._portal.call(make)
-        with on_signals(worker.handle_signal):
+        with on_signals(worker.handle_signal, hangup=True):
             self._portal.call(lambda it: worker.run())
 
 

@@ -86,6 +86,10 @@ class Portal(Generic[C]):
     def inside(self) -> C:
         return self._started()[1]
 
+    @property
+    def inside_if_started(self) -> C | None:
+        return self._inside
+
     def close(self) -> None:
         with self._mutex:
             loop, inside, self._loop = self._loop, self._inside, None

@@ -10,8 +10,11 @@ from contextlib import contextmanager
 
 
 @contextmanager
-def on_signals(handler: Callable[[int], object]) -> Iterator[None]:
-    """Calls `handler` with the signal's number inside this block. Outside the main thread it does nothing."""
+def on_signals(handler: Callable[[int], object], hangup: bool = False) -> Iterator[None]:
+    """Calls `handler` with the signal's number inside this block. Outside the main thread it does nothing.
+
+    :param hangup: also for SIGHUP, which a closed terminal sends, unless the program handles or ignores that
+    """
     if threading.current_thread() is not threading.main_thread():
         yield
         return
@@ -24,7 +27,10 @@ def on_signals(handler: Callable[[int], object]) -> Iterator[None]:
             # A process that user code has forked inherits this handler, and must end as any other does.
             die_of(number)
 
-    before = {number: signal.signal(number, handle) for number in (signal.SIGTERM, signal.SIGINT)}
+    numbers = [signal.SIGTERM, signal.SIGINT]
+    if hangup and hasattr(signal, "SIGHUP") and signal.getsignal(signal.SIGHUP) == signal.SIG_DFL:
+        numbers.append(signal.SIGHUP)
+    before = {number: signal.signal(number, handle) for number in numbers}
     try:
         yield
     finally:

@@ -13,7 +13,8 @@ import socket
 import ssl
 import uuid
 import weakref
-from collections.abc import Callable, Mapping
+from collections.abc import AsyncIterator, Callable, Mapping
+from contextlib import asynccontextmanager
 from typing import Any
 from urllib.parse import quote, urlencode
 
@@ -73,21 +74,38 @@ def path_of_key(key: str) -> str:
 
 
 class Transport:
-    """Speaks to the agents of one cluster. Of one event loop."""
+    """Speaks to the agents of one cluster. Of one event loop.
+
+    :ivar workers: how many workers are running with it
+    """
 
     def __init__(self, settings: Settings, tls: ssl.SSLContext | None = None) -> None:
         self.settings = settings
         self.tls = tls
         self._session: aiohttp.ClientSession | None = None
         self._preferred = 0
+        self.workers = 0
+        self._close_wanted = False
         self.parse_float: Callable[[str], float] = float
 
     def __reduce__(self) -> tuple[Any, ...]:
         return Transport, (self.settings, self.tls)
 
     async def close(self) -> None:
-        if self._session is not None:
+        self._close_wanted = self.workers > 0
+        if self._session is not None and not self._close_wanted:
             await self._session.close()
+
+    @asynccontextmanager
+    async def kept_open(self) -> AsyncIterator[None]:
+        """Puts off `close` for a worker, which still has to report if one of its functions closes the client."""
+        self.workers += 1
+        try:
+            yield
+        finally:
+            self.workers -= 1
+            if self._close_wanted:
+                await self.close()
 
     async def request(
         self,

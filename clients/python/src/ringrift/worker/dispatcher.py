@@ -109,7 +109,10 @@ class Worker:
         doing = ", ".join(f"{work_type} ({handler.name})" for work_type, handler in self._handlers.items())
         log.info("Waits for work as node %s, %d at a time: %s", self._node_id, self._at_once, doing)
         claimer = Claimer(self._request, self._node_id, list(self._handlers), self._held_ids, self._halted)
-        async with Monitor(self._transport, self._attempts, lambda: self._shutdown_deadline):
+        async with (
+            self._transport.kept_open(),
+            Monitor(self._transport, self._attempts, lambda: self._shutdown_deadline),
+        ):
             try:
                 await self._dispatch(claimer)
             finally:

@@ -35,11 +35,17 @@ def refuse_in_child() -> None:
         )
 
 
+class _StderrHandler(logging.StreamHandler):  # type: ignore[type-arg]
+    def handleError(self, record: logging.LogRecord) -> None:  # noqa: N802
+        with suppress(ValueError):  # A function has closed stderr, which must not end the worker.
+            super().handleError(record)
+
+
 def log_by_default() -> None:
     """Logs to stderr, unless the program has configured logging."""
     if log.hasHandlers():
         return
-    handler = logging.StreamHandler()
+    handler = _StderrHandler()
     handler.setFormatter(logging.Formatter("%(asctime)s %(levelname)s ringrift: %(message)s"))
     # If the program configures logging later, its handlers take over.
     handler.addFilter(lambda _: not logging.getLogger().handlers)
