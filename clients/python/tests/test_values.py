@@ -106,7 +106,7 @@ def test_any_progress_fits(seed: int) -> None:
         entries = [value(depth - 1) for _ in range(chance.choice([1, 2, 20]))]
         return entries if chance.random() < 0.5 else {chance.choice([*leaves, i]): it for i, it in enumerate(entries)}
 
-    assert len(json.dumps(as_progress(value(2)), allow_nan=False, separators=(",", ":"))) <= MAX_PROGRESS_BYTES
+    assert len(encode(as_progress(value(2)))) <= MAX_PROGRESS_BYTES
 
 
 @pytest.mark.parametrize(
