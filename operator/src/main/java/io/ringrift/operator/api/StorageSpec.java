@@ -17,12 +17,10 @@ public record StorageSpec(
         @JsonPropertyDescription(
                 "Size of each agent's volume, for example 1Gi. It can grow if the storage class allows it.")
         @Required
-        @Size(min = 1, max = 32)
-        @ValidationRule(
+        @Size(min = 1, max = 32) @ValidationRule(
                 value = "isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))",
                 message = "size must be a quantity greater than 0, such as 500Mi or 1Gi")
         String size,
 
         @JsonPropertyDescription("Storage class of the volumes. Default: the default class of Kubernetes.")
-        @Size(min = 1, max = 253)
-        String storageClassName) {}
+        @Size(min = 1, max = 253) String storageClassName) {}
