@@ -14,6 +14,7 @@ import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.UserMetadata;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -85,7 +86,8 @@ public record TemplateAdditions(
         variables.keySet().removeAll(variables(ours.getSpec()).keySet());
         variables.keySet().removeIf(key -> Reloader.isOwnChange(model, key.substring(key.indexOf('/') + 1)));
         Optional<String> revision = Optional.ofNullable(workload.getStatus())
-                .filter(status -> workload.getMetadata().getGeneration().equals(status.getObservedGeneration()))
+                .filter(status ->
+                        Objects.equals(workload.getMetadata().getGeneration(), status.getObservedGeneration()))
                 .map(StatefulSetStatus::getUpdateRevision);
         return new TemplateAdditions(annotations, variables, revision);
     }
