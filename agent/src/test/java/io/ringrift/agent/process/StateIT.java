@@ -165,6 +165,7 @@ class StateIT {
                 .isEqualTo(200);
     }
 
+    @Tag("long")
     @Test
     void leadersThatLeaveFailNobodyAndThoseThatAreKilledLoseNothing() {
         start();

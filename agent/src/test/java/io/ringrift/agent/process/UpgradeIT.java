@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ class UpgradeIT {
     @TempDir
     private Path root;
 
+    @Tag("long")
     @Test
     void whatIsStoredOpensWholeAndWhatIsNewWaitsForTheLastVoter() {
         try (AgentCluster cluster = new AgentCluster(root, 4, AgentCluster.THREE_VOTERS)) {
