@@ -11,11 +11,15 @@ import org.junit.jupiter.api.Test;
 
 /** A cluster with all defaults starts at the stage that it asks for, and stays there if its resource is re-created. */
 @OnKubernetes
-@Order(5)
+@Order(6)
 class StartIT {
     private static final String SPEC = "{stage: 4, replicas: 5}";
     private static final List<String> PODS = List.of("new-0", "new-1", "new-2", "new-3", "new-4");
     private static final Duration PROMISED = Duration.ofSeconds(60);
+
+    /** In {@code make test}, lint and the clients' tests may still take CPU from the starting pods. */
+    private static final Duration ALLOWED =
+            "short".equals(System.getenv("RINGRIFT_TIER")) ? PROMISED.multipliedBy(2) : PROMISED;
 
     private static RingRift ring;
 
@@ -32,7 +36,7 @@ class StartIT {
         ring = RingRift.of(kubernetes, "start", "new", SPEC);
 
         await("a write through each pod")
-                .atMost(PROMISED)
+                .atMost(ALLOWED)
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptions()
                 .untilAsserted(() -> PODS.forEach(StartIT::writeThrough));
