@@ -1,6 +1,5 @@
 package io.ringrift.operator.workload.io;
 
-import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -54,7 +53,7 @@ public final class ClaimPatcher {
         }
         for (PersistentVolumeClaim claim : claims(model)) {
             Optional<Obstacle> obstacle = ClaimMetadata.change(model, templates, claim.getMetadata())
-                    .flatMap(change -> writes.send(claim, () -> send(claim.getMetadata(), change)));
+                    .flatMap(change -> writes.send(claim, () -> send(claim, change)));
             if (obstacle.isPresent()) {
                 return obstacle.map(found -> found.prefaced("it cannot get spec.commonMetadata"));
             }
@@ -92,13 +91,11 @@ public final class ClaimPatcher {
         return claims;
     }
 
-    private void send(ObjectMeta claim, MetadataChange change) {
+    /** Given only a name, the client would read the claim first, which the operator has no permission for. */
+    private void send(PersistentVolumeClaim claim, MetadataChange change) {
         String patch = JsonObject.of("metadata", change.asMergePatch()).encode();
         try {
-            once.call(api -> api.persistentVolumeClaims()
-                    .inNamespace(claim.getNamespace())
-                    .withName(claim.getName())
-                    .patch(PatchContext.of(PatchType.JSON_MERGE), patch));
+            once.call(api -> api.resource(claim).patch(PatchContext.of(PatchType.JSON_MERGE), patch));
         } catch (KubernetesClientException e) {
             if (e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
                 throw e;
