@@ -53,10 +53,11 @@ public final class Tutorial {
         }
     }
 
-    /** The lines without what differs between runs: numbers, times and the widths of columns. */
+    /** The lines without what differs between runs: numbers, times, pool pods' names and the widths of columns. */
     static List<String> shape(String output) {
         return output.lines()
-                .map(line -> line.replaceAll("\\d[\\d.:hms]*", "#")
+                .map(line -> line.replaceAll("gpu-\\w+", "gpu-#")
+                        .replaceAll("\\d[\\d.:hms]*", "#")
                         .replaceAll("\\s+", " ")
                         .strip())
                 .toList();
