@@ -17,9 +17,6 @@ import (
 	"syscall"
 	"time"
 
-	clientv3 "go.etcd.io/etcd/client/v3"
-	"go.uber.org/zap"
-
 	"ringrift.io/bench/peers/kv"
 )
 
@@ -139,10 +136,7 @@ func connect(target, endpoint, token string) write {
 			return kv.Put(ctx, client, "http://"+endpoint+"/kv/failover", token, []byte(`{"value": "v"}`))
 		}
 	case "etcd":
-		client, err := clientv3.New(clientv3.Config{Endpoints: []string{endpoint}, Logger: zap.NewNop()})
-		if err != nil {
-			log.Fatal(err)
-		}
+		client := kv.ConnectEtcd(endpoint)
 		return func(ctx context.Context) error {
 			_, err := client.Put(ctx, "failover", "v")
 			return err

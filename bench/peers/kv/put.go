@@ -1,4 +1,4 @@
-// Package kv writes keys through an agent's REST API.
+// Package kv has the benchmarks' clients for keys: of an agent's REST API, and of etcd.
 package kv
 
 import (

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
-	"go.uber.org/zap"
 
 	"ringrift.io/bench/peers/kv"
 )
@@ -41,12 +40,12 @@ func main() {
 		}
 		go pollAgent(*follower, changes(*follower, "").Cursor, changed)
 	case "etcd":
-		writer := connectEtcd(*leader)
+		writer := kv.ConnectEtcd(*leader)
 		write = func() error {
 			_, err := writer.Put(ctx, key, "v")
 			return err
 		}
-		go watchEtcd(connectEtcd(*follower).Watch(ctx, key), changed)
+		go watchEtcd(kv.ConnectEtcd(*follower).Watch(ctx, key), changed)
 	default:
 		log.Fatalf("-target is %q: allowed are agent and etcd", *target)
 	}
@@ -96,12 +95,4 @@ func watchEtcd(events clientv3.WatchChan, changed chan<- time.Time) {
 	for range events {
 		changed <- time.Now()
 	}
-}
-
-func connectEtcd(endpoint string) *clientv3.Client {
-	client, err := clientv3.New(clientv3.Config{Endpoints: []string{endpoint}, Logger: zap.NewNop()})
-	if err != nil {
-		log.Fatal(err)
-	}
-	return client
 }
