@@ -190,6 +190,33 @@ class WorkIT {
     }
 
     @Test
+    void theNextItemMayDependOnTheCompletedOne() {
+        for (AgentProcess agent : cluster.agents()) {
+            StateClient client = new StateClient(agent);
+            int length = 30;
+            client.post("/work", "{\"work_id\": \"link-0\", \"work_type\": \"chain\"}")
+                    .expect(201);
+            client.post("/work/claim", "{\"node_id\": \"n-0\", \"work_types\": [\"chain\"]}")
+                    .expect(200);
+            for (int i = 1; i <= length; i++) {
+                client.post("/work", """
+                        {"work_id": "link-%d", "work_type": "chain", "depends_on": ["link-%d"]}""".formatted(i, i - 1)).expect(201);
+
+                JsonObject completed =
+                        client.post("/work/link-" + (i - 1) + "/complete", """
+                        {"node_id": "n-0", "attempt": 1, "next_types": ["chain"]}""").expect(200);
+
+                assertThat(completed.getJsonObject("next"))
+                        .as("after %s", completed)
+                        .isNotNull();
+            }
+            for (int i = 0; i <= length; i++) {
+                client.delete("/work/link-" + i).expect(200);
+            }
+        }
+    }
+
+    @Test
     void workIsCompletedAndTheNextClaimedByOneRequestThroughEveryAgent() throws Exception {
         for (AgentProcess agent : cluster.agents()) {
             StateClient client = new StateClient(agent);

@@ -11,10 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /**
- * Completes work and claims the next piece, for a worker that would else wait for one after the other. Work that was only claimed is started as well. All three
- * commands come to the log together, so they share an entry.
+ * Completes a work item and claims the next one in a single round trip. An item that was only claimed is started
+ * first. The three commands are sent together, so they usually share a log entry.
  */
 final class NextWork {
     private static final Answer NONE = new Answer.Claimed(List.of());
@@ -34,12 +35,15 @@ final class NextWork {
                 .compose(answer -> isEarly(answer)
                         ? started.transform(over -> ask(StateCommands.completeWork(request), epoch))
                         : Future.succeededFuture(answer));
-        Future<Answer> claimed = state.ask(
-                        asked(StateCommands.claimNext(request), epoch), Duration.ZERO, unwanted.future())
-                .map(StateDocuments::answer)
-                .otherwise(NONE);
+        Supplier<Future<Answer>> claim =
+                () -> state.ask(asked(StateCommands.claimNext(request), epoch), Duration.ZERO, unwanted.future())
+                        .map(StateDocuments::answer);
+        Future<Answer> claimed = claim.get();
+        // A forwarded claim can overtake the completion, and then misses work that depends on the completed item.
         return completed
-                .compose(done -> claimed.map(next -> StateDocuments.completed(done, next)))
+                .compose(done -> claimed.compose(next -> NONE.equals(next) ? claim.get() : claimed)
+                        .otherwise(NONE)
+                        .map(next -> StateDocuments.completed(done, next)))
                 .onFailure(refused -> unwanted.tryComplete());
     }
 
