@@ -4,8 +4,8 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.RollingUpdateStatefulSetStrategy;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.ringrift.operator.model.Revisions;
 import io.ringrift.operator.observation.PodObservation;
-import io.ringrift.operator.podupdate.RollView;
 import io.ringrift.operator.workload.AgentContainer;
 import java.util.List;
 import java.util.Objects;
@@ -32,7 +32,7 @@ public record StuckPods(List<PodObservation> neverReady, List<PodObservation> cr
                 .filter(pod -> revision(pod) != null
                         && agent(pod).filter(ContainerStatus::getReady).isEmpty())
                 .toList();
-        if (!RollView.isObserved(workload)) {
+        if (!Revisions.isObserved(workload)) {
             return new StuckPods(List.of(), List.of(), !waiting.isEmpty());
         }
         List<Pod> outdated = waiting.stream()

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Revisions;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.workload.TemplateAdditions;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -108,7 +109,7 @@ public record RollView(
                 Optional.empty(),
                 held,
                 false,
-                workload.filter(RollView::isObserved).isPresent(),
+                workload.filter(Revisions::isObserved).isPresent(),
                 seen.stranded(),
                 Optional.empty(),
                 WorkGate.OPEN,
@@ -121,12 +122,6 @@ public record RollView(
         return seen.report(name).isPresent()
                 && seen.pods().containsKey(name)
                 && seen.pods().get(name).uid().equals(pod.getMetadata().getUid());
-    }
-
-    public static boolean isObserved(StatefulSet workload) {
-        Long observed =
-                workload.getStatus() == null ? null : workload.getStatus().getObservedGeneration();
-        return observed != null && observed >= workload.getMetadata().getGeneration();
     }
 
     /** The same once the voters have answered. */

@@ -24,7 +24,7 @@ import java.util.OptionalLong;
  * @param failure why that one failed
  * @param pausedSince since when the roll-out is held by annotation
  * @param voters node ids that vote in Raft, or did before the present move; empty: nothing was decided yet
- * @param failedSince when this wish first failed; empty if it is not retried automatically, as after an abort
+ * @param failedSince when this spec first failed; empty if it is not retried automatically, as after an abort
  */
 @RecordBuilder
 public record RolloutState(

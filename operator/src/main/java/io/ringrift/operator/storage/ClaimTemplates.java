@@ -38,7 +38,8 @@ public final class ClaimTemplates {
                 .toList();
     }
 
-    static List<PersistentVolumeClaim> existing(ClusterModel model) {
+    /** The templates of the existing StatefulSet. */
+    public static List<PersistentVolumeClaim> existing(ClusterModel model) {
         return model.existing()
                 .map(workload -> workload.getSpec().getVolumeClaimTemplates())
                 .orElse(List.of());

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Ownership;
+import io.ringrift.operator.model.Revisions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,14 +59,8 @@ public final class MissingPods {
         return missing;
     }
 
-    /** The pod's revision is known once the controller has seen the present template. */
     private static boolean isInCharge(StatefulSet workload) {
-        return workload.getMetadata().getDeletionTimestamp() == null
-                && workload.getStatus() != null
-                && workload.getStatus().getUpdateRevision() != null
-                && workload.getMetadata()
-                        .getGeneration()
-                        .equals(workload.getStatus().getObservedGeneration());
+        return !workload.isMarkedForDeletion() && Revisions.ofTemplate(workload).isPresent();
     }
 
     private static boolean lacksClaim(Pod pod, List<PersistentVolumeClaim> templates) {

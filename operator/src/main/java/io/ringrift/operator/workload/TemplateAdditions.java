@@ -7,14 +7,13 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Digest;
 import io.ringrift.operator.model.Labels;
+import io.ringrift.operator.model.Revisions;
 import io.ringrift.operator.model.UserMetadata;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -85,11 +84,7 @@ public record TemplateAdditions(
         Map<String, String> variables = variables(stored.getSpec());
         variables.keySet().removeAll(variables(ours.getSpec()).keySet());
         variables.keySet().removeIf(key -> Reloader.isOwnChange(model, key.substring(key.indexOf('/') + 1)));
-        Optional<String> revision = Optional.ofNullable(workload.getStatus())
-                .filter(status ->
-                        Objects.equals(workload.getMetadata().getGeneration(), status.getObservedGeneration()))
-                .map(StatefulSetStatus::getUpdateRevision);
-        return new TemplateAdditions(annotations, variables, revision);
+        return new TemplateAdditions(annotations, variables, Revisions.ofTemplate(workload));
     }
 
     private String digest() {

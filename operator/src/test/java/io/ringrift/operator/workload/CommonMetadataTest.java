@@ -6,13 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.fabric8.kubernetes.api.model.ObjectMeta;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.ringrift.operator.backup.DesiredBackupJobs;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.MetadataChange;
 import io.ringrift.operator.model.UserMetadata;
+import io.ringrift.operator.storage.ClaimMetadata;
 import io.ringrift.operator.validation.SpecValidator;
 import java.util.List;
 import java.util.Map;
@@ -52,14 +53,16 @@ class CommonMetadataTest {
     void claimsKeepTheirProtectionFromArgoCdAndThoseOfOthersAreLeftAlone() {
         List<PersistentVolumeClaim> templates =
                 DesiredStatefulSet.of(plain).getSpec().getVolumeClaimTemplates();
-        ObjectMeta claim = new ObjectMetaBuilder(templates.getFirst().getMetadata())
+        PersistentVolumeClaim claim = new PersistentVolumeClaimBuilder(templates.getFirst())
+                .editMetadata()
                 .withName("ringrift-data-demo-7")
+                .endMetadata()
                 .build();
         MetadataChange change = ClaimMetadata.change(labelled, templates, claim).orElseThrow();
         assertThat(change.labels()).containsOnlyKeys("team");
         assertThat(change.annotations()).containsOnlyKeys("owner", UserMetadata.KEYS);
 
-        claim.setName("backups");
+        claim.getMetadata().setName("backups");
         assertThat(ClaimMetadata.change(labelled, templates, claim)).isEmpty();
     }
 

@@ -1,2 +1,2 @@
-/** Checks volume claims, and carries out changes of their templates. */
+/** Checks volume claims, patches their metadata, and carries out changes of their templates. */
 package io.ringrift.operator.storage.io;

@@ -1,4 +1,4 @@
-package io.ringrift.operator.workload.io;
+package io.ringrift.operator.storage.io;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -14,7 +14,8 @@ import io.ringrift.operator.model.Digest;
 import io.ringrift.operator.model.MetadataChange;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.model.UserMetadata;
-import io.ringrift.operator.workload.ClaimMetadata;
+import io.ringrift.operator.storage.ClaimMetadata;
+import io.ringrift.operator.storage.ClaimTemplates;
 import io.vertx.core.json.JsonObject;
 import java.net.HttpURLConnection;
 import java.time.InstantSource;
@@ -43,16 +44,14 @@ public final class ClaimPatcher {
 
     /** Returns the first claim that could not be patched; a later call goes on from there. */
     public Optional<Obstacle> patch(ClusterModel model, List<Pod> pods) {
-        List<PersistentVolumeClaim> templates = model.existing()
-                .filter(any -> model.spec().workloadRef() == null)
-                .map(workload -> workload.getSpec().getVolumeClaimTemplates())
-                .orElse(List.of());
+        List<PersistentVolumeClaim> templates =
+                model.spec().workloadRef() == null ? ClaimTemplates.existing(model) : List.of();
         String state = state(model, pods);
         if (templates.isEmpty() || state.equals(done.get(model.uid()))) {
             return Optional.empty();
         }
         for (PersistentVolumeClaim claim : claims(model)) {
-            Optional<Obstacle> obstacle = ClaimMetadata.change(model, templates, claim.getMetadata())
+            Optional<Obstacle> obstacle = ClaimMetadata.change(model, templates, claim)
                     .flatMap(change -> writes.send(claim, () -> send(claim, change)));
             if (obstacle.isPresent()) {
                 return obstacle.map(found -> found.prefaced("it cannot get spec.commonMetadata"));

@@ -1,4 +1,4 @@
-package io.ringrift.operator.workload;
+package io.ringrift.operator.storage;
 
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /** Decides what a volume claim gets of {@code spec.commonMetadata}. */
 public final class ClaimMetadata {
@@ -19,13 +18,11 @@ public final class ClaimMetadata {
 
     /** Returns nothing if the claim is up to date, or was not made from one of the StatefulSet's claim templates. */
     public static Optional<MetadataChange> change(
-            ClusterModel model, List<PersistentVolumeClaim> templates, ObjectMeta claim) {
-        return templates.stream()
-                .map(PersistentVolumeClaim::getMetadata)
-                .filter(template ->
-                        claim.getName().matches(Pattern.quote(template.getName() + "-" + model.name()) + "-[0-9]+"))
-                .findFirst()
-                .flatMap(template -> MetadataChange.between(claim, wanted(model, template)));
+            ClusterModel model, List<PersistentVolumeClaim> templates, PersistentVolumeClaim claim) {
+        return ClaimTemplates.named(templates, ClaimTemplates.templateOf(model, claim))
+                .filter(template -> !ClaimTemplates.name(template).equals(ClaimTemplates.name(claim)))
+                .flatMap(
+                        template -> MetadataChange.between(claim.getMetadata(), wanted(model, template.getMetadata())));
     }
 
     /** The template's annotations win: one of them keeps Argo CD from deleting the claim. */
