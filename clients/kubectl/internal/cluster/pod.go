@@ -16,6 +16,7 @@ type Pod struct {
 	UID  string `json:"-"`
 	// Cluster is the name of its RingRiftCluster.
 	Cluster string `json:"-"`
+	InPool  bool   `json:"-"`
 	Node    string `json:"node,omitempty"`
 	Ready   bool   `json:"ready"`
 	Ending  bool   `json:"ending,omitempty"`
@@ -32,6 +33,7 @@ type Pod struct {
 // DescribePod says how a pod stands.
 func DescribePod(pod *corev1.Pod) Pod {
 	described := Pod{Name: pod.Name, UID: string(pod.UID), Cluster: cmp.Or(pod.Labels[Label], pod.Labels[PoolOfLabel]), Node: pod.Spec.NodeName, Ending: pod.DeletionTimestamp != nil}
+	described.InPool = pod.Labels[PoolOfLabel] != ""
 	for _, container := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
 		if container.Name == AgentContainer {
 			described.MemoryLimit = container.Resources.Limits.Memory().Value()

@@ -117,14 +117,6 @@ func (a *app) withPod(ctx context.Context, word string, run func(*kube.Server, *
 
 // findPod returns a pod of a cluster or of one of its pools, and that cluster.
 func findPod(ctx context.Context, server *kube.Server, name string) (*cluster.Resource, *cluster.Pod, error) {
-	pod, err := server.PoolPod(ctx, name)
-	if err != nil {
-		return nil, nil, err
-	}
-	if pod != nil {
-		r, err := server.Find(ctx, pod.Cluster)
-		return r, pod, err
-	}
 	r, pods, err := clusterOf(ctx, server, name)
 	if err != nil {
 		return nil, nil, err

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -253,11 +254,12 @@ func (a *app) completeClusters(command *cobra.Command, words []string, _ string)
 func (a *app) completeMembers(command *cobra.Command, words []string, _ string) ([]string, cobra.ShellCompDirective) {
 	return a.complete(command, words, func(ctx context.Context, server *kube.Server) ([]string, error) {
 		pods, err := server.Pods(ctx, "")
+		inPools, poolsError := server.PoolPods(ctx)
 		var names []string
-		for i := range pods {
-			names = append(names, pods[i].Name)
+		for _, pod := range slices.Concat(pods, inPools) {
+			names = append(names, pod.Name)
 		}
-		return names, err
+		return names, errors.Join(err, poolsError)
 	})
 }
 

@@ -56,8 +56,25 @@ func memberName(word string) string {
 	return strings.TrimPrefix(strings.TrimPrefix(word, "pods/"), "pod/")
 }
 
-// clusterOf finds the cluster that a member belongs to: pods have names of their own in a namespace.
+// clusterOf returns the cluster that a member belongs to, and its pods. They include the member if it is in a pool.
 func clusterOf(ctx context.Context, server *kube.Server, member string) (*cluster.Resource, []cluster.Pod, error) {
+	pod, err := server.PoolPod(ctx, member)
+	if err != nil {
+		return nil, nil, err
+	}
+	if pod == nil {
+		return clusterOfOwnMember(ctx, server, member)
+	}
+	r, err := server.Find(ctx, pod.Cluster)
+	if err != nil {
+		return nil, nil, err
+	}
+	pods, err := server.Pods(ctx, r.Name)
+	return r, append(pods, *pod), err
+}
+
+// clusterOfOwnMember also finds a member that has no pod now.
+func clusterOfOwnMember(ctx context.Context, server *kube.Server, member string) (*cluster.Resource, []cluster.Pod, error) {
 	var pods []cluster.Pod
 	var podsError error
 	var group sync.WaitGroup

@@ -54,6 +54,11 @@ func (s *Server) Pods(ctx context.Context, name string) ([]cluster.Pod, error) {
 	return s.pods(ctx, metav1.ListOptions{LabelSelector: selector})
 }
 
+// PoolPods returns the pods of all pools in the namespace.
+func (s *Server) PoolPods(ctx context.Context) ([]cluster.Pod, error) {
+	return s.pods(ctx, metav1.ListOptions{LabelSelector: cluster.PoolOfLabel})
+}
+
 // PoolPod returns the pod of that name if it belongs to a pool, or nil.
 func (s *Server) PoolPod(ctx context.Context, name string) (*cluster.Pod, error) {
 	named := fields.OneTermEqualSelector("metadata.name", name).String()

@@ -9,6 +9,15 @@ import (
 	"ringrift.io/kubectl-ringrift/internal/text"
 )
 
+func TestWhyAPodOfAPoolDoesNotLead(t *testing.T) {
+	for _, stage := range []string{resting, walking} {
+		inquiry := Inquiry{Resource: resource(t, stage), Member: "gpu-x7k2p", Pod: &cluster.Pod{InPool: true}, Now: now}
+		if got := Explain(inquiry).Leadership; !strings.HasPrefix(got, "It cannot lead: the pods of a pool never do.") {
+			t.Error(got)
+		}
+	}
+}
+
 func TestStatusShowsPoolsWithTheirWorkers(t *testing.T) {
 	pool := cluster.Pool{Status: cluster.PoolStatus{
 		Desired: 4, Pods: 3, Busy: 1, Idle: 1, Decision: "Wants 4 pods.",

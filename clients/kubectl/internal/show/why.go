@@ -242,6 +242,8 @@ func leads(q Inquiry, own *cluster.Agent, state string) string {
 		others = fmt.Sprintf("%s leads under epoch %d, and a leader that works is left alone.", leader.Leader, leader.Epoch)
 	}
 	switch {
+	case q.Pod != nil && q.Pod.InPool:
+		return "It cannot lead: the pods of a pool never do. " + others
 	case state == "FAILED" || state == "LEFT":
 		return "It does not lead: who is " + state + " cannot. " + others
 	case raft && !r.IsVoter(q.Member):
