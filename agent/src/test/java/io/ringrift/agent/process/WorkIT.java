@@ -210,7 +210,9 @@ class WorkIT {
                         .as("after %s", completed)
                         .isNotNull();
             }
-            for (int i = 0; i <= length; i++) {
+            client.post("/work/link-" + length + "/release", "{\"node_id\": \"n-0\", \"attempt\": 1}")
+                    .expect(200);
+            for (int i = length; i >= 0; i--) {
                 client.delete("/work/link-" + i).expect(200);
             }
         }
