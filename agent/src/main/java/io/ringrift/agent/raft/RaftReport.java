@@ -22,6 +22,7 @@ import java.util.OptionalLong;
  * @param holdsState the replicated state, as applied here, holds anything
  * @param logEmpty the peer waits to be taken into the group, and has not one entry of it
  * @param voters the configuration in force
+ * @param previousVoters while the voters change, those before the change; a majority of them must agree too
  * @param followers by peer, what the leader knows of the others; empty where this peer does not lead
  * @param diskUse empty while no peer is wanted
  * @param damaged what the disk held of the replicated state cannot be read, so no peer starts on it
@@ -43,6 +44,7 @@ public record RaftReport(
         boolean holdsState,
         boolean logEmpty,
         List<PeerId> voters,
+        List<PeerId> previousVoters,
         List<PeerId> listeners,
         Map<PeerId, Progress> followers,
         Optional<DiskUse> diskUse,
@@ -90,6 +92,7 @@ public record RaftReport(
                 OptionalLong.empty(),
                 false,
                 false,
+                List.of(),
                 List.of(),
                 List.of(),
                 Map.of(),

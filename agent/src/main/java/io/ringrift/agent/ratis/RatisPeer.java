@@ -172,8 +172,9 @@ final class RatisPeer implements Peer {
     }
 
     private RaftReport running(RaftServer.Division division, DivisionInfo info) {
-        Collection<RaftPeer> voters = division.getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER);
-        Collection<RaftPeer> listeners = division.getRaftConf().getCurrentPeers(RaftPeerRole.LISTENER);
+        RaftConfiguration configuration = division.getRaftConf();
+        Collection<RaftPeer> voters = configuration.getCurrentPeers(RaftPeerRole.FOLLOWER);
+        Collection<RaftPeer> listeners = configuration.getCurrentPeers(RaftPeerRole.LISTENER);
         boolean leads = info.isLeader();
         boolean joined = voters.stream().anyMatch(peer -> peer.getId().equals(self))
                 || listeners.stream().anyMatch(peer -> peer.getId().equals(self));
@@ -198,6 +199,7 @@ final class RatisPeer implements Peer {
                 machine.read(state -> state.sizes().get("bytes")) > 0,
                 !joined && applied < 0 && division.getRaftLog().getLastEntryTermIndex() == null,
                 ids(voters),
+                ids(configuration.getPreviousPeers(RaftPeerRole.FOLLOWER)),
                 ids(listeners),
                 leads ? progress(division, voters) : Map.of(),
                 Optional.empty(),

@@ -70,12 +70,12 @@ class LostStateIT {
         with(cluster -> {
             cluster.awaitRaft(cluster.agents());
             List<AgentProcess> first = cluster.agents().subList(0, 2);
-            first.forEach(AgentProcess::kill);
-            first.forEach(this::startAnew);
-            first.forEach(agent -> await().atMost(AgentCluster.PATIENCE)
-                    .ignoreExceptions()
-                    .until(() -> raft(agent).getBoolean("data_lost")));
             AgentProcess last = cluster.agents().getLast();
+            first.forEach(AgentProcess::kill);
+            // A leader would copy its log to those that return, and then one disk with the log would remain.
+            await().atMost(AgentCluster.PATIENCE).until(() -> !leads(last));
+            first.forEach(this::startAnew);
+            first.forEach(LostStateIT::awaitDataLost);
             last.kill();
             startAnew(last);
             cluster.awaitRaft(cluster.agents());
@@ -84,6 +84,50 @@ class LostStateIT {
                     .extracting(agent -> raft(agent).getString("group"))
                     .containsOnly(raft(last).getString("group"));
         });
+    }
+
+    @Test
+    void aLeaderWhoseFollowersReturnAtOnceWithoutDisksReportsTheLossAndRecovers() {
+        with(cluster -> {
+            cluster.awaitRaft(cluster.agents());
+            AgentProcess leader = cluster.agents().stream()
+                    .filter(LostStateIT::leads)
+                    .findFirst()
+                    .orElseThrow();
+            assertThat(leader.code("PUT", KEY, VALUE)).isEqualTo(200);
+            List<AgentProcess> followers = cluster.agents().stream()
+                    .filter(agent -> !agent.equals(leader))
+                    .toList();
+
+            followers.forEach(AgentProcess::kill);
+            followers.forEach(this::startAnew);
+            cluster.agents().forEach(LostStateIT::awaitDataLost);
+
+            configure(cluster, "RINGRIFT_RAFT_RECOVERY_GENERATION", "1");
+            assertThat(followers.getFirst().get(KEY).orElseThrow().getInteger("value"))
+                    .isEqualTo(1);
+        });
+    }
+
+    private static void awaitDataLost(AgentProcess agent) {
+        await().atMost(AgentCluster.PATIENCE)
+                .ignoreExceptions()
+                .until(() -> raft(agent).getBoolean("data_lost"));
+    }
+
+    private static boolean leads(AgentProcess agent) {
+        return "leader".equalsIgnoreCase(raft(agent).getString("role"));
+    }
+
+    private static void configure(AgentCluster cluster, String key, String value) {
+        String config = new JsonObject()
+                .put("generation", 1)
+                .put("keys", JsonObject.of(key, value))
+                .encode();
+        cluster.agents()
+                .forEach(voter ->
+                        assertThat(voter.code("PUT", "/config", config)).isEqualTo(200));
+        cluster.awaitRaft(cluster.agents());
     }
 
     private void startAnew(AgentProcess agent) {
@@ -101,12 +145,7 @@ class LostStateIT {
         assertThat(agent.code("PUT", KEY, VALUE)).isEqualTo(503);
         assertThat(agent.text("/metrics").orElseThrow()).contains("ringrift_raft_data_lost 1");
 
-        JsonObject keys = new JsonObject().put("RINGRIFT_RAFT_STATE_LOST", group + "@" + SINCE);
-        String noted = new JsonObject().put("generation", 1).put("keys", keys).encode();
-        cluster.agents()
-                .forEach(
-                        voter -> assertThat(voter.code("PUT", "/config", noted)).isEqualTo(200));
-        cluster.awaitRaft(cluster.agents());
+        configure(cluster, "RINGRIFT_RAFT_STATE_LOST", group + "@" + SINCE);
         assertThat(agent.code("PUT", KEY, VALUE)).isEqualTo(200);
         assertThat(raft(agent).getJsonObject("lost_state")).isEqualTo(lost.put("since", SINCE));
         assertThat(raft(agent).getString("group")).isNotEqualTo(group);

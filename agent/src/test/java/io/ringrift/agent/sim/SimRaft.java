@@ -282,6 +282,7 @@ final class SimRaft {
                 !joined && host.log.size() == 0,
                 group.map(RaftLog.Group::voters).orElse(List.of()),
                 List.of(),
+                List.of(),
                 host.leads() ? progress(host) : Map.of(),
                 Optional.empty(),
                 false);

@@ -27,17 +27,27 @@ public final class DiskLoss {
      * @param heard what each other member said last, to this run
      */
     public static Optional<String> found(PeerId self, RaftReport report, Map<String, VoterStatus> heard) {
-        List<PeerId> voters = report.voters();
+        if (report.leader().isPresent()) {
+            return Optional.empty();
+        }
+        // A leader that has just lost its majority may have begun to replace a voter, and can never finish that.
+        return lostMajority(self, report.previousVoters(), heard).or(() -> lostMajority(self, report.voters(), heard));
+    }
+
+    private static Optional<String> lostMajority(PeerId self, List<PeerId> voters, Map<String, VoterStatus> heard) {
         List<String> gone = voters.stream()
-                .filter(voter -> !voter.equals(self))
-                .filter(voter -> Optional.ofNullable(heard.get(voter.nodeId()))
-                        .flatMap(VoterStatus::peer)
+                .filter(voter -> presentPeer(voter.nodeId(), self, heard)
                         .filter(present -> !present.equals(voter))
                         .isPresent())
                 .map(PeerId::nodeId)
                 .toList();
-        boolean majority = !voters.isEmpty() && gone.size() > voters.size() / 2;
-        return majority && report.leader().isEmpty() ? Optional.of(sentence(gone)) : Optional.empty();
+        return gone.size() > voters.size() / 2 ? Optional.of(sentence(gone)) : Optional.empty();
+    }
+
+    private static Optional<PeerId> presentPeer(String nodeId, PeerId self, Map<String, VoterStatus> heard) {
+        return nodeId.equals(self.nodeId())
+                ? Optional.of(self)
+                : Optional.ofNullable(heard.get(nodeId)).flatMap(VoterStatus::peer);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.ringrift.agent.raft.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.raft.PeerId;
+import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.VoterStatus;
 import java.time.Duration;
 import java.util.HashMap;
@@ -56,6 +57,24 @@ class DiskLossTest {
     void whoHoldsTheLogAndFoundTheLossIsBelievedAtOnce() {
         heard.put("n-2", new VoterStatus(Optional.of(peer("n-2")), 1, List.of(), true, true, VoterStatus.Disk.UNKNOWN));
         assertThat(loss.told(heard, OTHERS, START)).isPresent();
+    }
+
+    @Test
+    void aChangeOfVotersThatCannotEndDoesNotHideTheLoss() {
+        PeerId lost0 = new PeerId("n-0", "0000dead");
+        PeerId lost1 = new PeerId("n-1", "0000dead");
+        RaftReport changing = RaftReport.off()
+                .withPreviousVoters(List.of(lost0, lost1, peer("n-2")))
+                .withVoters(List.of(peer("n-0"), lost1, peer("n-2")));
+
+        assertThat(DiskLoss.found(peer("n-2"), changing, Map.of("n-0", starts("n-0"), "n-1", starts("n-1"))))
+                .hasValueSatisfying(sentence -> assertThat(sentence).contains("(n-0, n-1)"));
+        assertThat(DiskLoss.found(peer("n-0"), changing, Map.of("n-1", starts("n-1"), "n-2", starts("n-2"))))
+                .as("at the voter that was being taken in")
+                .isPresent();
+        assertThat(DiskLoss.found(peer("n-2"), changing, Map.of("n-0", starts("n-0"))))
+                .as("n-1 may return with its disk")
+                .isEmpty();
     }
 
     private Optional<String> atTheEnd() {

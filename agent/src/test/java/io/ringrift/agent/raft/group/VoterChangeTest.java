@@ -98,6 +98,7 @@ class VoterChangeTest {
                 false,
                 List.of(voters),
                 List.of(),
+                List.of(),
                 followers,
                 Optional.empty(),
                 false);
