@@ -92,7 +92,7 @@ class PackagedOperatorIT {
             client.resource(cluster.get()).delete();
             await("series go with their cluster")
                     .atMost(START)
-                    .until(() -> !standby.body("/q/metrics").contains("ringrift_cluster_"));
+                    .until(() -> !standby.body("/q/metrics").contains("namespace=\"" + namespace + "\",name="));
 
             standby.process.destroy();
             assertThat(standby.process.waitFor(15, TimeUnit.SECONDS))
