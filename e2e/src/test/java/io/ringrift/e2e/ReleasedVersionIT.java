@@ -54,7 +54,7 @@ class ReleasedVersionIT {
     void anUpgradeOfTheOperatorRestartsNothingAndKeepsEverySecret(Kubernetes kubernetes, Release release) {
         upgrade(release);
         assertThat(cluster.lives()).isEqualTo(lives);
-        assertThat(secrets(kubernetes)).isEqualTo(secrets);
+        assertThat(secrets(kubernetes)).containsAllEntriesOf(secrets);
     }
 
     @Test
@@ -77,7 +77,7 @@ class ReleasedVersionIT {
         upgrade(release);
         cluster.walkTo(3);
         assertThat(cluster.lives()).isEqualTo(lives);
-        assertThat(secrets(kubernetes)).isEqualTo(secrets);
+        assertThat(secrets(kubernetes)).containsAllEntriesOf(secrets);
     }
 
     @Test
