@@ -136,6 +136,12 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
         });
     }
 
+    /** Says which members' pods are not ready. Call it before {@link #follow}, which asks new agents at once. */
+    public void unready(ResourceID cluster, Set<String> members) {
+        loop.runOnContext(
+                now -> clusters.computeIfAbsent(cluster, this::newSync).unready(members));
+    }
+
     /**
      * Says whether a change is under way that is judged by what the agents of a cluster say: then they are asked often, however many clusters there are.
      * Does nothing where the cluster is not followed yet.

@@ -69,6 +69,7 @@ final class ClusterSync {
 
     private Map<String, AgentEndpoint> endpoints = Map.of();
     private Map<String, AgentDocument> wanted = Map.of();
+    private Set<String> unready = Set.of();
     private Optional<String> authority = Optional.empty();
     private AgentClient client;
     private boolean following;
@@ -160,6 +161,14 @@ final class ClusterSync {
         }
     }
 
+    /** A silent agent whose pod has become ready is asked at once, because its last failure says nothing now. */
+    void unready(Set<String> now) {
+        unready.stream()
+                .filter(member -> !now.contains(member) && replies.get(member) instanceof Silent)
+                .forEach(member -> hurry(member, GATHER_LEADER_MILLIS));
+        unready = Set.copyOf(now);
+    }
+
     /** It is that agent's turn to be asked. */
     void turn(String member) {
         AgentEndpoint endpoint = endpoints.get(member);
@@ -242,8 +251,8 @@ final class ClusterSync {
         if (endpoint == null) {
             return Future.failedFuture(new AgentException("has no address"));
         }
-        return replies.get(member) instanceof Silent(String reason)
-                ? Future.failedFuture(new AgentException(reason))
+        return replies.get(member) instanceof Silent silent
+                ? Future.failedFuture(new AgentException(silent.reason()))
                 : request.apply(endpoint);
     }
 
@@ -378,6 +387,7 @@ final class ClusterSync {
             return;
         }
         AgentClient asked = client;
+        boolean whileUnready = unready.contains(endpoint.member());
         requestGates
                 .of(replies.get(endpoint.member()))
                 .pass(cluster, () -> asked.status(endpoint))
@@ -393,7 +403,7 @@ final class ClusterSync {
                     } else if (result.succeeded()) {
                         heard(endpoint, result.result());
                     } else {
-                        missed(endpoint, result.cause());
+                        missed(endpoint, new Silent(result.cause().getMessage(), whileUnready));
                     }
                 });
     }
@@ -425,11 +435,11 @@ final class ClusterSync {
                 : Optional.empty();
     }
 
-    private void missed(AgentEndpoint endpoint, Throwable cause) {
+    private void missed(AgentEndpoint endpoint, Silent silent) {
         int count = misses.merge(endpoint.member(), 1, Integer::sum);
         if (count >= MISSES_UNTIL_SILENT || !replies.containsKey(endpoint.member())) {
             figures.remove(endpoint.member());
-            put(endpoint.member(), new Silent(cause.getMessage()));
+            put(endpoint.member(), silent);
         }
         hurry(endpoint.member(), again(count));
     }

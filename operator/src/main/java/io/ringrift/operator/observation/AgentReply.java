@@ -9,6 +9,11 @@ public sealed interface AgentReply {
      * It did not, several times in a row.
      *
      * @param reason why, as a phrase that does not change from one try to the next
+     * @param whileUnready its pod was not ready when it was asked, so no answer was to be expected
      */
-    record Silent(String reason) implements AgentReply {}
+    record Silent(String reason, boolean whileUnready) implements AgentReply {
+        public Silent(String reason) {
+            this(reason, false);
+        }
+    }
 }

@@ -70,10 +70,19 @@ public record ClusterObservation(
                 .count();
     }
 
+    /** Members whose pod is there and not ready. */
+    public Set<String> unreadyPods() {
+        return pods.values().stream()
+                .filter(pod -> !pod.ready())
+                .map(PodObservation::name)
+                .collect(Collectors.toSet());
+    }
+
     /** Members whose pod is ready though their agent does not answer. */
     public List<String> silent() {
         return members.stream()
-                .filter(member -> replies.get(member) instanceof AgentReply.Silent
+                .filter(member -> replies.get(member) instanceof AgentReply.Silent silent
+                        && !silent.whileUnready()
                         && pods.containsKey(member)
                         && pods.get(member).ready())
                 .toList();

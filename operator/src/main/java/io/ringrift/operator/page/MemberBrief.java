@@ -29,7 +29,7 @@ public record MemberBrief(String id, String state, List<String> accusers, String
                         member.getKey(),
                         member.getValue(),
                         ACCUSED.contains(member.getValue()) ? accusers(reports, member.getKey()) : List.of(),
-                        replies.get(member.getKey()) instanceof AgentReply.Silent(var reason) ? reason : null))
+                        replies.get(member.getKey()) instanceof AgentReply.Silent silent ? silent.reason() : null))
                 .toList();
     }
 

@@ -50,6 +50,7 @@ final class AgentActor {
             ClusterObservation seen,
             ClusterSecrets secrets,
             Function<String, AgentDocument> document) {
+        agents.unready(ClusterObserver.id(model), seen.unreadyPods());
         agents.follow(
                 ClusterObserver.id(model),
                 ClusterObserver.endpoints(model, seen, secrets),

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.observation.AgentReply.Reported;
+import io.ringrift.operator.observation.AgentReply.Silent;
 import io.ringrift.operator.observation.AgentReport;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -29,6 +30,7 @@ class LateAnswerTest {
     private final AgentSync sync = new AgentSync(vertx, Duration.ofMillis(200));
     private final AtomicInteger pushes = new AtomicInteger();
     private final AtomicBoolean holding = new AtomicBoolean();
+    private volatile boolean listening = true;
     private volatile long generation = 1;
     private volatile Optional<Runnable> held = Optional.empty();
     private AgentEndpoint endpoint;
@@ -75,6 +77,23 @@ class LateAnswerTest {
         assertThat(sync.repliesFrom(CLUSTER, Set.of("next-uid"))).isEmpty();
     }
 
+    @Test
+    void aFailureCountsOnlyIfThePodWasReadyWhenItsAgentWasAsked() {
+        listening = false;
+        sync.unready(CLUSTER, Set.of("late-0"));
+        follow(1);
+        await("it has failed while it starts").until(() -> isSilent(true));
+
+        sync.unready(CLUSTER, Set.of());
+
+        await("it has failed in a ready pod").until(() -> isSilent(false));
+    }
+
+    private boolean isSilent(boolean whileUnready) {
+        return sync.repliesFrom(CLUSTER, Set.of("uid")).get("late-0") instanceof Silent silent
+                && silent.whileUnready() == whileUnready;
+    }
+
     private void follow(long wanted) {
         sync.follow(
                 CLUSTER,
@@ -89,6 +108,10 @@ class LateAnswerTest {
     }
 
     private void answer(HttpServerRequest request) {
+        if (!listening) {
+            request.connection().close();
+            return;
+        }
         switch (request.method() + " " + request.path()) {
             case "GET /status" -> status(request);
             case "PUT /config" ->

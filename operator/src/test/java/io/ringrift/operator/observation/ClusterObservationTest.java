@@ -73,6 +73,14 @@ class ClusterObservationTest {
     }
 
     @Test
+    void silenceFromBeforeThePodWasReadyIsNoTrouble() {
+        var ready = three();
+        var early = new AgentReply.Silent("nothing listens at its address", true);
+        assertThat(new ClusterObservation(ready.members(), ready.pods(), Map.of("demo-1", early)).silent())
+                .isEmpty();
+    }
+
+    @Test
     void aSilentAgentIsTroubleOnlyInAReadyPod() {
         var ready = three();
         Map<String, PodObservation> pods = new HashMap<>(ready.pods());
