@@ -319,19 +319,18 @@ class ReconcileIT {
             cluster.awaitCondition("Ready", "True");
             long before = cluster.workload().get().getMetadata().getGeneration();
 
-            cluster.edit(
-                    "{template: {spec: {containers: [{name: main, image: app, volumeMounts: [{name: nowhere, mountPath: /x}]}]}}}");
+            // Kubernetes 1.29 checks little else in the pod template of a StatefulSet.
+            cluster.edit("{template: {spec: {activeDeadlineSeconds: 60}}}");
             cluster.awaitCondition("TemplateAccepted", "False");
 
-            assertThat(cluster.condition("TemplateAccepted").getMessage())
-                    .contains("volumeMounts[0].name: Not found: \"nowhere\"");
+            assertThat(cluster.condition("TemplateAccepted").getMessage()).contains("activeDeadlineSeconds: Forbidden");
             assertThat(cluster.workload().get().getMetadata().getGeneration()).isEqualTo(before);
             assertThat(cluster.condition("Degraded").getStatus()).isEqualTo("True");
             assertThat(cluster.condition("Ready").getStatus())
                     .as("the pods that run stay")
                     .isEqualTo("True");
 
-            cluster.edit("{" + good + "}");
+            cluster.edit("{template: {spec: {activeDeadlineSeconds: null}}}");
             cluster.awaitCondition("TemplateAccepted", "True");
             cluster.awaitCondition("Degraded", "False");
         }

@@ -37,7 +37,7 @@ class SteadyIT {
                         .create("{stage: 1, replicas: 5}")
                         .run(5);
                 var bad = new TestCluster(api.client(), namespace, "bad")
-                        .create("{stage: 0, template: {spec: {containers: [{name: main}]}}}")) {
+                        .create("{stage: 0, template: {spec: {activeDeadlineSeconds: 60}}}")) {
             good.awaitCondition("Ready", "True");
             bad.awaitCondition("TemplateAccepted", "False");
 
