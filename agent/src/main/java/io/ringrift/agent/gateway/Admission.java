@@ -10,8 +10,11 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -29,7 +32,9 @@ final class Admission {
     private final StateLog log;
     private final Intake intake;
     private final Waiters waiters;
-    private final RestoreGate restoreGate;
+    private final Predicate<byte[]> awaitsRestore;
+    /** The number of releases of each lock that are on their way through the log. */
+    private final Map<String, Integer> releases = new HashMap<>();
 
     Admission(
             Vertx vertx,
@@ -37,18 +42,18 @@ final class Admission {
             StateLog log,
             Intake intake,
             Waiters waiters,
-            RestoreGate restoreGate) {
+            Predicate<byte[]> awaitsRestore) {
         this.vertx = vertx;
         this.clock = clock;
         this.log = log;
         this.intake = intake;
         this.waiters = waiters;
-        this.restoreGate = restoreGate;
+        this.awaitsRestore = awaitsRestore;
     }
 
     /** Returns the encoded answer; fails with {@link StateLogException}. */
     Future<byte[]> submit(byte[] encoded) {
-        if (restoreGate.blocks(encoded)) {
+        if (awaitsRestore.test(encoded)) {
             return Future.failedFuture(RestoreGate.refusal());
         }
         // Most requests need not be decoded here.
@@ -68,8 +73,15 @@ final class Admission {
                 awaitTurn(acquire, clock.get().plus(LONGEST_DELAY))
                         .compose(turn -> intake.submit(encoded))
                         .onSuccess(answer -> noteGrant(acquire, answer));
+            case Command.ReleaseLock release -> release(release.name(), encoded);
             default -> intake.submit(encoded);
         };
+    }
+
+    private Future<byte[]> release(String lock, byte[] encoded) {
+        releases.merge(lock, 1, Integer::sum);
+        return intake.submit(encoded)
+                .andThen(applied -> releases.computeIfPresent(lock, (name, count) -> count > 1 ? count - 1 : null));
     }
 
     private Future<byte[]> read(Command.Overview overview, OptionalLong epoch) {
@@ -87,9 +99,14 @@ final class Admission {
     }
 
     private Future<Void> awaitTurn(Command.AcquireLock acquire, Duration latest) {
-        return waiters.wouldOvertake(acquire) && clock.get().compareTo(latest) < 0
+        return wouldOvertake(acquire) && clock.get().compareTo(latest) < 0
                 ? vertx.timer(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS).compose(over -> awaitTurn(acquire, latest))
                 : Future.succeededFuture();
+    }
+
+    /** A lock that is being released is free by the time that this request is applied. */
+    private boolean wouldOvertake(Command.AcquireLock acquire) {
+        return !waiters.isTurnOf(acquire) && (releases.containsKey(acquire.name()) || waiters.isFree(acquire.name()));
     }
 
     private void noteGrant(Command.AcquireLock acquire, byte[] answer) {

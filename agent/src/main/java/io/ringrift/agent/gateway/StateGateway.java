@@ -118,7 +118,7 @@ public final class StateGateway implements StateApi {
                 (how, request) -> round(how, request, waitingAttempts));
         this.untaken = new UndeliveredClaims(vertx, clock, request -> deliver(How.COMMITTED, request.encode()));
         this.intake = new Intake(vertx, log);
-        this.admission = new Admission(vertx, clock, log, intake, waiters, new RestoreGate(view, log));
+        this.admission = new Admission(vertx, clock, log, intake, waiters, new RestoreGate(view, log)::blocks);
         this.here = new Receiver(vertx, clock, log, admission, waiters);
         this.limits = new StateLimitUpdater(vertx, clock, log, new VoterMemoryQuery(view, transport));
         news.missed(Duration.ZERO);

@@ -131,11 +131,14 @@ final class Waiters {
         return !lockQueue.isEmpty();
     }
 
-    /** Whether this request would now take a lock that somebody else has waited for longer. */
-    boolean wouldOvertake(Command.AcquireLock acquire) {
-        return !lockQueue.isTurnOf(acquire, clock.get())
-                && read(state -> !state.isLocked(acquire.name(), log.nowMillis()))
-                        .orElse(false);
+    /** Whether nobody else has waited longer for the lock that this request asks for. */
+    boolean isTurnOf(Command.AcquireLock acquire) {
+        return lockQueue.isTurnOf(acquire, clock.get());
+    }
+
+    /** False if this node does not lead. */
+    boolean isFree(String lock) {
+        return read(state -> !state.isLocked(lock, log.nowMillis())).orElse(false);
     }
 
     /** The sender of this request has the lock, or was refused for good. */
