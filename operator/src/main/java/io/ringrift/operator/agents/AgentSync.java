@@ -117,29 +117,25 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
     /**
      * Says who the agents of a cluster are and what they are to run.
      *
+     * @param unready the members whose pods are not ready
      * @param authority PEM of the CA that their certificates chain to; empty: they speak plain HTTP
      * @param wanted by member: is pushed to it if it runs another
      */
     public void follow(
             ResourceID cluster,
             List<AgentEndpoint> endpoints,
+            Set<String> unready,
             Optional<String> authority,
             Map<String, AgentDocument> wanted) {
         loop.runOnContext(now -> {
             ClusterSync sync = clusters.computeIfAbsent(cluster, this::newSync);
             pollRounds.follow(
                     cluster, endpoints.stream().map(AgentEndpoint::member).collect(Collectors.toSet()));
-            sync.follow(endpoints, authority, wanted);
+            sync.follow(endpoints, unready, authority, wanted);
             if (!latest.containsKey(cluster)) {
                 publish(cluster, this::wakeSoon);
             }
         });
-    }
-
-    /** Says which members' pods are not ready. Call it before {@link #follow}, which asks new agents at once. */
-    public void unready(ResourceID cluster, Set<String> members) {
-        loop.runOnContext(
-                now -> clusters.computeIfAbsent(cluster, this::newSync).unready(members));
     }
 
     /**

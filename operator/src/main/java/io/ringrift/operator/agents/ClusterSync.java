@@ -128,7 +128,12 @@ final class ClusterSync {
     }
 
     /** From now on these agents, and a configuration for each. Whoever is new is asked at once; a new configuration is pushed at once. */
-    void follow(List<AgentEndpoint> now, Optional<String> nowAuthority, Map<String, AgentDocument> nowWanted) {
+    void follow(
+            List<AgentEndpoint> now,
+            Set<String> nowUnready,
+            Optional<String> nowAuthority,
+            Map<String, AgentDocument> nowWanted) {
+        updateUnready(nowUnready);
         Map<String, AgentEndpoint> next = new HashMap<>();
         now.forEach(endpoint -> next.put(endpoint.member(), endpoint));
         if (!authority.equals(nowAuthority)) {
@@ -162,7 +167,7 @@ final class ClusterSync {
     }
 
     /** A silent agent whose pod has become ready is asked at once, because its last failure says nothing now. */
-    void unready(Set<String> now) {
+    private void updateUnready(Set<String> now) {
         unready.stream()
                 .filter(member -> !now.contains(member) && replies.get(member) instanceof Silent)
                 .forEach(member -> hurry(member, GATHER_LEADER_MILLIS));

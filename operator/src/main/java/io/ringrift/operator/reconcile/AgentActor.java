@@ -50,10 +50,10 @@ final class AgentActor {
             ClusterObservation seen,
             ClusterSecrets secrets,
             Function<String, AgentDocument> document) {
-        agents.unready(ClusterObserver.id(model), seen.unreadyPods());
         agents.follow(
                 ClusterObserver.id(model),
                 ClusterObserver.endpoints(model, seen, secrets),
+                seen.unreadyPods(),
                 secrets.authorityCertificate(),
                 model.members().stream().collect(Collectors.toMap(member -> member, document)));
     }

@@ -80,11 +80,10 @@ class LateAnswerTest {
     @Test
     void aFailureCountsOnlyIfThePodWasReadyWhenItsAgentWasAsked() {
         listening = false;
-        sync.unready(CLUSTER, Set.of("late-0"));
-        follow(1);
+        follow(1, "late-0");
         await("it has failed while it starts").until(() -> isSilent(true));
 
-        sync.unready(CLUSTER, Set.of());
+        follow(1);
 
         await("it has failed in a ready pod").until(() -> isSilent(false));
     }
@@ -94,10 +93,11 @@ class LateAnswerTest {
                 && silent.whileUnready() == whileUnready;
     }
 
-    private void follow(long wanted) {
+    private void follow(long wanted, String... unready) {
         sync.follow(
                 CLUSTER,
                 List.of(endpoint),
+                Set.of(unready),
                 Optional.empty(),
                 Map.of("late-0", new AgentDocument("token", wanted, Map.of("RINGRIFT_LOG_LEVEL", "INFO"))));
     }

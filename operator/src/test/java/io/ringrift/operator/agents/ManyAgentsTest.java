@@ -118,6 +118,7 @@ class ManyAgentsTest {
         sync.follow(
                 CLUSTER,
                 farm.endpoints(),
+                Set.of(),
                 Optional.empty(),
                 farm.endpoints().stream().collect(Collectors.toMap(AgentEndpoint::member, endpoint -> document)));
     }

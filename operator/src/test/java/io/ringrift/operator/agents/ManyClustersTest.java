@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -91,6 +92,7 @@ class ManyClustersTest {
         sync.follow(
                 cluster,
                 endpoints,
+                Set.of(),
                 Optional.empty(),
                 endpoints.stream().collect(Collectors.toMap(AgentEndpoint::member, endpoint -> document)));
     }
