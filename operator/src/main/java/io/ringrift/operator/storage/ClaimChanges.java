@@ -89,7 +89,7 @@ public final class ClaimChanges {
     private static List<PersistentVolumeClaim> withData(
             ClusterModel model, PersistentVolumeClaim template, List<PersistentVolumeClaim> claims) {
         return claims.stream()
-                .filter(claim -> ClaimTemplates.templateOf(model, claim).equals(name(template)))
+                .filter(claim -> ClaimTemplates.isMadeFrom(model, claim, template))
                 .filter(claim -> !StorageOrigin.isEmpty(claim.getSpec()))
                 .toList();
     }

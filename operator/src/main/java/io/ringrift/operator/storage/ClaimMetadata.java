@@ -19,8 +19,8 @@ public final class ClaimMetadata {
     /** Returns nothing if the claim is up to date, or was not made from one of the StatefulSet's claim templates. */
     public static Optional<MetadataChange> change(
             ClusterModel model, List<PersistentVolumeClaim> templates, PersistentVolumeClaim claim) {
-        return ClaimTemplates.named(templates, ClaimTemplates.templateOf(model, claim))
-                .filter(template -> !ClaimTemplates.name(template).equals(ClaimTemplates.name(claim)))
+        return ClaimTemplates.templateOf(model, claim)
+                .flatMap(name -> ClaimTemplates.named(templates, name))
                 .flatMap(
                         template -> MetadataChange.between(claim.getMetadata(), wanted(model, template.getMetadata())));
     }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -58,9 +59,15 @@ public final class ClaimTemplates {
                 .findFirst();
     }
 
-    /** The name of the template that a claim of this cluster was made from. */
-    static String templateOf(ClusterModel model, PersistentVolumeClaim claim) {
-        return name(claim).replaceFirst(Pattern.quote("-" + model.name() + "-") + "[0-9]+$", "");
+    /** The name of the template that a claim was made from; empty if it is not the claim of a member. */
+    static Optional<String> templateOf(ClusterModel model, PersistentVolumeClaim claim) {
+        Matcher name = Pattern.compile("(.+)-" + Pattern.quote(model.name()) + "-[0-9]+")
+                .matcher(name(claim));
+        return name.matches() ? Optional.of(name.group(1)) : Optional.empty();
+    }
+
+    static boolean isMadeFrom(ClusterModel model, PersistentVolumeClaim claim, PersistentVolumeClaim template) {
+        return templateOf(model, claim).filter(name(template)::equals).isPresent();
     }
 
     /** The member's claim, as the StatefulSet's controller makes it. */

@@ -26,7 +26,7 @@ public record Growth(PersistentVolumeClaim claim, Quantity size, String template
         Set<String> members = Set.copyOf(model.members());
         return ClaimTemplates.wanted(model).stream()
                 .flatMap(template -> claims.stream()
-                        .filter(claim -> ClaimTemplates.templateOf(model, claim).equals(ClaimTemplates.name(template)))
+                        .filter(claim -> ClaimTemplates.isMadeFrom(model, claim, template))
                         .filter(Growth::isBound)
                         .map(claim -> new Growth(claim, ClaimTemplates.size(template), ClaimTemplates.name(template))))
                 .filter(growth -> isLess(capacity(growth.claim), growth.size))

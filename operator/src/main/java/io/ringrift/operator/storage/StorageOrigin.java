@@ -73,15 +73,19 @@ public final class StorageOrigin {
 
     /** Whether the claim was made from an earlier spec, and nothing is lost with it. */
     public static boolean isDisposable(ClusterModel model, PersistentVolumeClaim claim) {
-        String name = ClaimTemplates.templateOf(model, claim);
-        boolean outdated = ClaimTemplates.named(ClaimTemplates.wanted(model), name)
-                .map(wanted -> isReplaced(model, wanted) && !recorded(claim).equals(recorded(wanted)))
-                .orElseGet(() ->
-                        name.equals(PodAgent.DATA_VOLUME) || !recorded(claim).isEmpty());
-        return outdated
+        return ClaimTemplates.templateOf(model, claim)
+                        .filter(template -> isOutdated(model, claim, template))
+                        .isPresent()
                 && isEmpty(claim.getSpec())
                 && claim.getMetadata().getDeletionTimestamp() == null
                 && Ownership.isOurs(model, claim);
+    }
+
+    private static boolean isOutdated(ClusterModel model, PersistentVolumeClaim claim, String template) {
+        return ClaimTemplates.named(ClaimTemplates.wanted(model), template)
+                .map(wanted -> isReplaced(model, wanted) && !recorded(claim).equals(recorded(wanted)))
+                .orElseGet(() -> template.equals(PodAgent.DATA_VOLUME)
+                        || !recorded(claim).isEmpty());
     }
 
     /** Whether the claim is bound, or names the volume that it is to be bound to. */

@@ -23,7 +23,7 @@ class StorageOriginTest {
     @Test
     void aWorkloadIsOutdatedByAnotherWishAlone() {
         StatefulSet workload = workload(MISTYPED);
-        claim(workload).getSpec().setStorageClassName("what-a-webhook-prefers");
+        template(workload).getSpec().setStorageClassName("what-a-webhook-prefers");
 
         assertThat(StorageOrigin.outdatedWorkload(model(MISTYPED, workload))).isEmpty();
         assertThat(StorageOrigin.outdatedWorkload(model(MISTYPED.replace("1Gi", "1024Mi"), workload)))
@@ -38,7 +38,7 @@ class StorageOriginTest {
     void whatAnEarlierVersionMadeStaysUntilItIsCorrected() {
         StatefulSet earlier = workload(MISTYPED);
         earlier.getMetadata().setAnnotations(Map.of());
-        claim(earlier).getMetadata().setAnnotations(Map.of());
+        template(earlier).getMetadata().setAnnotations(Map.of());
         assertThat(StorageOrigin.outdatedWorkload(model(MISTYPED, earlier))).isEmpty();
 
         StatefulSet applied = DesiredStatefulSet.of(model(MISTYPED, earlier));
@@ -76,6 +76,11 @@ class StorageOriginTest {
     }
 
     private static PersistentVolumeClaim claim(StatefulSet workload) {
+        ClusterModel model = model(MISTYPED, workload);
+        return ClaimTemplates.claimOf(model, template(workload), model.members().getFirst());
+    }
+
+    private static PersistentVolumeClaim template(StatefulSet workload) {
         return workload.getSpec().getVolumeClaimTemplates().getFirst();
     }
 }
