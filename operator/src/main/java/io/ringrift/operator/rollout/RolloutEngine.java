@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,9 +34,6 @@ public final class RolloutEngine {
     private static final Duration BEARABLE = Duration.ofMinutes(5);
 
     private static final int TENTH = 10;
-
-    private static final Duration MIN_RETRY_DELAY = Duration.ofMinutes(2);
-    private static final Duration MAX_RETRY_DELAY = Duration.ofHours(1);
 
     private final RolloutRequest spec;
     private final Ascent ascent;
@@ -194,8 +190,8 @@ public final class RolloutEngine {
      * so that its alert does not end and fire again with each attempt.
      */
     private Decision awaitRetry(RolloutState state, Answers answers) {
-        Optional<Instant> due =
-                retryTime(state).filter(any -> state.pausedSince().isEmpty());
+        Optional<Instant> due = RetrySchedule.next(state, spec.soak())
+                .filter(any -> state.pausedSince().isEmpty());
         boolean mayRetry = due.filter(time -> !now.isBefore(time)).isPresent() && answers.passing();
         int next = state.stage() + 1;
         if (mayRetry && votersDiffer(state)) {
@@ -219,15 +215,6 @@ public final class RolloutEngine {
                 + "the resource changes, or its annotation ringrift.io/rollout is promote";
         Optional<Duration> recheck = due.map(time -> now.isBefore(time) ? Duration.between(now, time) : WATCHFUL);
         return decision(state, assignment(state), Phase.DEGRADED, message, shown, recheck);
-    }
-
-    /** The delay is the age of the failure, so it doubles with each attempt. A retry soaks like any other change. */
-    private Optional<Instant> retryTime(RolloutState state) {
-        return state.failedSince()
-                .flatMap(failed -> state.healthySince().map(healthy -> {
-                    Duration age = Collections.min(List.of(Duration.between(failed, healthy), MAX_RETRY_DELAY));
-                    return healthy.plus(Collections.max(List.of(age, MIN_RETRY_DELAY, spec.soak())));
-                }));
     }
 
     private String votersLater(RolloutState state) {
