@@ -1,6 +1,6 @@
 package io.ringrift.e2e;
 
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
@@ -57,9 +57,7 @@ final class Release implements AutoCloseable {
     /** Removes this version, with every cluster, and installs the operator and chart of a released one. */
     void replaceWith(Released released) {
         String server = kubernetes.client().getKubernetesVersion().getGitVersion();
-        assumeFalse(
-                released.name().equals("f2333b9") && server.matches("v1\\.(29|3[0-3])\\..*"),
-                "Kubernetes before 1.34 refuses the CRD of this release");
+        assumeTrue(released.installsOn(server), "Kubernetes " + server + " refuses the CRD of " + released.name());
         Path images = released.make("images");
         String hack = Tools.project("hack/cluster").toString();
         Command.run(hack, "load", "e2e", images + "/agent.tar", images + "/operator.tar")
