@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -37,18 +38,18 @@ class DetectionBench {
         }
     }
 
-    /** Arguments: agents | serf, the jar or the program, profile, members, kills, seed. */
+    /** Arguments: agents | serf, profile, members, kills, seed, and the command that starts a member. */
     public static void main(String[] arguments) throws Exception {
-        int size = Integer.parseInt(arguments[3]);
-        Path program = Path.of(arguments[1]).toAbsolutePath();
+        int size = Integer.parseInt(arguments[2]);
+        List<String> command = List.of(arguments).subList(5, arguments.length);
         Fleet fleet = switch (arguments[0]) {
-            case "agents" -> new Fleet.Agents(program, arguments[2], size, Fleet.temporaryDirectory());
-            case "serf" -> new Fleet.Serf(program, arguments[2], size);
+            case "agents" -> new Fleet.Agents(command, arguments[1], size, Fleet.temporaryDirectory());
+            case "serf" -> new Fleet.Serf(Path.of(command.getFirst()), arguments[1], size);
             default -> throw new IllegalArgumentException(arguments[0] + ": allowed are agents and serf");
         };
         DetectionBench bench = new DetectionBench(fleet, size);
         Runtime.getRuntime().addShutdownHook(new Thread(bench::close));
-        bench.run(arguments[0] + " " + arguments[2], Integer.parseInt(arguments[4]), Long.parseLong(arguments[5]));
+        bench.run(arguments[0] + " " + arguments[1], Integer.parseInt(arguments[3]), Long.parseLong(arguments[4]));
     }
 
     private void run(String name, int kills, long seed) throws Exception {

@@ -18,20 +18,15 @@ sealed interface Fleet {
     /** @param failed false: it lives */
     record News(int member, boolean failed) {}
 
-    /** RingRift's agents, as {@code java -jar} runs them, with SWIM alone. */
-    record Agents(Path jar, String profile, int size, Path directory) implements Fleet {
+    /** RingRift's agents, with SWIM alone. */
+    record Agents(List<String> command, String profile, int size, Path directory) implements Fleet {
         private static final int FIRST_PORT = 29_000;
         private static final Pattern LINE = Pattern.compile("] bench-(\\d+) is now (ALIVE|FAILED)");
 
         @Override
         public Process start(int member) throws IOException {
-            ProcessBuilder builder = new ProcessBuilder(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-Xmx48m", "-Xss256k", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData",
-                    "-Dio.netty.allocator.maxOrder=1", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow",
-                    "-jar", jar.toString());
+            ProcessBuilder builder = new ProcessBuilder(command);
             builder.environment().keySet().removeIf(key -> key.startsWith("RINGRIFT_") || key.startsWith("RAFT_"));
-            builder.environment().put("MALLOC_ARENA_MAX", "1");
             builder.environment().put("RINGRIFT_NODE_ID", "bench-" + member);
             builder.environment().put("RINGRIFT_BIND_ADDR", "127.0.0.1");
             builder.environment().put("RINGRIFT_ADVERTISE_HOST", "127.0.0.1");
