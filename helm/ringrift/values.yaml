@@ -108,8 +108,8 @@ networkPolicy:
   from: []                          # peers as in a NetworkPolicy; empty: the release's own namespace
 
 page:
-  # Who may read the live page of all clusters, at /ui of the operator's port. port-forward: whoever may forward a port to its pod, which
-  # Kubernetes decides; network: whoever reaches the port (networkPolicy limits that); none: nobody, there is no page.
+  # Who may read the live page of all clusters, at /ui of the operator's port. port-forward: anybody with permission to forward a port
+  # to its pod; network: anybody who reaches the port (networkPolicy limits that); none: nobody, there is no page.
   access: port-forward
 
 metrics:
