@@ -99,14 +99,10 @@ final class Admission {
     }
 
     private Future<Void> awaitTurn(Command.AcquireLock acquire, Duration latest) {
-        return wouldOvertake(acquire) && clock.get().compareTo(latest) < 0
+        boolean releasing = releases.containsKey(acquire.name());
+        return waiters.wouldOvertake(acquire, releasing) && clock.get().compareTo(latest) < 0
                 ? vertx.timer(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS).compose(over -> awaitTurn(acquire, latest))
                 : Future.succeededFuture();
-    }
-
-    /** A lock that is being released is free by the time that this request is applied. */
-    private boolean wouldOvertake(Command.AcquireLock acquire) {
-        return !waiters.isTurnOf(acquire) && (releases.containsKey(acquire.name()) || waiters.isFree(acquire.name()));
     }
 
     private void noteGrant(Command.AcquireLock acquire, byte[] answer) {

@@ -131,14 +131,16 @@ final class Waiters {
         return !lockQueue.isEmpty();
     }
 
-    /** Whether nobody else has waited longer for the lock that this request asks for. */
-    boolean isTurnOf(Command.AcquireLock acquire) {
-        return lockQueue.isTurnOf(acquire, clock.get());
-    }
-
-    /** False if this node does not lead. */
-    boolean isFree(String lock) {
-        return read(state -> !state.isLocked(lock, log.nowMillis())).orElse(false);
+    /**
+     * Whether this request would now take a lock that somebody else has waited for longer.
+     *
+     * @param releasing a release is ahead of it in the log, so the lock will be free although it is still held
+     */
+    boolean wouldOvertake(Command.AcquireLock acquire, boolean releasing) {
+        return !lockQueue.isTurnOf(acquire, clock.get())
+                && (releasing
+                        || read(state -> !state.isLocked(acquire.name(), log.nowMillis()))
+                                .orElse(false));
     }
 
     /** The sender of this request has the lock, or was refused for good. */
