@@ -14,6 +14,7 @@ import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Formats;
+import io.ringrift.agent.state.model.RecentChanges;
 import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.StateRequest.Once;
@@ -307,6 +308,11 @@ public final class ReplicatedState {
     /** Whether somebody holds the lock, and still does at that time. */
     public boolean isLocked(String lock, long nowMillis) {
         return tables.locks.lasts(lock, nowMillis);
+    }
+
+    /** The names of the locks that changed last. */
+    public RecentChanges lockChanges() {
+        return tables.locks.changes();
     }
 
     /** Whether nobody holds the lock. */

@@ -6,6 +6,7 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Lock;
+import io.ringrift.agent.state.model.RecentChanges;
 import io.ringrift.agent.state.model.Refused;
 import java.io.IOException;
 import java.util.Comparator;
@@ -21,6 +22,7 @@ public final class Locks {
     private final Map<String, Lock> locks = new TreeMap<>();
     private final NavigableSet<Lock> byExpiry =
             new TreeSet<>(Comparator.comparingLong(Lock::expiresMillis).thenComparing(Lock::name));
+    private final RecentChanges changes = new RecentChanges();
     private long lastToken;
 
     public Locks(Budget budget) {
@@ -86,6 +88,11 @@ public final class Locks {
         return held != null && held.expiresMillis() > until;
     }
 
+    /** The names of the locks that changed last. */
+    public RecentChanges changes() {
+        return changes;
+    }
+
     public boolean isFree(String name) {
         return !locks.containsKey(name);
     }
@@ -147,12 +154,14 @@ public final class Locks {
     private void put(Lock lock) {
         locks.put(lock.name(), lock);
         byExpiry.add(lock);
+        changes.add(lock.name());
     }
 
     private void remove(Lock lock) {
         locks.remove(lock.name());
         byExpiry.remove(lock);
         budget.adjust(lock.size(), 0);
+        changes.add(lock.name());
     }
 
     private Lock heldBy(String name, String owner, long token) {

@@ -1,5 +1,6 @@
 package io.ringrift.agent.state.work;
 
+import io.ringrift.agent.state.model.RecentChanges;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
 import java.util.ArrayList;
@@ -34,6 +35,8 @@ public final class WorkIndex {
             Comparator.comparingLong(WorkItem::deadlineMillis).thenComparingLong(WorkItem::sequence);
     static final Comparator<WorkItem> BY_CHANGE =
             Comparator.comparingLong(WorkItem::changedMillis).thenComparingLong(WorkItem::sequence);
+
+    final RecentChanges changedTypes = new RecentChanges();
 
     private final Map<String, TypeIndex> byType = new HashMap<>();
     /** The best claimable item of each type, so that a claim of any type skips a paused one in one step. */

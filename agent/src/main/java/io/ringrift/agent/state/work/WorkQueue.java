@@ -7,6 +7,7 @@ import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Command.NewWork;
 import io.ringrift.agent.state.model.Formats;
+import io.ringrift.agent.state.model.RecentChanges;
 import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.WorkHistory;
 import io.ringrift.agent.state.model.WorkItem;
@@ -203,6 +204,11 @@ public final class WorkQueue {
 
     public Optional<WorkItem> find(String id) {
         return table.find(id);
+    }
+
+    /** The ids of the items that changed last. */
+    public RecentChanges changes() {
+        return table.changedItems;
     }
 
     public Optional<WorkItem> oldestFinished() {

@@ -2,6 +2,7 @@ package io.ringrift.agent.state.work;
 
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
+import io.ringrift.agent.state.model.RecentChanges;
 import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.WorkItem;
 import java.util.HashMap;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
  */
 final class WorkTable {
     final WorkIndex index = new WorkIndex();
+    final RecentChanges changedItems = new RecentChanges();
 
     private final Budget budget;
     private final NavigableMap<String, WorkItem> items = new TreeMap<>();
@@ -47,6 +49,7 @@ final class WorkTable {
             unlink(before);
         }
         link(item);
+        noteChange(item);
         boolean wasReading = before != null && !before.status().isFinished();
         if (wasReading == item.status().isFinished()) {
             countReader(item, wasReading ? -1 : 1);
@@ -57,9 +60,15 @@ final class WorkTable {
     void remove(WorkItem item) {
         unlink(item);
         items.remove(item.id());
+        noteChange(item);
         if (!item.status().isFinished()) {
             countReader(item, -1);
         }
+    }
+
+    private void noteChange(WorkItem item) {
+        changedItems.add(item.id());
+        index.changedTypes.add(item.type());
     }
 
     private void countReader(WorkItem reader, int step) {

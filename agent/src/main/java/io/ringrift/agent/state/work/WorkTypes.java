@@ -3,6 +3,7 @@ package io.ringrift.agent.state.work;
 import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.codec.TableReader;
 import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.RecentChanges;
 import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.TypeCounts;
 import io.ringrift.agent.state.model.TypeRule;
@@ -46,7 +47,13 @@ public final class WorkTypes {
                     MAX_TYPES + " work types have a limit or are paused, which is the most. Remove one first"
                             + " (DELETE /work-types/TYPE/limit, DELETE /work-types/TYPE/pause).");
         }
+        index.changedTypes.add(rule.type());
         return new Answer.Type(counts(rule.type(), now));
+    }
+
+    /** The types whose items or rules changed last. */
+    public RecentChanges changes() {
+        return index.changedTypes;
     }
 
     /** Counts these types or, if none is named, those with the most unfinished work. */
