@@ -2,6 +2,7 @@ from __future__ import annotations
 
 import io
 import json
+import os
 import subprocess
 import sys
 from collections.abc import Callable
@@ -10,7 +11,7 @@ from pathlib import Path
 import pytest
 
 import ringrift
-from ringrift.cli import main
+from ringrift.cli import main, tables
 from ringrift.cli.inputs import read_configs
 
 from .programs import RINGRIFT, working
@@ -70,6 +71,10 @@ def test_configs_are_read_from_files(tmp_path: Path, text: str, encoding: str) -
         ("epochs: 3", "config in the argument is not JSON.*'epochs: 3'.*allowed is a JSON object"),
         ('{"a": 1}\n{"a": }', "line 2 column 7"),
         ('{"a": 1}\n7', "config in line 2 of the argument is 7"),
+        ('{}\n{"a": {"b": [1e999]}}', "line 2 of the argument: 'b' is 1e999"),
+        ('{"a": 1e-999}', "'a' is 1e-999"),
+        ('{"a": NaN}', "'a' is NaN"),
+        ('{"a": 1, "a": 2}', "'a' appears twice"),
         ("@missing.json", "missing.json cannot be read: No such file"),
     ],
 )
@@ -160,3 +165,46 @@ def test_a_cordoned_node_gets_no_work(client: ringrift.Client, command: Command,
     assert item.work_id in command("cordon", "elsewhere", "--ttl", "5")
     with pytest.raises(ringrift.WrongState):
         client.cordon("elsewhere", if_idle=True)
+
+
+def test_unknown_names_get_a_warning(client: ringrift.Client, work_type: str, caplog: pytest.LogCaptureFixture) -> None:
+    client.work.submit(work_type)
+    client.work.resume(work_type)
+    client.uncordon("n-0")
+    assert not caplog.messages
+
+    client.work.resume(work_type.upper())
+    assert not list(client.work.list(work_type=work_type + "s"))
+    client.uncordon("n0")
+    assert [message.partition("Did you mean ")[2] for message in caplog.messages] == [
+        f"{name!r}?" for name in (work_type, work_type, "n-0")
+    ]
+
+
+def test_an_ascii_locale_and_a_closed_pipe_do_no_harm(client: ringrift.Client) -> None:
+    ascii_only = {**os.environ, "LC_ALL": "C", "PYTHONUTF8": "0", "PYTHONCOERCECLOCALE": "0"}
+    value = {"text": "\u00fc\U0001f600"}
+    put = [*RINGRIFT, "kv", "put", "locale-\u00fc", json.dumps(value, ensure_ascii=False)]
+    reading, writing = os.pipe()
+    os.close(reading)
+    ended = subprocess.run(put, env=ascii_only, stdout=writing, stderr=subprocess.PIPE, timeout=60, check=False)
+    os.close(writing)
+
+    assert (ended.returncode, ended.stderr) == (0, b"")
+    assert client.kv.get("locale-\u00fc") == value
+    shown = subprocess.check_output([*RINGRIFT, "kv", "get", "locale-\u00fc"], env=ascii_only, timeout=60)
+    assert json.loads(shown) == value
+
+
+def test_tables_fit_their_terminal_and_show_control_characters(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(tables, "columns_of", lambda _: 32)
+    rows = [
+        {"key": "\u8a9e\u8a9e", "value": "\x1b[2J" + "x" * 99, "version": 1},
+        {"key": "e\u0301", "value": "a\tb\r\nc", "version": 2},
+    ]
+
+    assert tables.table(rows, ["key", "value", "version"]).splitlines() == [
+        "KEY   VALUE              VERSION",
+        "\u8a9e\u8a9e  \\x1b[2Jxxxxxxx...  1",
+        "e\u0301     a\\tb               2",
+    ]

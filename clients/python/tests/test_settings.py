@@ -42,9 +42,23 @@ def test_a_credential_in_a_file_is_read_whenever_it_is_needed(tmp_path: Path) ->
     file.write_text("second\n")
     assert settings.credential.read() == "second"
 
-    file.unlink()
+
+def test_the_last_token_is_kept_while_its_file_is_missing(tmp_path: Path, caplog: pytest.LogCaptureFixture) -> None:
+    file = tmp_path / "token"
+    credential = Settings.of(environment={"RINGRIFT_CLUSTER_AUTH_TOKEN_FILE": str(file)}).credential
     with pytest.raises(ConfigurationError, match=f"RINGRIFT_CLUSTER_AUTH_TOKEN_FILE={file}"):
-        settings.credential.read()
+        credential.read()
+
+    file.write_text("first\r\n", encoding="utf-8-sig")
+    assert credential.read() == "first"
+    file.unlink()
+    assert credential.read() == "first"
+    file.touch()
+    assert credential.read() == "first"
+    file.write_text("second\r\n", encoding="utf-16")
+    assert credential.read() == "second"
+    [warning] = caplog.messages
+    assert "The last token is used" in warning and "first" not in warning
 
 
 @pytest.mark.parametrize(

@@ -18,22 +18,25 @@ from ringrift.transport import _unreachable
 
 
 @contextmanager
-def answering(*answers: tuple[int, dict[str, Any]]) -> Iterator[tuple[str, list[str | None]]]:
+def answering(*answers: tuple[int, Any]) -> Iterator[tuple[str, list[str | None]]]:
     """An agent that gives these answers in turn; its address, and the Idempotency-Key of each request."""
     left, keys = list(answers), []
 
     class Handler(BaseHTTPRequestHandler):
         def do_PUT(self) -> None:
-            self.rfile.read(int(self.headers["Content-Length"]))
+            self.rfile.read(int(self.headers["Content-Length"] or 0))
             keys.append(self.headers["Idempotency-Key"])
             status, document = left.pop(0)
             if not status:
                 return
-            body = json.dumps(document).encode()
+            body = document if isinstance(document, bytes) else json.dumps(document).encode()
             self.send_response(status)
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()
             self.wfile.write(body)
+
+        def do_GET(self) -> None:
+            self.do_PUT()
 
         def log_message(self, format: str, *args: Any) -> None:
             pass
@@ -75,9 +78,19 @@ def test_the_http_library_does_not_repeat_it_either() -> None:
         assert len(keys) == 2
 
 
-def test_a_call_without_a_timeout_outlasts_the_errors_of_a_proxy() -> None:
-    with answering((502, {}), WRITTEN) as (url, _), ringrift.Client(url, token="t") as client:
-        assert client.request("PUT", "/kv/a", body={"value": 1}, timeout=None)["version"] == 3
+NO_UPSTREAM = (503, b"<html>no healthy upstream \xff</html>")
+
+
+def test_a_call_outlasts_the_errors_of_a_proxy() -> None:
+    with answering((502, {}), NO_UPSTREAM, WRITTEN) as (url, keys), ringrift.Client(url, token="t") as client:
+        assert client.kv.put("a", 1) == 3
+        assert len(set(keys)) == 1
+
+
+def test_changes_outlast_the_errors_of_a_proxy() -> None:
+    event = (200, b'event: leader\ndata: {"leader": "n-0", "epoch": 2}\n\n')
+    with answering(NO_UPSTREAM, event) as (url, _), ringrift.Client(url) as client:
+        assert next(client.changes()) == ringrift.Leader("n-0", 2)
 
 
 def test_a_failed_tls_handshake_is_named_as_such() -> None:

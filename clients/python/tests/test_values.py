@@ -171,3 +171,19 @@ def test_text_in_other_scripts_counts_with_its_size_in_utf_8() -> None:
     text = "\u8a9e" * 300_000 + "\\\udcff"
     assert Outcome.of_result(text).kind == "completed"
     assert json.loads(encode(text).decode()) == text
+
+
+@pytest.mark.parametrize("number", [math.inf, -math.inf, math.nan, 10**63, Scalar(math.nan)])
+def test_a_config_with_a_number_that_json_lacks_is_refused(number: Any) -> None:
+    with pytest.raises(ValueError, match=r"config\['clip'\]\[1\]: .*allowed is a finite number"):
+        ringrift.new_work("a", {"clip": [1, number]})
+
+
+@pytest.mark.parametrize("value", [Path("/a"), b"a", Decimal("1.5"), {1}, {0: 1.0}, Phase.TRAIN, timedelta(1)], ids=str)
+def test_a_change_of_type_in_a_config_gets_one_warning(value: Any, caplog: pytest.LogCaptureFixture) -> None:
+    for _ in range(2):
+        config = {"changed": [value, value], "same": (1, 0.5, None, True, "a", Counter("a"))}
+        assert ringrift.new_work("a", config)["config"] == plain(config)
+
+    [warning] = caplog.messages
+    assert warning.startswith("config['changed'][0] ") and "arrives as" in warning

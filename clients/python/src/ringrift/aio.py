@@ -12,9 +12,11 @@ from .key_changes import KeyFollower
 from .leadership import Lead
 from .locks import AsyncLock
 from .model import KeyValue, Leader, Member, read
+from .names import check_node
 from .settings import Settings, host_name
 from .signals import on_signals
 from .transport import Transport, path_of_key, segment
+from .values import as_stored
 from .work import AsyncWork, newer_route
 from .worker import Work, Worker
 from .worker.execution import Handler
@@ -51,6 +53,7 @@ class AsyncKeys:
         :param if_version: only if the key has this version; 0: only if there is none
         :raises VersionConflict: it has another
         """
+        value = as_stored(value)
         body = {"value": value} if if_version is None else {"value": value, "if_version": if_version}
         answer = await self._request("PUT", path_of_key(key), body=body)
         return int(answer["version"])
@@ -220,6 +223,7 @@ class AsyncClient:
         return await self._change_cordon("DELETE", node_id)
 
     async def _change_cordon(self, method: str, node_id: str, body: Any = None) -> dict[str, Any]:
+        await check_node(self.request, node_id)
         change = self.request(method, f"/members/{segment(node_id)}/cordon", body=body)
         node: dict[str, Any] = await newer_route(change, "cordon a node")
         return node

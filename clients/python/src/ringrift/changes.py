@@ -7,12 +7,11 @@ import json
 import logging
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
-from typing import Any
 
 import aiohttp
 
 from .errors import RingRiftError
-from .model import KeyValue, Leader, Member, read
+from .model import Leader, Member, read
 from .transport import Transport
 
 log = logging.getLogger("ringrift")
@@ -67,11 +66,11 @@ async def cluster_changes(transport: Transport) -> AsyncIterator[Leader | Member
             async with response:
                 failures = 0
                 async for line in response.content:
-                    event = reader.line(line.decode().rstrip("\r\n"))
+                    event = reader.line(line.decode(errors="replace").rstrip("\r\n"))
                     change = _change(event) if event else None
                     if change is not None and _differs(known, change):
                         yield change
-        except (RingRiftError, aiohttp.ClientError, asyncio.TimeoutError, OSError) as error:
+        except (RingRiftError, aiohttp.ClientError, asyncio.TimeoutError, OSError, ValueError) as error:
             failures += 1
             if failures == 5:
                 log.warning("No events: %s. Trying again until there are.", str(error).rstrip("."))
@@ -97,7 +96,3 @@ def _differs(known: dict[str, Leader | Member], change: Leader | Member) -> bool
     if isinstance(before, Leader) and isinstance(change, Leader):
         return (before.leader, before.epoch) != (change.leader, change.epoch)
     return True
-
-
-def value_of(document: Any) -> KeyValue:
-    return read(KeyValue, document)

@@ -73,7 +73,8 @@ class ApiError(RingRiftError):
     def of(status: int, document: Any) -> ApiError:
         """The exception that stands for an agent's answer; an ApiError itself where the code is not known here."""
         if not isinstance(document, dict) or "code" not in document:
-            return ApiError(f"HTTP {status} without an explanation: is this a RingRift agent?", status=status)
+            cause = "a proxy may not reach the agent." if status in (502, 503, 504) else "is this a RingRift agent?"
+            return ApiError(f"HTTP {status} without an explanation: {cause}", status=status)
         code = str(document["code"])
         error = ApiError.by_code.get(code, ApiError)(
             str(document.get("error", code)), status=status, details=document.get("details")

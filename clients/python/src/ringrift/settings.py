@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+import logging
 import os
 import re
 import socket
@@ -15,24 +17,46 @@ from .errors import ConfigurationError
 DEFAULT_URL = "http://127.0.0.1:8770"
 NODE_ID = re.compile(r"[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")
 
+log = logging.getLogger("ringrift")
 
-@dataclass(frozen=True)
+
 class Credential:
-    """The cluster's credential; one in a file is read whenever it is needed, because it may be replaced."""
+    """The cluster's token. A file is read whenever the token is needed, because it may be replaced."""
 
-    token: str | None = None
-    file: Path | None = None
+    def __init__(self, token: str | None = None, file: Path | None = None) -> None:
+        self.file = file
+        self._token = _checked((token or "").strip(), "RINGRIFT_CLUSTER_AUTH_TOKEN, or the argument token,") or None
+        self._is_stale = False
 
     def read(self) -> str | None:
+        """Returns the last token while its file is missing or empty, as it is while somebody replaces it."""
         if self.file is None:
-            return self.token
+            return self._token
+        source = f"RINGRIFT_CLUSTER_AUTH_TOKEN_FILE={self.file}"
         try:
-            return self.file.read_text(encoding="utf-8").strip() or None
-        except (OSError, UnicodeDecodeError) as error:
-            raise ConfigurationError(
-                f"RINGRIFT_CLUSTER_AUTH_TOKEN_FILE={self.file} cannot be read ({error}); "
-                "it has to name a file that holds the cluster's credential"
-            ) from error
+            content = self.file.read_bytes()
+            token = _checked(content.decode(json.detect_encoding(content)).strip(), "it")
+        except (OSError, UnicodeDecodeError, ConfigurationError) as error:
+            problem = f"{source} cannot be read ({getattr(error, 'strerror', None) or error})"
+            if self._token is None:
+                raise ConfigurationError(f"{problem}; it has to name a file that holds the cluster's token") from error
+            return self._last(problem)
+        if not token and self._token is not None:
+            return self._last(f"{source} is empty")
+        self._token, self._is_stale = token or None, False
+        return self._token
+
+    def _last(self, problem: str) -> str | None:
+        if not self._is_stale:
+            log.warning("%s. The last token is used until the file is back.", problem)
+        self._is_stale = True
+        return self._token
+
+
+def _checked(token: str, source: str) -> str:
+    if not token.isprintable():
+        raise ConfigurationError(f"{source} has a line break or a control character; allowed is one token on one line")
+    return token
 
 
 @dataclass(frozen=True)

@@ -64,6 +64,11 @@ def warn_once(message: str) -> None:
     log.warning(message)
 
 
+def is_from_proxy(error: BaseException) -> bool:
+    """Whether a proxy has answered for an agent that it cannot reach at the moment. Its answer has no code of ours."""
+    return type(error) is ApiError and error.status in (408, 429, 502, 503, 504)
+
+
 def segment(text: str) -> str:
     """A name as part of a path."""
     return quote(text, safe="")
@@ -153,10 +158,13 @@ class Transport:
                 may_repeat = False
                 continue
             except RingRiftError as error:
-                if not may_repeat and until is not None and isinstance(error, (AgentUnreachable, OutcomeUnknown)):
+                is_unsure = isinstance(error, (AgentUnreachable, OutcomeUnknown)) or is_from_proxy(error)
+                if not may_repeat and until is not None and is_unsure:
                     # It may have been done, and without its key it would be done again.
                     raise
-                if not isinstance(error, _TRANSIENT) and (until is not None or not self._may_pass(error)):
+                if not (is_unsure or isinstance(error, _TRANSIENT)) and (
+                    until is not None or not self._may_pass(error)
+                ):
                     raise
                 pause = random.uniform(0.5, 1) * min(_LONGEST_PAUSE, 0.05 * 2 ** min(failures, 10))
                 if until is not None and clock() + pause >= until:
@@ -185,7 +193,8 @@ class Transport:
             raise _unreachable(url, error) from error
         if response.status != 200:
             self._preferred += 1
-            document = await response.json(content_type=None)
+            async with response:
+                document = self._document(await response.read())
             raise self._explained(ApiError.of(response.status, document), url)
         return response
 
@@ -219,20 +228,23 @@ class Transport:
                 content = await response.read()
         except (aiohttp.ClientError, asyncio.TimeoutError, OSError) as error:
             raise _unreachable(url, error) from error
-        try:
-            document = json.loads(content, parse_float=self.parse_float)
-        except ValueError:
-            document = None
+        document = self._document(content)
         if response.status >= 400 or document is None:
             raise self._explained(ApiError.of(response.status, document), url)
         return document
+
+    def _document(self, content: bytes) -> Any:
+        """None if an answer is not JSON, such as a proxy's error page."""
+        try:
+            return json.loads(content, parse_float=self.parse_float)
+        except ValueError:
+            return None
 
     def _may_pass(self, error: RingRiftError) -> bool:
         """Whether somebody may do something about it while this process runs."""
         if isinstance(error, Unauthorized):
             return self.settings.credential.file is not None
-        # A proxy or a port-forward answers with these statuses, and no code, while the agent restarts.
-        return isinstance(error, RaftDisabled) or (type(error) is ApiError and error.status in (502, 503, 504))
+        return isinstance(error, RaftDisabled)
 
     def _explained(self, error: ApiError, url: str) -> ApiError:
         """The same error, which also says what to do about it here."""

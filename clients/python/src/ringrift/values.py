@@ -9,6 +9,7 @@ import datetime
 import decimal
 import enum
 import json
+import logging
 import math
 import numbers
 import os
@@ -27,6 +28,10 @@ _MAX_DEPTH = 32
 _MAX_PROGRESS_DEPTH = 16
 _SHORT_TEXT = 200
 _ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
+_MAX_WARNINGS = 50
+
+log = logging.getLogger("ringrift")
+_warned: set[tuple[Any, ...]] = set()
 
 
 def encode(value: Any) -> bytes:
@@ -49,6 +54,19 @@ def plain(value: Any) -> Any:
     :raises ValueError: a part has no such form; the message says which
     """
     return _Converter(lenient=False).convert(value, ())
+
+
+def as_config(value: Any) -> Any:
+    """Like `plain`, but it warns of each part that arrives as another type, and refuses numbers that JSON lacks.
+
+    :raises ValueError: the message names the field
+    """
+    return value if _is_json(value, _MAX_DEPTH) else _Checker("config", refuse_numbers=True).check(value)
+
+
+def as_stored(value: Any) -> Any:
+    """Like `plain`, but it warns of each part of a key's value that is read back as another type."""
+    return value if _is_json(value, _MAX_DEPTH) else _Checker("value", refuse_numbers=False).check(value)
 
 
 def as_progress(value: Any) -> Any:
@@ -96,6 +114,18 @@ def _dumps(value: Any) -> bytes:
     return _ENCODER.encode(value).encode(errors="backslashreplace")
 
 
+def _is_json(value: Any, depth: int) -> bool:
+    """Whether a value consists of JSON's own types, as most do. This is much faster than a conversion."""
+    kind = type(value)
+    if kind is dict:
+        return depth > 0 and all(type(key) is str and _is_json(entry, depth - 1) for key, entry in value.items())
+    if kind is list:
+        return depth > 0 and all(_is_json(entry, depth - 1) for entry in value)
+    if kind is float:
+        return math.isfinite(value)
+    return kind is str or kind is bool or value is None or (kind is int and abs(value) < _MAX_INTEGER)
+
+
 class _Converter:
     """One conversion. A lenient one describes what it cannot convert, and limits its effort to what progress holds."""
 
@@ -139,8 +169,7 @@ class _Converter:
     def _object(self, value: Mapping[Any, Any], path: tuple[str | int, ...]) -> dict[str, Any]:
         converted: dict[str, Any] = {}
         for key, entry in value.items():
-            name = self.convert(key, path)
-            name = name if isinstance(name, str) else _dumps(name).decode()
+            name = self._name(key, path)
             if self._lenient:
                 name = cut(name, _SHORT_TEXT)
             elif name in converted:
@@ -148,11 +177,59 @@ class _Converter:
             converted[name] = self.convert(entry, (*path, name))
         return converted
 
+    def _name(self, key: Any, path: tuple[str | int, ...]) -> str:
+        name = self.convert(key, path)
+        return name if isinstance(name, str) else _dumps(name).decode()
+
+
+class _Checker(_Converter):
+    """A conversion that changes no type in silence. Tuples count as lists, and NumPy's scalars as numbers."""
+
+    def __init__(self, subject: str, refuse_numbers: bool) -> None:
+        super().__init__(lenient=False)
+        self._subject = subject
+        self._refuse_numbers = refuse_numbers
+
+    def check(self, value: Any) -> Any:
+        try:
+            return self.convert(value, ())
+        except _Unfit as unfit:
+            raise ValueError(f"{self._subject}{_place(unfit.path)}: {unfit.problem}") from None
+
+    def _convert(self, value: Any, path: tuple[str | int, ...]) -> Any:
+        converted = super()._convert(value, path)
+        if isinstance(value, (int, float)) and isinstance(converted, str) and self._refuse_numbers:
+            number = "a number of more than 63 digits" if isinstance(value, int) else converted
+            raise _Unfit(f"{number} cannot be sent as JSON; allowed is a finite number, None or a text", path)
+        is_same = isinstance(converted, (int, float)) and converted == value
+        if not (is_same or value is None or isinstance(value, (str, Mapping, list, tuple))):
+            arrives = f"the {type(converted).__name__} {describe(converted, 60)}"
+            self._warn(type(value), path, f"is of the type {type(value).__name__}, and arrives as {arrives}")
+        return converted
+
+    def _name(self, key: Any, path: tuple[str | int, ...]) -> str:
+        name = _Converter(lenient=False)._name(key, path)
+        if not isinstance(key, str):
+            self._warn(dict, path, f"has the key {describe(key, 60)}, which arrives as the str {describe(name, 60)}")
+        return name
+
+    def _warn(self, kind: type, path: tuple[str | int, ...], change: str) -> None:
+        """Warns once for each field, however many items a sweep has."""
+        field = (self._subject, kind, *(step for step in path if isinstance(step, str)))
+        if field not in _warned and len(_warned) < _MAX_WARNINGS:
+            _warned.add(field)
+            log.warning("%s%s %s. Convert it yourself to avoid this warning.", self._subject, _place(path), change)
+
 
 class _Unfit(ValueError):
-    def __init__(self, problem: str, path: Iterable[str | int]) -> None:
-        place = "".join(f"[{step!r}]" for step in path)
-        super().__init__(f"{problem} (at {place})" if place else problem)
+    def __init__(self, problem: str, path: Sequence[str | int]) -> None:
+        super().__init__(f"{problem} (at {_place(path)})" if path else problem)
+        self.problem = problem
+        self.path = path
+
+
+def _place(path: Iterable[str | int]) -> str:
+    return "".join(f"[{step!r}]" for step in path)
 
 
 def _length(value: Any) -> int:

@@ -10,7 +10,9 @@ from typing import TYPE_CHECKING, Any, TypedDict
 
 from .errors import InvalidRequest, NotFound, UpgradePending
 from .model import WorkItem, WorkType, read
+from .names import check_node, check_type
 from .transport import segment, warn_once
+from .values import as_config
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -61,7 +63,8 @@ def new_work(
 ) -> dict[str, Any]:
     """A work item as `submit_many` takes it. Durations are seconds or a `timedelta`, and are rounded up to seconds.
 
-    :param config: a JSON object for the worker
+    :param config: a JSON object for the worker. NaN and infinities are refused; a value that arrives as another type,
+        such as a path, gets a warning
     :param work_id: its name; submitting the same one again raises `AlreadyExists`
     :param priority: 0 to 1000, the highest first; 50 by default
     :param max_attempts: how often it may fail, 1 to 100; 3 by default
@@ -75,7 +78,7 @@ def new_work(
         depends_on = [depends_on]
     wanted = {
         "work_type": work_type,
-        "config": config,
+        "config": as_config(config),
         "work_id": work_id,
         "priority": priority,
         "max_attempts": max_attempts,
@@ -124,6 +127,7 @@ class AsyncWork:
 
     async def submit_many(self, items: Sequence[dict[str, Any]]) -> list[WorkItem]:
         """Hands in up to 1,000 pieces, made by `new_work`: all or none."""
+        items = [{**item, "config": as_config(item["config"])} if "config" in item else item for item in items]
         try:
             answer = await self._request("POST", "/work", body=list(items))
         except (InvalidRequest, UpgradePending) as refused:
@@ -168,6 +172,9 @@ class AsyncWork:
         query: dict[str, Any] = {"status": status, "node": node, "type": work_type, "limit": 1000}
         while True:
             page = await self._request("GET", "/work", query=query)
+            if not page["items"] and "after" not in query:
+                await check_type(self._request, work_type)
+                await check_node(self._request, node)
             for item in page["items"]:
                 yield read(WorkItem, item)
             if page.get("next") is None:
@@ -214,6 +221,7 @@ class AsyncWork:
         return await self._change_type("DELETE", work_type, "pause")
 
     async def _change_type(self, method: str, work_type: str, what: str, body: Any = None) -> WorkType:
+        await check_type(self._request, work_type)
         change = self._request(method, f"/work-types/{segment(work_type)}/{what}", body=body)
         return read(WorkType, await newer_route(change, f"{what} a type"))
 

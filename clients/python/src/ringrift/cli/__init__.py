@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import argparse
 import asyncio
+import errno
 import io
 import logging
+import os
+import re
 import signal
 import sys
 from collections.abc import Sequence
@@ -27,6 +30,8 @@ from ..errors import (
     UpgradePending,
 )
 from ..signals import die_of
+from ..terminal import escaped
+from ..transport import is_from_proxy
 from . import cluster, jobs, keys, queue
 from .commands import FORBIDDEN, NOT_NOW, REFUSED, UNAVAILABLE, USAGE, Arguments, Run, common_options
 from .guard import EndedByCtrlC
@@ -50,16 +55,23 @@ def main(arguments: Sequence[str] | None = None) -> None:
     if isinstance(sys.stdout, io.TextIOWrapper):
         sys.stdout.reconfigure(errors="backslashreplace")  # Stored text may hold what the terminal's encoding lacks.
     logging.basicConfig(format="ringrift: %(message)s", level=logging.INFO if parsed.verbose else logging.WARNING)
+    status = 0
     try:
-        sys.exit(asyncio.run(_run(parsed)))
+        status = asyncio.run(_run(parsed))
+        if sys.stdout is not None:
+            sys.stdout.flush()
+        sys.exit(status)
     except EndedByCtrlC:
         die_of(signal.SIGINT)
         sys.exit(130)  # The first process of a container does not die of its own signal.
     except KeyboardInterrupt:
         sys.exit(130)
-    except BrokenPipeError:
-        sys.stderr.close()
-        sys.exit(0)
+    except OSError as error:
+        if error.errno not in (errno.EPIPE, errno.ENOSPC):
+            raise
+        # Python would try to write the rest once more when it exits.
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        sys.exit(status if error.errno == errno.EPIPE else _say(error, REFUSED))
 
 
 async def _run(parsed: Arguments) -> int:
@@ -77,17 +89,33 @@ async def _run(parsed: Arguments) -> int:
     except (AgentUnreachable, NoQuorum, NotReady, OutcomeUnknown, Overloaded, RaftDisabled, UpgradePending) as error:
         return _say(error, UNAVAILABLE)
     except RingRiftError as error:
-        return _say(error, REFUSED)
+        return _say(error, UNAVAILABLE if is_from_proxy(error) else REFUSED)
 
 
 def _say(error: Exception, status: int) -> int:
     code = f"{error.code}: " if isinstance(error, ApiError) else ""
-    print(f"ringrift: {code}{error}", file=sys.stderr)
+    print(escaped(f"ringrift: {code}{error}", lines=True), file=sys.stderr)
     return status
 
 
 def _parse(arguments: Sequence[str] | None) -> Arguments:
-    return _parser().parse_args(arguments, Arguments(json=False, url=None, timeout=10.0, verbose=False))
+    parser = _parser()
+    parsed = parser.parse_args(arguments, Arguments(json=False, url=None, timeout=10.0, verbose=False))
+    try:
+        # A program's arguments and a file's name go back to the system, so they stay as they came.
+        vars(parsed).update({name: _decoded(value) for name, value in vars(parsed).items() if name != "command"})
+    except UnicodeError as error:
+        parser.error(f"the argument {getattr(error, 'object', '')!r} is neither UTF-8 nor in the locale's encoding")
+    return parsed
+
+
+def _decoded(argument: object) -> object:
+    """Reads as UTF-8 what the locale's encoding could not decode, as happens with LANG=C."""
+    if isinstance(argument, list):
+        return [_decoded(entry) for entry in argument]
+    if isinstance(argument, str) and not argument.startswith("@") and re.search("[\udc80-\udcff]", argument):
+        return os.fsencode(argument).decode()
+    return argument
 
 
 def _parser() -> argparse.ArgumentParser:

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import argparse
+import sys
 from collections.abc import Awaitable, Callable
 from typing import Any
 
 from ..aio import AsyncClient
+from ..terminal import escaped, is_terminal
 from .tables import as_json
 
 REFUSED, USAGE, UNAVAILABLE, NOT_NOW, FORBIDDEN = 1, 2, 69, 75, 77
@@ -56,4 +58,4 @@ def shows(call: Callable[[AsyncClient, Arguments], Awaitable[Any]], show: Show) 
 
 def print_answer(answer: Any, parsed: Arguments, show: Show) -> None:
     if text := as_json(answer, indent=2) if parsed.json else show(answer):
-        print(text)
+        print(escaped(text, lines=True) if is_terminal(sys.stdout) else text)

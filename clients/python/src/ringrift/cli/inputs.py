@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import json
+import logging
+import math
 import re
 import sys
+from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
@@ -12,6 +15,8 @@ from ..values import describe
 
 _MAX_BYTES = 64 * 1024 * 1024
 _BLANKS = re.compile(r"[\s\ufeff]*")
+
+log = logging.getLogger("ringrift")
 
 
 def source_of(argument: str) -> str:
@@ -44,7 +49,7 @@ def read_configs(argument: str) -> list[dict[str, Any]]:
     """The configs in one JSON object, in a list of objects, or in JSON Lines."""
     text, source = read_text(argument), source_of(argument)
     allowed = """allowed is a JSON object such as '{"epochs": 3}', a list of them, or one on each line"""
-    decoder = json.JSONDecoder()
+    decoder = json.JSONDecoder(object_pairs_hook=_object, parse_float=_Written, parse_constant=_Written)
     configs: list[dict[str, Any]] = []
     end = 0
     while (start := _skip_blanks(text, end)) < len(text):
@@ -53,9 +58,11 @@ def read_configs(argument: str) -> list[dict[str, Any]]:
         except (json.JSONDecodeError, RecursionError) as error:
             problem = f"{error} in {describe(text[start:].splitlines()[0], 60)}"
             raise ValueError(f"the config in {source} is not JSON ({problem}); {allowed}") from None
+        except ValueError as error:
+            raise ValueError(f"the config in line {_line(text, start)} of {source}: {error}") from None
         for config in document if isinstance(document, list) else [document]:
             if not isinstance(config, dict):
-                line = text.count("\n", 0, start) + 1
+                line = _line(text, start)
                 raise ValueError(f"the config in line {line} of {source} is {describe(config, 60)}; {allowed}")
             configs.append(config)
     if not configs:
@@ -68,9 +75,45 @@ def read_value(argument: str) -> str:
     text = read_text(argument)
     try:
         json.loads(text, parse_constant=_refuse)
-    except (ValueError, RecursionError):
+    except (ValueError, RecursionError) as error:
+        if text.lstrip().startswith(("{", "[")):
+            log.warning("The value in %s is not JSON (%s), so it is stored as text.", source_of(argument), error)
         return json.dumps(text)
     return text
+
+
+class _Written(float):
+    """A number that is checked once its field is known."""
+
+    def __init__(self, text: str) -> None:
+        self.text = text
+
+
+def _object(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    document: dict[str, Any] = {}
+    for name, value in pairs:
+        if name in document:
+            raise ValueError(f"the key {name!r} appears twice; remove one")
+        document[name] = _numbers(name, value)
+    return document
+
+
+def _numbers(field: str, value: Any) -> Any:
+    if isinstance(value, list):
+        return [_numbers(field, entry) for entry in value]
+    return read_float(field, value.text) if isinstance(value, _Written) else value
+
+
+def read_float(field: str, text: str) -> float:
+    """Refuses a number that would reach the worker as something else."""
+    number = float(text)
+    if not math.isfinite(number) or (number == 0 and Decimal(text) != 0):
+        raise ValueError(f"{field!r} is {text}; allowed is a finite number that fits 64 bits, null or a text")
+    return number
+
+
+def _line(text: str, position: int) -> int:
+    return text.count("\n", 0, position) + 1
 
 
 def _skip_blanks(text: str, position: int) -> int:

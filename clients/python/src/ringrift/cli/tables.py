@@ -4,11 +4,20 @@ from __future__ import annotations
 
 import dataclasses
 import json
+import re
+import sys
 import uuid
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ..terminal import columns_of, escaped, is_unicode, shortened, width
+
 WIDEST = 60
+_NARROWEST = 12
+# People copy these into commands, so they are never shortened.
+_NAMES = ("work_id", "work_type", "node_id", "key")
+# JSON allows these controls unescaped, but terminals obey them.
+_CONTROLS = re.compile("[\x7f-\x9f]")
 
 
 class ExactNumber(float):
@@ -36,7 +45,8 @@ def as_json(value: Any, indent: int | None = None) -> str:
             return {name: marked(entry) for name, entry in part.items()}
         return marked(vars(part)) if dataclasses.is_dataclass(part) else part
 
-    text = json.dumps(marked(value), indent=indent, ensure_ascii=False)
+    text = json.dumps(marked(value), indent=indent, ensure_ascii=not is_unicode(sys.stdout))
+    text = _CONTROLS.sub(lambda found: f"\\u{ord(found[0]):04x}", text)
     if mark not in text:
         return text
     first, *rest = text.split(f'"{mark}')
@@ -44,19 +54,32 @@ def as_json(value: Any, indent: int | None = None) -> str:
 
 
 def table(rows: Sequence[Mapping[str, Any]], columns: Sequence[str]) -> str:
-    """Rows under headings; columns in which nothing stands are left out. Empty where there are no rows."""
+    """Rows under headings, without empty columns. On a terminal, the widest columns shrink until the lines fit."""
     used = [name for name in columns if any(row.get(name) not in (None, "") for row in rows)]
     cells = [[name.upper() for name in used], *([_cell(row.get(name)) for name in used] for row in rows)]
-    widths = [max(len(row[i]) for row in cells) for i in range(len(used))]
-    lines = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in cells]
+    widths = [max(width(row[i]) for row in cells) for i in range(len(used))]
+    flexible = [i for i, name in enumerate(used) if name not in _NAMES]
+    for i in flexible:
+        widths[i] = min(widths[i], WIDEST)
+    available = columns_of(sys.stdout)
+    while available and flexible and sum(widths) + 2 * (len(used) - 1) > available:
+        widest = max(flexible, key=widths.__getitem__)
+        if widths[widest] <= _NARROWEST:
+            break
+        widths[widest] -= 1
+    lines = ["  ".join(map(_padded, row, widths)).rstrip() for row in cells]
     return "\n".join(lines) if rows else ""
 
 
 def fields(document: Mapping[str, Any]) -> str:
-    """One field a line; those without a value are left out."""
+    """One field a line; those without a value are left out. Further lines of a value are indented."""
     present = {name: value for name, value in document.items() if value is not None}
-    width = max(map(len, present), default=0)
-    return "\n".join(f"{name.ljust(width)}  {shown(value)}" for name, value in present.items())
+    longest = max(map(len, present), default=0)
+    indent = "\n" + " " * (longest + 2)
+    return "\n".join(
+        f"{name.ljust(longest)}  {escaped(shown(value), lines=True).rstrip().replace(chr(10), indent)}"
+        for name, value in present.items()
+    )
 
 
 def duration(seconds: float) -> str:
@@ -71,5 +94,10 @@ def duration(seconds: float) -> str:
 
 
 def _cell(value: Any) -> str:
-    text = "" if value is None else shown(value).partition("\n")[0]
-    return text if len(text) <= WIDEST else text[: WIDEST - 3] + "..."
+    text = "" if value is None else shown(value)[:1000].partition("\n")[0].removesuffix("\r")
+    return escaped(text, encoding=getattr(sys.stdout, "encoding", None))
+
+
+def _padded(cell: str, columns: int) -> str:
+    cell = shortened(cell, columns)
+    return cell + " " * (columns - width(cell))

@@ -50,6 +50,11 @@ public final class ApiException extends RingRiftException {
         return false;
     }
 
+    /** Whether a proxy has answered for an agent that it cannot reach at the moment. */
+    boolean isFromProxy() {
+        return is("UNKNOWN") && (status == 408 || status == 429 || (status >= 502 && status <= 504));
+    }
+
     /** The status of HTTP. */
     public int status() {
         return status;

@@ -21,16 +21,19 @@ public final class Cordons {
 
     /** Cordons a node until {@link #uncordon} is called or its pod is replaced. */
     public NodeWork cordon(String nodeId) {
+        Names.checkNode(api, nodeId);
         return new NodeWork(api.change("POST", path(nodeId), Json.object()));
     }
 
     /** Cordons a node for 1 second to 30 days from now on. */
     public NodeWork cordon(String nodeId, Duration ttl) {
+        Names.checkNode(api, nodeId);
         return new NodeWork(api.change("POST", path(nodeId), Json.object().put("ttl_seconds", Json.seconds(ttl))));
     }
 
     /** Removes what {@link #cordon} has set. The node stays cordoned if the operator or kubectl has cordoned it too. */
     public NodeWork uncordon(String nodeId) {
+        Names.checkNode(api, nodeId);
         return new NodeWork(api.change("DELETE", path(nodeId) + "?owner=" + OWNER, null));
     }
 

@@ -1,6 +1,7 @@
 package io.ringrift.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NumericNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,10 +29,27 @@ public final class NewWork {
         return new NewWork(type);
     }
 
-    /** The worker's input: a map, or anything else that Jackson writes as a JSON object. */
+    /**
+     * The worker's input: a map, or anything else that Jackson writes as a JSON object.
+     *
+     * @throws IllegalArgumentException it holds NaN or an infinity, which would arrive as text
+     */
     public NewWork config(Object config) {
-        fields.set("config", Json.tree(config));
+        JsonNode json = Json.tree(config);
+        requireFinite(json, "config");
+        fields.set("config", json);
         return this;
+    }
+
+    private static void requireFinite(JsonNode value, String field) {
+        if (value instanceof NumericNode number && number.isNaN()) {
+            throw new IllegalArgumentException(field + ": " + number.asText()
+                    + " cannot be sent as JSON; allowed is a finite number, null or a text");
+        }
+        value.properties().forEach(entry -> requireFinite(entry.getValue(), field + "." + entry.getKey()));
+        for (int i = 0; value.isArray() && i < value.size(); i++) {
+            requireFinite(value.get(i), field + "[" + i + "]");
+        }
     }
 
     /** A name of 1 to 128 characters. Submitting work under the same name again is refused ({@code ALREADY_EXISTS}). */

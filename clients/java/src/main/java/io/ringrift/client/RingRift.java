@@ -19,7 +19,7 @@ import javax.net.ssl.SSLContext;
  * <ul>
  *   <li>{@link ApiException}: an agent refused the request,
  *   <li>{@link UnreachableException}: no agent answered,
- *   <li>{@link ConfigurationException}: the file with the credential cannot be read,
+ *   <li>{@link ConfigurationException}: the file with the credential could never be read,
  *   <li>{@link CancellationException}: the thread was interrupted, and still is.
  * </ul>
  */

@@ -3,6 +3,7 @@ package io.ringrift.client;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -102,7 +103,12 @@ record Settings(
 
     private static String read(Path file) {
         try {
-            return Files.readString(file).strip();
+            byte[] content = Files.readAllBytes(file);
+            // Windows tools write a byte-order mark, and some write UTF-16.
+            boolean isUtf16 = content.length > 1 && (content[0] & 0xFE) == 0xFE;
+            return new String(content, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                    .replace("\uFEFF", "")
+                    .strip();
         } catch (IOException e) {
             throw new ConfigurationException(
                     TOKEN_FILE + "=" + file + " cannot be read (" + e

@@ -35,6 +35,7 @@ final class Transport {
     private static final String[] PASSING = {"NO_QUORUM", "NOT_READY", "OUTCOME_UNKNOWN", "OVERLOADED"};
 
     private final Settings settings;
+    private final TokenReader token;
     private final HttpClient http;
     /** Rises when an agent does not answer; the remainder by their number is the agent that is asked. */
     private final AtomicInteger preferred = new AtomicInteger();
@@ -43,6 +44,7 @@ final class Transport {
 
     Transport(Settings settings, Optional<SSLContext> tls) {
         this.settings = settings;
+        this.token = new TokenReader(settings);
         this.nodeId = settings.nodeId();
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -113,7 +115,8 @@ final class Transport {
                     call = call.withoutKey();
                     continue;
                 }
-                if (!passes(refused, call.patience()) || (isUnsafe(wanted, call) && refused.is("OUTCOME_UNKNOWN"))) {
+                boolean isUnsure = refused.is("OUTCOME_UNKNOWN") || refused.isFromProxy();
+                if (!passes(refused, call.patience()) || (isUnsafe(wanted, call) && isUnsure)) {
                     throw refused;
                 }
                 pause(call, began, failures++, refused);
@@ -140,6 +143,7 @@ final class Transport {
     /** Whether the reason may pass: by itself, or, where the client tries for ever, because somebody changes the cluster or the credential. */
     private boolean passes(ApiException refused, Patience patience) {
         return refused.is(PASSING)
+                || refused.isFromProxy()
                 || (patience.isEndless()
                         && (refused.is("RAFT_DISABLED", "UPGRADE_PENDING")
                                 || (refused.is("UNAUTHORIZED")
@@ -188,7 +192,7 @@ final class Transport {
 
     private Optional<String> credential(Call call) {
         try {
-            return settings.credential();
+            return token.read();
         } catch (ConfigurationException unreadable) {
             // A read needs the credential only if the cluster protects reads, and then the agent says so.
             if (call.method().equals("GET")) {

@@ -41,6 +41,7 @@ public final class WorkTypes {
     }
 
     private WorkType change(String method, String type, String setting, Object body) {
+        Names.checkType(api, type);
         return new WorkType(api.change(method, "/work-types/" + Api.segment(type) + "/" + setting, body));
     }
 }
