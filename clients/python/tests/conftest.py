@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 import os
+import sys
 import uuid
 from collections.abc import Iterator
 from pathlib import Path
@@ -68,3 +69,20 @@ def programs(tmp_path: Path, work_type: str) -> Iterator[Programs]:
 @pytest.fixture
 def here() -> Path:
     return Path(__file__).parent
+
+
+@pytest.fixture
+def kubectl(cluster: Cluster, tmp_path: Path, here: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Puts `fake_kubectl.py` on the PATH, and returns its directory."""
+    home = tmp_path / "kubectl"
+    home.mkdir()
+    for name, content in {
+        "kubectl": f'#!/bin/sh\nexec "{sys.executable}" -S "{here}/fake_kubectl.py" "{home}" "$@"\n',
+        "port": cluster.urls.rpartition(":")[2],
+        "token": TOKEN,
+        "forbidden": "",
+    }.items():
+        (home / name).write_text(content)
+    (home / "kubectl").chmod(0o755)
+    monkeypatch.setenv("PATH", f"{home}{os.pathsep}{os.environ['PATH']}")
+    return home

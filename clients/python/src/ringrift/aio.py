@@ -101,7 +101,8 @@ class AsyncClient:
         tls: ssl.SSLContext | None = None,
     ) -> None:
         """
-        :param url: of the agent, or of several with commas between them; else RINGRIFT_URL, else http://127.0.0.1:8770
+        :param url: of the agent, of several with commas between them, or kube://NAMESPACE/NAME;
+            else RINGRIFT_URL, else http://127.0.0.1:8770
         :param token: the cluster's credential; else RINGRIFT_CLUSTER_AUTH_TOKEN_FILE or RINGRIFT_CLUSTER_AUTH_TOKEN
         :param node_id: the member for which this process works; else RINGRIFT_NODE_ID, else that of an agent on this machine
         :param tls: for https addresses; None: the system's authorities are trusted

@@ -15,6 +15,10 @@ class ConfigurationError(RingRiftError):
     """A variable or an argument that cannot be used; the message names it and says what is allowed."""
 
 
+class PermissionDenied(ConfigurationError):
+    """Kubernetes refuses what a `kube://` address needs. The message names the permission."""
+
+
 class AgentUnreachable(RingRiftError):
     """No agent answers."""
 

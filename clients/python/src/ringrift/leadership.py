@@ -8,7 +8,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any, Generic, TypeVar
 
-from .errors import RingRiftError
+from .errors import ConfigurationError, RingRiftError
 from .model import Leader, read
 from .running import Running
 from .transport import Transport
@@ -64,6 +64,8 @@ class Watch:
     def __init__(self, transport: Transport, grace: float) -> None:
         # The first of the agents alone: whether this node leads is known there.
         settings = transport.settings
+        if settings.kube is not None:
+            raise ConfigurationError(f"RINGRIFT_URL={settings.kube}: only a member can lead; run this in its pod")
         self._own = Transport(replace(settings, urls=settings.urls[:1]), transport.tls)
         self._tenure = Tenure(grace)
         self._asking: asyncio.Task[None] | None = None

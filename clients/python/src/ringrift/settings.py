@@ -13,6 +13,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from .errors import ConfigurationError
+from .kube.address import KubeAddress
 
 DEFAULT_URL = "http://127.0.0.1:8770"
 NODE_ID = re.compile(r"[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")
@@ -27,6 +28,10 @@ class Credential:
         self.file = file
         self._token = _checked((token or "").strip(), "RINGRIFT_CLUSTER_AUTH_TOKEN, or the argument token,") or None
         self._is_stale = False
+
+    @property
+    def is_given(self) -> bool:
+        return self.file is not None or self._token is not None
 
     def read(self) -> str | None:
         """Returns the last token while its file is missing or empty, as it is while somebody replaces it."""
@@ -66,12 +71,14 @@ class Settings:
     :ivar urls: of agents, at least one; the next is asked where one does not answer
     :ivar node_id: the member on whose behalf work is done; None: to be asked of the agent
     :ivar epoch: under which this process acts for the cluster, as `ringrift lead` tells its command; None: it does not
+    :ivar kube: the cluster to reach through kubectl, if the address begins with kube://
     """
 
     urls: tuple[str, ...]
     credential: Credential
     node_id: str | None
     epoch: int | None = None
+    kube: KubeAddress | None = None
 
     @staticmethod
     def of(
@@ -101,13 +108,16 @@ class Settings:
         epoch = variable("RINGRIFT_EPOCH")
         if epoch is not None and not epoch.isdecimal():
             raise ConfigurationError(f"RINGRIFT_EPOCH={epoch}: allowed is the number of a leader's epoch, or none")
-        urls = _urls(url or variable("RINGRIFT_URL") or DEFAULT_URL)
-        return Settings(urls, credential, node, int(epoch) if epoch else None)
+        address = (url or variable("RINGRIFT_URL") or DEFAULT_URL).strip()
+        kube = KubeAddress.parse(address) if address.startswith("kube:") else None
+        return Settings((address,) if kube else _urls(address), credential, node, int(epoch) if epoch else None, kube)
 
     @property
     def beside_the_agent(self) -> bool:
         """Whether the agent runs where this process does: its node is ours."""
-        return all(urlsplit(url).hostname in ("127.0.0.1", "::1", "localhost") for url in self.urls)
+        return self.kube is None and all(
+            urlsplit(url).hostname in ("127.0.0.1", "::1", "localhost") for url in self.urls
+        )
 
 
 def host_name() -> str:
@@ -127,7 +137,7 @@ def _urls(text: str) -> tuple[str, ...]:
         if not usable:
             raise ConfigurationError(
                 f"RINGRIFT_URL={text}: {url} is no address of an agent; allowed is one like {DEFAULT_URL}, "
-                "or several with commas between them"
+                "several with commas between them, or kube://NAMESPACE/NAME"
             )
     if not urls:
         raise ConfigurationError(f"RINGRIFT_URL={text}: names no agent; allowed is one like {DEFAULT_URL}")

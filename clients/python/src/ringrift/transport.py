@@ -21,6 +21,7 @@ from urllib.parse import quote, urlencode
 import aiohttp
 import yarl
 
+from .endpoints import Endpoints
 from .errors import (
     AgentUnreachable,
     ApiError,
@@ -88,7 +89,7 @@ class Transport:
         self.settings = settings
         self.tls = tls
         self._session: aiohttp.ClientSession | None = None
-        self._preferred = 0
+        self.endpoints = Endpoints(settings)
         self.workers = 0
         self._close_wanted = False
         self.parse_float: Callable[[str], float] = float
@@ -98,8 +99,10 @@ class Transport:
 
     async def close(self) -> None:
         self._close_wanted = self.workers > 0
-        if self._session is not None and not self._close_wanted:
-            await self._session.close()
+        if not self._close_wanted:
+            self.endpoints.close()
+            if self._session is not None:
+                await self._session.close()
 
     @asynccontextmanager
     async def kept_open(self) -> AsyncIterator[None]:
@@ -172,7 +175,6 @@ class Transport:
                 failures += 1
                 if failures == 5 and until is None:
                     log.warning("%s %s: %s. Trying again until it works.", method, path, str(error).rstrip("."))
-                self._preferred += 1
                 await asyncio.sleep(pause)
             else:
                 if failures >= 5 and until is None:
@@ -185,21 +187,22 @@ class Transport:
         :param silence: seconds without a byte after which reading it fails
         """
         limits = aiohttp.ClientTimeout(total=None, sock_connect=_CONNECT_SECONDS, sock_read=silence)
-        url = self._url()
+        url = await self.endpoints.url()
         try:
             response = await self._open().get(url + path, headers=headers, timeout=limits)
-        except (aiohttp.ClientError, asyncio.TimeoutError, OSError) as error:
-            self._preferred += 1
-            raise _unreachable(url, error) from error
-        if response.status != 200:
-            self._preferred += 1
+            if response.status == 200:
+                return response
             async with response:
                 document = self._document(await response.read())
-            raise self._explained(ApiError.of(response.status, document), url)
-        return response
+        except (aiohttp.ClientError, asyncio.TimeoutError, OSError) as error:
+            raise self._failed(url, _unreachable(self.endpoints.shown(url), error)) from error
+        raise self._failed(url, self._explained(ApiError.of(response.status, document), url, None))
 
-    def _url(self) -> str:
-        return self.settings.urls[self._preferred % len(self.settings.urls)]
+    def _failed(self, url: str, error: RingRiftError) -> RingRiftError:
+        """Has another agent asked next time, if the error may be this one's alone."""
+        if isinstance(error, _TRANSIENT) or is_from_proxy(error) or self._may_pass(error):
+            self.endpoints.failed(url, error)
+        return error
 
     def _open(self) -> aiohttp.ClientSession:
         if self._session is None:
@@ -217,8 +220,8 @@ class Transport:
     async def _attempt(
         self, method: str, target: str, headers: dict[str, str], data: bytes | None, within: float
     ) -> Any:
-        url = self._url()
-        token = self.settings.credential.read()
+        url = await self.endpoints.url()
+        token = await self.endpoints.token()
         sent = {**headers, "Authorization": f"Bearer {token}"} if token else headers
         limits = aiohttp.ClientTimeout(total=within, sock_connect=_CONNECT_SECONDS)
         try:
@@ -227,10 +230,12 @@ class Transport:
             ) as response:
                 content = await response.read()
         except (aiohttp.ClientError, asyncio.TimeoutError, OSError) as error:
-            raise _unreachable(url, error) from error
+            raise self._failed(url, _unreachable(self.endpoints.shown(url), error)) from error
+        if response.status == 401 and await self.endpoints.has_newer_token(token):
+            return await self._attempt(method, target, headers, data, within)
         document = self._document(content)
         if response.status >= 400 or document is None:
-            raise self._explained(ApiError.of(response.status, document), url)
+            raise self._failed(url, self._explained(ApiError.of(response.status, document), url, token))
         return document
 
     def _document(self, content: bytes) -> Any:
@@ -243,16 +248,16 @@ class Transport:
     def _may_pass(self, error: RingRiftError) -> bool:
         """Whether somebody may do something about it while this process runs."""
         if isinstance(error, Unauthorized):
-            return self.settings.credential.file is not None
+            return self.endpoints.token_may_change
         return isinstance(error, RaftDisabled)
 
-    def _explained(self, error: ApiError, url: str) -> ApiError:
+    def _explained(self, error: ApiError, url: str, token: str | None) -> ApiError:
         """The same error, which also says what to do about it here."""
         hint = ""
         if isinstance(error, Unauthorized):
             hint = (
-                f" The credential that was sent to {url} comes from {self._origin()}."
-                if self.settings.credential.read()
+                f" The credential that was sent to {self.endpoints.shown(url)} comes from {self.endpoints.token_source}."
+                if token
                 else " None was sent: set RINGRIFT_CLUSTER_AUTH_TOKEN, or RINGRIFT_CLUSTER_AUTH_TOKEN_FILE to a file with it."
             )
         elif isinstance(error, RaftDisabled):
@@ -262,10 +267,6 @@ class Transport:
         if hint:
             error.args = (f"{error}{hint}",)
         return error
-
-    def _origin(self) -> str:
-        file = self.settings.credential.file
-        return f"RINGRIFT_CLUSTER_AUTH_TOKEN_FILE={file}" if file else "RINGRIFT_CLUSTER_AUTH_TOKEN or an argument"
 
 
 def _unreachable(url: str, error: BaseException) -> AgentUnreachable:

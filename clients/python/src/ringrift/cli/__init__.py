@@ -24,6 +24,7 @@ from ..errors import (
     NotReady,
     OutcomeUnknown,
     Overloaded,
+    PermissionDenied,
     RaftDisabled,
     RingRiftError,
     Unauthorized,
@@ -32,7 +33,7 @@ from ..errors import (
 from ..signals import die_of
 from ..terminal import escaped
 from ..transport import is_from_proxy
-from . import cluster, jobs, keys, queue
+from . import cluster, jobs, keys, page, queue
 from .commands import FORBIDDEN, NOT_NOW, REFUSED, UNAVAILABLE, USAGE, Arguments, Run, common_options
 from .guard import EndedByCtrlC
 from .tables import ExactNumber
@@ -43,10 +44,13 @@ STATUSES = f"""exit status:
   {USAGE}   wrong usage or configuration
   {UNAVAILABLE}  no agent, no quorum, or no replicated state at this stage
   {NOT_NOW}  the lock is held by somebody else, or was lost
-  {FORBIDDEN}  the credential is missing or wrong
+  {FORBIDDEN}  the credential is missing or wrong, or Kubernetes denies a permission
 lock and lead end with the status of their command.
 
-environment: RINGRIFT_URL, RINGRIFT_CLUSTER_AUTH_TOKEN or RINGRIFT_CLUSTER_AUTH_TOKEN_FILE, RINGRIFT_NODE_ID"""
+environment:
+  RINGRIFT_URL        an agent's address, or kube://NAMESPACE/NAME wherever kubectl works
+  RINGRIFT_NODE_ID    the node for which a worker claims
+  RINGRIFT_CLUSTER_AUTH_TOKEN or RINGRIFT_CLUSTER_AUTH_TOKEN_FILE"""
 
 
 def main(arguments: Sequence[str] | None = None) -> None:
@@ -80,12 +84,12 @@ async def _run(parsed: Arguments) -> int:
             client.transport.parse_float = ExactNumber
             run: Run = parsed.run
             return await run(client, parsed)
+    except (Unauthorized, PermissionDenied) as error:
+        return _say(error, FORBIDDEN)
     except (ConfigurationError, ValueError) as error:
         return _say(error, USAGE)
     except (Locked, LockLost) as error:
         return _say(error, NOT_NOW)
-    except Unauthorized as error:
-        return _say(error, FORBIDDEN)
     except (AgentUnreachable, NoQuorum, NotReady, OutcomeUnknown, Overloaded, RaftDisabled, UpgradePending) as error:
         return _say(error, UNAVAILABLE)
     except RingRiftError as error:
@@ -128,7 +132,7 @@ def _parser() -> argparse.ArgumentParser:
     )
     parser.add_argument("--version", action=_Version, nargs=0, help="print the version and exit")
     commands = parser.add_subparsers(metavar="COMMAND", required=True)
-    for group in (cluster, keys, queue, jobs):
+    for group in (cluster, keys, queue, jobs, page):
         group.add_to(commands)
     return parser
 

@@ -1,0 +1,64 @@
+"""`ringrift ui`."""
+
+from __future__ import annotations
+
+import asyncio
+import webbrowser
+from contextlib import closing, suppress
+from typing import Any
+from urllib.parse import urlencode, urlsplit
+
+from ..aio import AsyncClient
+from ..errors import RingRiftError
+from ..running import Running
+from .commands import Arguments, add_command
+
+_CHECK_SECONDS = 5.0
+
+
+def add_to(commands: Any) -> None:
+    ui = add_command(commands, "ui", "opens the live page in a browser", _open)
+    ui.add_argument("--prefix", help="show the work items whose ids begin with this")
+    ui.add_argument("--port", type=int, default=0, help="the local port for a kube:// address; by default a free one")
+    ui.add_argument("--no-browser", action="store_true", help="only print the address")
+
+
+async def _open(client: AsyncClient, parsed: Arguments) -> int:
+    await client.request("GET", "/health/live", timeout=parsed.timeout)
+    endpoints = client.transport.endpoints
+    if client.transport.settings.kube is None:
+        await _show(await endpoints.url(), parsed)
+        return 0
+
+    async def relay(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        with closing(writer), suppress(OSError, RingRiftError, asyncio.CancelledError):
+            agent_reader, agent_writer = await asyncio.open_connection(
+                "127.0.0.1", urlsplit(await endpoints.url()).port
+            )
+            await asyncio.gather(_copy(reader, agent_writer), _copy(agent_reader, writer))
+
+    # The port-forward gets a new port whenever it moves to another member, so the browser is given this one.
+    try:
+        server = await asyncio.start_server(relay, "127.0.0.1", parsed.port)
+    except (OSError, OverflowError) as error:
+        raise ValueError(f"--port {parsed.port}: {error}. Leave it out to get a free port") from None
+    with closing(server):
+        await _show(f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}", parsed)
+        while True:
+            await asyncio.sleep(_CHECK_SECONDS)
+            await client.request("GET", "/health/live", timeout=None)
+
+
+async def _show(origin: str, parsed: Arguments) -> None:
+    url = f"{origin}/ui#work" + (f"?{urlencode({'prefix': parsed.prefix})}" if parsed.prefix else "")
+    print(url, flush=True)
+    if not parsed.no_browser:
+        # A browser in the terminal blocks until it is closed, and needs the relay meanwhile.
+        await asyncio.wait([Running(webbrowser.open, url).result], timeout=_CHECK_SECONDS)
+
+
+async def _copy(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+    with closing(writer), suppress(OSError):
+        while data := await reader.read(65_536):
+            writer.write(data)
+            await writer.drain()

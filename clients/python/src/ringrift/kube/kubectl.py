@@ -1,0 +1,127 @@
+"""Runs kubectl, and turns its complaints into errors. Everything here blocks."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import threading
+from collections import deque
+from contextlib import suppress
+from typing import Any
+
+from ..errors import AgentUnreachable, ConfigurationError, PermissionDenied, RingRiftError
+from .address import KubeAddress
+
+# A login plugin may have to ask its identity provider first.
+_SECONDS = 30.0
+_FORWARD_SECONDS = 15.0
+_FORBIDDEN = re.compile(r'User "(.*?)" cannot (\w+) resource "(.*?)"(?:.*? in the namespace "(.*?)")?')
+_MISCONFIGURED = re.compile(r"context .*does not exist|context was not found|error loading config|must be logged in")
+_FORWARDING = re.compile(r"Forwarding from 127\.0\.0\.1:(\d+)")
+# The shell ends kubectl when our end of its input closes, which also happens if this process is killed.
+_UNTIL_INPUT_ENDS = 'exec 3<&0; (read -r _ <&3; kill 0) >/dev/null 2>&1 & exec "$@" </dev/null 3<&-'
+
+
+class Kubectl:
+    """kubectl, with the namespace and context of an address."""
+
+    def __init__(self, address: KubeAddress) -> None:
+        self._address = address
+        self._context = address.context
+
+    def get(self, *arguments: str) -> Any:
+        """What `kubectl get` prints, or None if the object does not exist."""
+        output = self._run("get", *arguments, "--output=json", "--ignore-not-found")
+        try:
+            return json.loads(output) if output.strip() else None
+        except ValueError:
+            raise self.error("its output is not JSON") from None
+
+    def pin_context(self) -> None:
+        """Stays with the current context, so that `kubectl config use-context` cannot move a wait to another cluster."""
+        if self._context is None:
+            # In a pod there is no context, and kubectl uses the service account.
+            with suppress(AgentUnreachable):
+                self._context = self._run("config", "current-context").strip() or None
+
+    def command(self, *arguments: str) -> list[str]:
+        program = shutil.which("kubectl")
+        if program is None:
+            raise ConfigurationError(
+                f"RINGRIFT_URL={self._address} needs kubectl, which is not on the PATH. Install it, or use an https:// address"
+            )
+        options = {"namespace": self._address.namespace, "context": self._context}
+        return [program, *arguments, *(f"--{name}={value}" for name, value in options.items() if value)]
+
+    def error(self, complaint: str) -> RingRiftError:
+        if denied := _FORBIDDEN.search(complaint.replace('\\"', '"')):
+            user, verb, resource, namespace = denied.groups()
+            # kubectl tries a WebSocket with `get` and then SPDY with `create`, which every version accepts.
+            verb = "create" if resource == "pods/portforward" else verb
+            return PermissionDenied(
+                f"{user} lacks the permission to {verb} {resource} in the namespace {namespace or self._address.namespace}. "
+                f"{self._address} needs: get and list pods, create pods/portforward, "
+                f"and get the Secret {self._address.name}-token-ring."
+            )
+        last_line = complaint.strip().rpartition("\n")[2]
+        kind = ConfigurationError if _MISCONFIGURED.search(complaint) else AgentUnreachable
+        return kind(f"kubectl cannot reach {self._address}: {last_line or 'it gives no answer in time'}")
+
+    def _run(self, *arguments: str) -> str:
+        try:
+            ended = subprocess.run(
+                self.command(*arguments), stdin=subprocess.DEVNULL, capture_output=True, timeout=_SECONDS, check=False
+            )
+        except subprocess.TimeoutExpired as late:
+            raise self.error((late.stderr or b"").decode(errors="replace")) from None
+        if ended.returncode != 0:
+            raise self.error(ended.stderr.decode(errors="replace"))
+        return ended.stdout.decode(errors="replace")
+
+
+class PortForward:
+    """A running `kubectl port-forward` from a free port of the loopback address to a pod."""
+
+    def __init__(self, kubectl: Kubectl, pod: str, port: int) -> None:
+        self.pod = pod
+        self.port = 0
+        self._output: deque[str] = deque(maxlen=10)
+        self._settled = threading.Event()
+        self._lock = threading.Lock()
+        command = kubectl.command("port-forward", "--address=127.0.0.1", f"pod/{pod}", f":{port}")
+        # In a session of its own it survives Ctrl-C, after which a worker still has to report.
+        self._process = subprocess.Popen(
+            ["/bin/sh", "-c", _UNTIL_INPUT_ENDS, "sh", *command],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            start_new_session=True,
+        )
+        self.is_open = True
+        threading.Thread(target=self._read, name="ringrift-kubectl", daemon=True).start()
+        self._settled.wait(_FORWARD_SECONDS)
+        if not self.port:
+            self.close()
+            raise kubectl.error("".join(self._output.copy()))
+
+    def close(self) -> None:
+        with self._lock:
+            if self.is_open:
+                self.is_open = False
+                with suppress(ProcessLookupError, PermissionError):  # macOS refuses a signal to a zombie.
+                    os.killpg(self._process.pid, signal.SIGKILL)
+
+    def _read(self) -> None:
+        """kubectl prints a line for each connection, and would block if nobody read them."""
+        with self._process as process:
+            for line in process.stdout or ():
+                self._output.append(text := line.decode(errors="replace"))
+                if forwarding := _FORWARDING.match(text):
+                    self.port = int(forwarding[1])
+                    self._settled.set()
+            self.close()
+        self._settled.set()

@@ -1,0 +1,75 @@
+from __future__ import annotations
+
+import os
+import signal
+import urllib.request
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+
+import ringrift
+from ringrift.settings import Settings, host_name
+
+from .agents import TOKEN, until
+from .programs import RINGRIFT, Programs, all_end
+
+URL = "kube://team-a/demo"
+
+
+def forwards(kubectl: Path) -> dict[str, int]:
+    return {file.name: int(pid) for file in kubectl.glob("forward-*") if (pid := file.read_text())}
+
+
+def test_an_address_names_namespace_cluster_and_context() -> None:
+    address = Settings.of("kube://team-a/demo?context=arn:aws:eks:eu:1:cluster/a%20b").kube
+
+    assert address and (address.namespace, address.name) == ("team-a", "demo")
+    assert address.context == "arn:aws:eks:eu:1:cluster/a b"
+    for wrong in ("kube://demo", "kube://a/b/c", "kube://a/-b", "kube://a/b?contxt=c", "kube://a/b,http://c"):
+        with pytest.raises(ringrift.ConfigurationError, match="allowed is kube://NAMESPACE/NAME"):
+            Settings.of(wrong)
+
+
+def test_a_wait_moves_to_another_member_and_a_refused_token_is_read_again(kubectl: Path, work_type: str) -> None:
+    (kubectl / "token").write_text("an old one")
+    with ringrift.Client(URL) as client, ThreadPoolExecutor() as pool:
+        assert client.leader().leader == "n-0"
+        assert client.node_id() == host_name()
+        (kubectl / "token").write_text(TOKEN)
+        item = client.work.submit(work_type)
+        waiting = pool.submit(client.work.wait, item.work_id)
+
+        [first] = forwards(kubectl).values()
+        os.kill(first, signal.SIGKILL)
+        client.work.cancel(item.work_id)
+
+        assert waiting.result(60).status == "cancelled"
+    assert forwards(kubectl).keys() == {"forward-demo-0", "forward-demo-1"}
+    all_end(*forwards(kubectl).values())
+
+
+@pytest.mark.parametrize("permission", ["list pods", "create pods/portforward", "get secrets"])
+def test_a_missing_permission_is_named(kubectl: Path, permission: str) -> None:
+    (kubectl / "forbidden").write_text(permission)
+    with ringrift.Client(URL) as client:
+        with pytest.raises(ringrift.PermissionDenied, match=f"ada lacks the permission to {permission} in the"):
+            client.kv.put("denied", 1)
+        if permission == "get secrets":
+            assert client.kv.get("denied") is None
+
+
+def test_an_unknown_cluster_is_named_with_those_that_exist(kubectl: Path) -> None:
+    with ringrift.Client("kube://team-a/dmeo") as client, pytest.raises(ringrift.ConfigurationError, match="has: demo"):
+        client.leader()
+
+
+def test_the_page_is_served_until_the_command_is_killed(kubectl: Path, programs: Programs) -> None:
+    ui = programs.start(*RINGRIFT, "ui", "--no-browser", "--url", URL)
+    address = until("the page's address", lambda: ui.output().strip())
+    with urllib.request.urlopen(address, timeout=60) as page:
+        assert b"<html" in page.read()
+
+    ui.kill()
+
+    all_end(*forwards(kubectl).values())
