@@ -57,7 +57,7 @@ final class Admission {
             return Future.failedFuture(RestoreGate.refusal());
         }
         // Most requests need not be decoded here.
-        if (StateRequest.kind(encoded) < EntryKinds.CORDONS && !waiters.hasLockQueue()) {
+        if (StateRequest.kind(encoded) < EntryKinds.CORDONS && !waiters.followsRequests()) {
             return intake.submit(encoded);
         }
         StateRequest request;
@@ -73,6 +73,7 @@ final class Admission {
                 awaitTurn(acquire, clock.get().plus(LONGEST_DELAY))
                         .compose(turn -> intake.submit(encoded))
                         .onSuccess(answer -> noteGrant(acquire, answer));
+            case Command.ClaimWork claim -> intake.submit(encoded).andThen(over -> waiters.answered(claim));
             case Command.ReleaseLock release -> release(release.name(), encoded);
             default -> intake.submit(encoded);
         };

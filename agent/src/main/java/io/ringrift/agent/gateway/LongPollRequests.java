@@ -1,5 +1,6 @@
 package io.ringrift.agent.gateway;
 
+import io.ringrift.agent.gateway.waits.Feed;
 import io.ringrift.agent.state.forward.LongPollResult;
 import io.ringrift.agent.state.forward.StateBatch.How;
 import io.ringrift.agent.state.model.Answer;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -63,14 +63,14 @@ final class LongPollRequests {
 
     /** Fails with a {@link io.ringrift.agent.state.StateLogException} where too many wait already, and as asking does. */
     Future<byte[]> await(StateRequest request, Duration until, Future<Void> client) {
-        if (request.command() instanceof Command.WatchKeys watch) {
+        if (waiters.feedOf(request.command()).isPresent()) {
             Promise<byte[]> answer = Promise.promise();
-            watch(request.epoch(), watch, until, client, answer);
+            read(new StateRequest(Optional.empty(), request.epoch(), request.command()), until, client, answer);
             return answer.future();
         }
         return prospect(request, until, client)
                 .compose(longPollResult -> switch (longPollResult) {
-                    case LongPollResult.InVain(byte[] answer) -> last(answer, request);
+                    case LongPollResult.Answered(byte[] answer) -> last(answer, request);
                     case LongPollResult.Open _, LongPollResult.Ask _
                     when client.isComplete() -> Future.succeededFuture(NOTHING);
                     case LongPollResult.Open() when clock.get().compareTo(until) < 0 -> await(request, until, client);
@@ -83,38 +83,39 @@ final class LongPollRequests {
     }
 
     /**
-     * Reads the changes, and waits and reads again as long as there are none. The read comes first because an older
+     * Reads a feed, and waits as long as it has no news. The read comes first because an older
      * leader would refuse a whole batch of waiting requests with this one in it.
      */
-    private void watch(
-            OptionalLong epoch, Command.WatchKeys watch, Duration until, Future<Void> client, Promise<byte[]> result) {
-        ask.apply(How.COMMITTED, new StateRequest(Optional.empty(), epoch, watch))
+    private void read(StateRequest request, Duration until, Future<Void> client, Promise<byte[]> result) {
+        ask.apply(How.COMMITTED, request)
                 .onFailure(result::fail)
-                .onSuccess(answer -> {
-                    Optional<Command.WatchKeys> next = continuation(watch, answer);
-                    if (next.isEmpty() || client.isComplete() || clock.get().compareTo(until) >= 0) {
-                        result.complete(answer);
-                        return;
-                    }
-                    prospect(new StateRequest(Optional.empty(), epoch, next.get()), until, client)
-                            .onComplete(told -> {
-                                if (told.failed() && !(told.cause() instanceof RemoteLongPolls.EarlierVersion)) {
-                                    result.fail(told.cause());
-                                } else {
-                                    watch(epoch, next.get(), until, client, result);
-                                }
-                            });
-                });
+                .onSuccess(answer -> follow(request, answer, until, client, result));
     }
 
-    /** The request to wait with; empty if the answer is for the client. */
-    private static Optional<Command.WatchKeys> continuation(Command.WatchKeys watch, byte[] answer) {
+    private void follow(
+            StateRequest request, byte[] answer, Duration until, Future<Void> client, Promise<byte[]> result) {
+        Optional<Command> next = continuation(request.command(), answer);
+        if (next.isEmpty() || client.isComplete() || clock.get().compareTo(until) >= 0) {
+            result.complete(answer);
+            return;
+        }
+        StateRequest waiting = new StateRequest(Optional.empty(), request.epoch(), next.get());
+        prospect(waiting, until, client).onComplete(told -> {
+            if (told.failed() && !(told.cause() instanceof RemoteLongPolls.EarlierVersion)) {
+                result.fail(told.cause());
+            } else if (told.result() instanceof LongPollResult.Answered(byte[] news)) {
+                follow(waiting, news, until, client, result);
+            } else {
+                read(waiting, until, client, result);
+            }
+        });
+    }
+
+    /** The command to wait with; empty if the answer is for the client. */
+    private Optional<Command> continuation(Command command, byte[] answer) {
         try {
-            return watch.after().isPresent()
-                            && Answer.decode(answer) instanceof Answer.Changes page
-                            && page.changes().isEmpty()
-                    ? Optional.of(watch.from(page.cursor()))
-                    : Optional.empty();
+            Feed<?> feed = waiters.feedOf(command).orElseThrow();
+            return feed.continuation(command, Answer.decode(answer));
         } catch (IOException unreadable) {
             return Optional.empty();
         }
@@ -150,7 +151,7 @@ final class LongPollRequests {
     }
 
     /**
-     * There is nothing to be had, and that is what the client is told. Under a key of his it is asked once more, as one who does not wait, and
+     * The wait is over, and the client gets this answer. Under a key of his it is asked once more, as one who does not wait, and
      * then remembered: no attempt of an earlier round, which comes late, is granted anything. What is remembered already is the answer, whatever it is.
      */
     private Future<byte[]> last(byte[] answer, StateRequest request) {

@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Answers requests with what this node has, its log where it leads, and hands nothing on. On one event loop only. */
@@ -80,7 +79,7 @@ final class Receiver {
         told.forEach(one -> one.onComplete(done -> over.tryComplete()));
         return over.future()
                 // Others may be told something in the same moment.
-                .compose(ended -> vertx.timer(1, TimeUnit.MILLISECONDS))
+                .compose(ended -> endOfTurn())
                 .compose(ended -> {
                     waits.remove(asked.agent(), over);
                     return told.stream().anyMatch(Future::failed)
@@ -95,6 +94,12 @@ final class Receiver {
                                             .toList(),
                                     newestEntry));
                 });
+    }
+
+    private Future<Void> endOfTurn() {
+        Promise<Void> over = Promise.promise();
+        vertx.runOnContext(turn -> over.complete());
+        return over.future();
     }
 
     /** From what was applied here. @throws StateLogException where nothing is */

@@ -1,5 +1,6 @@
 package io.ringrift.agent.gateway;
 
+import io.ringrift.agent.gateway.waits.MessagePacer;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.peers.PeerTransport.Answer;
@@ -29,11 +30,6 @@ final class RemoteLongPolls {
 
     private static final String CONTENT_TYPE = "application/octet-stream";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    /** Between two messages: those who come together share one. */
-    private static final long GATHER_MILLIS = 5;
-
-    /** Each message has all who wait here: the more they are, the fewer messages, or the cost would grow with their square. */
-    private static final int WAITERS_A_MILLI = 5;
 
     private static final long TRY_AGAIN_MILLIS = 100;
 
@@ -43,7 +39,14 @@ final class RemoteLongPolls {
     private final String agent;
     private List<Waiter> waiting = new ArrayList<>();
     private Address leader;
+    private final MessagePacer pacer = new MessagePacer();
     private boolean scheduled;
+    private boolean timed;
+    private boolean wanted;
+
+    /** The number of the message that repeats one which was answered with nothing. */
+    private long repetition;
+
     private long newest;
 
     private record Waiter(byte[] request, Duration until, Promise<LongPollResult> told, Future<Void> gone) {}
@@ -90,15 +93,36 @@ final class RemoteLongPolls {
         tell(before, new LongPollResult.Open());
     }
 
+    /** Those who come in one turn of the event loop share a message. */
     private void schedule() {
+        wanted = true;
         if (!scheduled) {
             scheduled = true;
-            vertx.setTimer(Math.max(GATHER_MILLIS, waiting.size() / WAITERS_A_MILLI), fired -> send());
+            vertx.runOnContext(turn -> {
+                scheduled = false;
+                sendIfDue();
+            });
+        }
+    }
+
+    private void sendIfDue() {
+        if (!wanted) {
+            return;
+        }
+        long delay = pacer.delay(clock.get()).toMillis();
+        if (delay <= 0) {
+            wanted = false;
+            send();
+        } else if (!timed) {
+            timed = true;
+            vertx.setTimer(delay, fired -> {
+                timed = false;
+                sendIfDue();
+            });
         }
     }
 
     private void send() {
-        scheduled = false;
         tell(waiting.stream().filter(waiter -> waiter.gone.isComplete()).toList(), new LongPollResult.Open());
         waiting.removeIf(waiter -> waiter.told.future().isComplete());
         if (waiting.isEmpty()) {
@@ -113,11 +137,21 @@ final class RemoteLongPolls {
                 .toList();
         long longest = wants.stream().mapToLong(Want::waitMillis).min().orElse(0);
         Buffer message = Buffer.buffer(LongPollBatch.encode(new LongPollBatch.Asked(agent, wants)));
+        pacer.sent(number, asked.size(), now);
         transport
                 .exchange(to, Ask.post(PATH, CONTENT_TYPE, message), TIMEOUT.plusMillis(longest))
                 .map(answer -> prospects(answer, asked.size()))
-                .onSuccess(prospects -> heard(number, asked, prospects))
-                .onFailure(failure -> failed(asked, failure));
+                .onComplete(prospects -> {
+                    pacer.ended(number);
+                    if (prospects.succeeded()) {
+                        heard(number, asked, prospects.result());
+                    } else {
+                        failed(asked, prospects.cause());
+                    }
+                    if (wanted) {
+                        schedule();
+                    }
+                });
     }
 
     private static List<LongPollResult> prospects(Answer answer, int count) {
@@ -146,10 +180,13 @@ final class RemoteLongPolls {
             return;
         }
         waiting.removeIf(waiter -> waiter.told.future().isComplete());
-        if (prospects.stream().allMatch(LongPollResult.Open.class::isInstance)) {
+        boolean toldNothing = prospects.stream().allMatch(LongPollResult.Open.class::isInstance);
+        if (toldNothing && number == repetition) {
             // Whoever was asked does not lead any more.
             leaveLater(asked);
         } else if (!waiting.isEmpty()) {
+            // The message before this one may have arrived after it and replaced it, so it is repeated once.
+            repetition = toldNothing ? number + 1 : repetition;
             schedule();
         }
     }

@@ -1,12 +1,14 @@
 package io.ringrift.agent.gateway;
 
+import io.ringrift.agent.gateway.waits.Feed;
+import io.ringrift.agent.gateway.waits.WaitList;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.LongPollResult;
 import io.ringrift.agent.state.forward.StateLogException;
-import io.ringrift.agent.state.kv.KeyWaiters;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.StateRequest;
+import io.ringrift.agent.time.Durations;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -15,24 +17,26 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Who waits, at the leader, for work, a lock or keys. The state is looked at every few milliseconds while anybody waits, and whoever may be lucky
- * is told to ask: the answer comes from the log as ever, and waiting writes nothing there. Bounded. On one event loop only.
+ * The long polls at the leader. After each entry those who may get something are told: a read gets its answer, and the others are told to ask
+ * through the log. Waiting writes nothing there. Bounded. On one event loop only.
  */
 final class Waiters {
     /** Four workers of each of 4,096 agents. */
     static final int MOST = 16_384;
 
-    private static final Duration LOOK = Duration.ofMillis(10);
+    /** The shortest pause between two sweeps while requests are refused. */
+    private static final Duration SWEEP_IF_FULL = Duration.ofMillis(10);
 
-    /** While anybody waits for keys: a change should reach a client of another agent within 20 ms. */
-    private static final Duration LOOK_FOR_KEYS = Duration.ofMillis(4);
+    /** The shortest pause between two entries that only advance the time. */
+    private static final Duration TICK = Duration.ofMillis(50);
 
+    /** A sweep removes the requests whose time is over or whose clients have gone. */
     private static final Duration SWEEP = Duration.ofMillis(100);
 
     /** The more wait, the rarer each is looked at: a millisecond for so many. */
@@ -41,12 +45,11 @@ final class Waiters {
     private final Vertx vertx;
     private final StateLog log;
     private final Supplier<Duration> clock;
-    private final WaitQueue<Waiter> waitQueue = new WaitQueue<>();
-    private final LockQueue<Waiter> lockQueue = new LockQueue<>(2 * MOST);
-    private final KeyWaiters<Waiter> keyWaiters = new KeyWaiters<>();
+    private final WaitList<Waiter> waiting = new WaitList<>(2 * MOST);
+    private final WakeUps wakeUps;
     private Duration swept = Duration.ZERO;
-    private long seen = -1;
-    private boolean looking;
+    private int sizeAfterSweep;
+    private Duration nextTick = Duration.ZERO;
     private volatile int size;
 
     /** @param until when there is nothing to wait for any more */
@@ -54,10 +57,13 @@ final class Waiters {
 
     private record Waiter(Wanted wanted, Promise<LongPollResult> told, Future<Void> gone) {}
 
+    private record Call(Waiter waiter, LongPollResult result) {}
+
     Waiters(Vertx vertx, StateLog log, Supplier<Duration> clock) {
         this.vertx = vertx;
         this.log = log;
         this.clock = clock;
+        this.wakeUps = new WakeUps(vertx, log, clock, this::look);
     }
 
     /**
@@ -73,7 +79,7 @@ final class Waiters {
     Future<LongPollResult> awaitEnd(Wanted wanted, Future<Void> gone) {
         return await(wanted, gone).compose(longPollResult -> {
             long left = wanted.until().minus(clock.get()).toMillis();
-            return longPollResult instanceof LongPollResult.InVain && left > 0
+            return longPollResult instanceof LongPollResult.Answered && left > 0
                     ? vertx.timer(left, TimeUnit.MILLISECONDS).map(over -> longPollResult)
                     : Future.succeededFuture(longPollResult);
         });
@@ -81,6 +87,7 @@ final class Waiters {
 
     /** The same of each, in their order; many cost little more than one. */
     List<Future<LongPollResult>> await(List<Wanted> wanted, Future<Void> gone) {
+        wakeUps.start();
         Optional<List<LongPollResult>> prospects = prospects(wanted);
         if (prospects.isEmpty()) {
             return Collections.nCopies(wanted.size(), Future.succeededFuture(new LongPollResult.Open()));
@@ -97,24 +104,16 @@ final class Waiters {
 
     private Future<LongPollResult> join(Wanted wanted, Future<Void> gone) {
         // Another message of the same agent may have taken the place of many. Not looked at for each that is refused.
-        if (waiting() >= MOST && isSweepDue(LOOK)) {
+        if (waiting.size() >= MOST && isSweepDue(SWEEP_IF_FULL)) {
             sweep();
         }
-        if (waiting() >= MOST) {
+        if (waiting.size() >= MOST) {
             return Future.failedFuture(new StateLogException(
                     StateLogException.Kind.OVERLOADED, "More than " + MOST + " requests wait already."));
         }
         Waiter waiter = new Waiter(wanted, Promise.promise(), gone);
-        if (wanted.request().command() instanceof Command.AcquireLock acquire) {
-            lockQueue.add(acquire, waiter);
-            // The lock may be free already, and kept for somebody who does not come.
-            seen = -1;
-        } else if (wanted.request().command() instanceof Command.WatchKeys watch) {
-            keyWaiters.add(watch, waiter);
-        } else {
-            waitQueue.add(wanted.request().command(), waiter);
-        }
-        schedule();
+        waiting.add(wanted.request().command(), waiter);
+        wakeUps.soon();
         return waiter.told.future();
     }
 
@@ -122,13 +121,22 @@ final class Waiters {
         return size;
     }
 
-    private int waiting() {
-        return waitQueue.size() + lockQueue.size() + keyWaiters.size();
+    /** The feed that this command reads, if it reads one. */
+    Optional<? extends Feed<?>> feedOf(Command command) {
+        return waiting.feedOf(command);
     }
 
-    /** Whether anybody has a place in the queue of a lock. */
-    boolean hasLockQueue() {
-        return !lockQueue.isEmpty();
+    /** Whether {@link #granted} and {@link #answered} have to be called for the requests that come now. */
+    boolean followsRequests() {
+        return waiting.hasLockQueue() || waiting.isExpectingRequests();
+    }
+
+    /** The log has answered this claim, so the next claims in its queue may be called. */
+    void answered(Command.ClaimWork claim) {
+        if (waiting.isExpectingRequests()) {
+            waiting.answered(claim);
+            wakeUps.soon();
+        }
     }
 
     /**
@@ -137,7 +145,7 @@ final class Waiters {
      * @param releasing a release is ahead of it in the log, so the lock will be free although it is still held
      */
     boolean wouldOvertake(Command.AcquireLock acquire, boolean releasing) {
-        return !lockQueue.isTurnOf(acquire, clock.get())
+        return !waiting.isTurnOf(acquire, clock.get())
                 && (releasing
                         || read(state -> !state.isLocked(acquire.name(), log.nowMillis()))
                                 .orElse(false));
@@ -145,40 +153,24 @@ final class Waiters {
 
     /** The sender of this request has the lock, or was refused for good. */
     void granted(Command.AcquireLock acquire) {
-        lockQueue.granted(acquire).forEach(waiter -> waiter.told.complete(new LongPollResult.Ask()));
+        if (waiting.hasLockQueue()) {
+            waiting.granted(acquire).forEach(waiter -> waiter.told.complete(new LongPollResult.Ask()));
+            wakeUps.soon();
+        }
     }
 
     /** What can be said at once; empty where this node does not lead. */
     private Optional<List<LongPollResult>> prospects(List<Wanted> wanted) {
-        Duration now = clock.get();
-        return read(
-                state -> wanted.stream().map(one -> prospect(state, one, now)).toList());
+        return read(state -> {
+            LongPollAnswers answers = answers(state);
+            return wanted.stream()
+                    .map(one -> answers.of(one.request(), one.until()))
+                    .toList();
+        });
     }
 
-    private LongPollResult prospect(ReplicatedState state, Wanted wanted, Duration now) {
-        if (wanted.request().command() instanceof Command.WatchKeys watch) {
-            return now.compareTo(wanted.until()) < 0 && !state.journal().hasNews(watch)
-                    ? new LongPollResult.Open()
-                    : new LongPollResult.Ask();
-        }
-        if (state.hasAnswered(wanted.request())) {
-            return new LongPollResult.InVain(LongPollRequests.NOTHING);
-        }
-        if (now.compareTo(wanted.until()) < 0 && isBehindOthers(state, wanted.request(), now)) {
-            return new LongPollResult.Open();
-        }
-        return state.inVain(wanted.request(), log.nowMillis())
-                .<LongPollResult>map(answer -> now.compareTo(wanted.until()) < 0
-                        ? new LongPollResult.Open()
-                        : new LongPollResult.InVain(answer.encode()))
-                .orElseGet(LongPollResult.Ask::new);
-    }
-
-    private boolean isBehindOthers(ReplicatedState state, StateRequest request, Duration now) {
-        return request.command() instanceof Command.AcquireLock acquire
-                && request.epoch().orElse(state.epoch()) >= state.epoch()
-                && !lockQueue.isTurnOf(acquire, now)
-                && !state.isHeldBy(acquire, log.nowMillis());
+    private LongPollAnswers answers(ReplicatedState state) {
+        return new LongPollAnswers(state, waiting, clock.get(), log.nowMillis());
     }
 
     /** What was applied here, where this node leads: in this order, so that no pause in between makes it older than the question. */
@@ -190,41 +182,65 @@ final class Waiters {
         }
     }
 
-    private void schedule() {
-        size = waiting();
-        if (!looking && (size > 0 || hasLockQueue())) {
-            looking = true;
-            vertx.setTimer((keyWaiters.size() > 0 ? LOOK_FOR_KEYS : LOOK).toMillis(), fired -> look());
-        }
-    }
-
     private void look() {
-        looking = false;
-        boolean sweepDue = isSweepDue(SWEEP.plusMillis(waiting() / SWEPT_A_MILLISECOND));
-        // Another leader begins with an entry as well.
-        if (sweepDue || hasChanged()) {
-            callLucky();
+        if (waiting.size() > 0 || waiting.hasLockQueue()) {
+            read(this::call).orElseGet(this::releaseAll).forEach(call -> call.waiter.told.complete(call.result));
+            // Requests that a newer message has replaced must not pile up between two sweeps.
+            if (isSweepDue(sweepPause()) || waiting.size() > 2 * sizeAfterSweep + MOST / 64) {
+                sweep();
+            }
+            schedule();
         }
-        if (sweepDue) {
-            sweep();
-        }
-        schedule();
+        size = waiting.size();
     }
 
-    private boolean hasChanged() {
-        try {
-            return log.readLocal(ReplicatedState::entries) != seen;
-        } catch (StateLogException stopped) {
-            return true;
+    private List<Call> call(ReplicatedState state) {
+        LongPollAnswers answers = answers(state);
+        return waiting.call(state, waiter -> waiter.gone.isComplete(), clock.get()).stream()
+                .map(waiter -> new Call(
+                        waiter,
+                        waiter.gone.isComplete() ? new LongPollResult.Ask() : answers.called(waiter.wanted.request())))
+                .toList();
+    }
+
+    /** This node leads no more, so all who wait here have to find the next leader. */
+    private List<Call> releaseAll() {
+        return waiting.remove(all -> true, clock.get()).stream()
+                .map(waiter -> new Call(waiter, new LongPollResult.Open()))
+                .toList();
+    }
+
+    private void schedule() {
+        wakeUps.within(swept.plus(sweepPause()).minus(clock.get()));
+        if (waiting.size() > 0) {
+            if (waiting.isExpectingRequests()) {
+                wakeUps.within(WaitList.RECHECK);
+            }
+            read(this::untilDeadline).flatMap(Function.identity()).ifPresent(this::tickAfter);
         }
     }
 
-    private void callLucky() {
-        Optional<List<Waiter>> called = read(this::call);
-        if (called.isEmpty()) {
-            remove(all -> true).forEach(waiter -> waiter.told.complete(new LongPollResult.Open()));
+    private Optional<Duration> untilDeadline(ReplicatedState state) {
+        OptionalLong deadline = state.nextDeadlineMillis();
+        return deadline.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Duration.ofMillis(deadline.getAsLong() - log.nowMillis()));
+    }
+
+    /** The state's time passes only with entries. So a lock expires, or an item becomes due, only if there is one. */
+    private void tickAfter(Duration delay) {
+        Duration now = clock.get();
+        Duration left = Durations.max(delay, nextTick.minus(now));
+        if (left.isPositive()) {
+            wakeUps.within(Durations.min(left, sweepPause()));
+        } else {
+            nextTick = now.plus(TICK);
+            log.submit(List.of(StateRequest.of(new Command.Tick()).encode()));
         }
-        called.ifPresent(lucky -> lucky.forEach(waiter -> waiter.told.complete(new LongPollResult.Ask())));
+    }
+
+    private Duration sweepPause() {
+        return SWEEP.plusMillis(waiting.size() / SWEPT_A_MILLISECOND);
     }
 
     /** Whether the last sweep was so long ago. */
@@ -236,8 +252,9 @@ final class Waiters {
     private void sweep() {
         Duration now = clock.get();
         swept = now;
-        List<Waiter> over = remove(
-                waiter -> waiter.gone.isComplete() || waiter.wanted.until().compareTo(now) <= 0);
+        List<Waiter> over = waiting.remove(
+                waiter -> waiter.gone.isComplete() || waiter.wanted.until().compareTo(now) <= 0, now);
+        sizeAfterSweep = waiting.size();
         List<Waiter> late =
                 over.stream().filter(waiter -> !waiter.gone.isComplete()).toList();
         prospects(late.stream().map(Waiter::wanted).toList()).ifPresent(prospects -> {
@@ -247,25 +264,5 @@ final class Waiters {
         });
         // Nobody hears of the others, or this node leads no more.
         over.forEach(waiter -> waiter.told.tryComplete(new LongPollResult.Open()));
-    }
-
-    private List<Waiter> remove(Predicate<Waiter> over) {
-        List<Waiter> removed = new ArrayList<>(waitQueue.remove(over));
-        removed.addAll(lockQueue.remove(over, clock.get()));
-        removed.addAll(keyWaiters.remove(over));
-        return removed;
-    }
-
-    private List<Waiter> call(ReplicatedState state) {
-        if (state.entries() == seen) {
-            return List.of();
-        }
-        Predicate<Waiter> gone = waiter -> waiter.gone.isComplete();
-        List<Waiter> called = new ArrayList<>(waitQueue.call(state, gone));
-        called.addAll(lockQueue.call(state::isFree, gone, clock.get()));
-        called.addAll(keyWaiters.call(state.journal()));
-        // Whoever was called may not ask after all: then it is the next one's turn.
-        seen = called.isEmpty() && !lockQueue.hasFreeLock() ? state.entries() : -1;
-        return called;
     }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -25,6 +26,7 @@ public final class LocalLog implements StateLog {
     private final GroupCommit commands;
     private final HandOver handOver;
     private final FullDisk fullDisk;
+    private final List<Runnable> entryListeners = new CopyOnWriteArrayList<>();
     private volatile Optional<Long> acting = Optional.empty();
     private volatile DiskUse.Room roomOfMajority = DiskUse.Room.ENOUGH;
 
@@ -63,6 +65,11 @@ public final class LocalLog implements StateLog {
     public CompletionStage<List<Outcome>> submit(List<byte[]> batch) {
         DiskUse.Room room = room();
         return room.refuses() && mayAct() ? fullDisk.submit(batch, room) : commands.submit(batch);
+    }
+
+    @Override
+    public void afterEachEntry(Runnable listener) {
+        entryListeners.add(listener);
     }
 
     /** The log goes to this disk, and to those of a majority. */
@@ -155,7 +162,9 @@ public final class LocalLog implements StateLog {
     }
 
     private CompletionStage<Applied> propose(byte[] entry) {
-        return withPeer(running -> running.propose(entry));
+        CompletionStage<Applied> applied = withPeer(running -> running.propose(entry));
+        applied.whenComplete((done, failure) -> entryListeners.forEach(Runnable::run));
+        return applied;
     }
 
     private <T> CompletionStage<T> withPeer(Function<Peer, CompletionStage<T>> ask) {

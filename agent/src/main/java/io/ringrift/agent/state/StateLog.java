@@ -14,6 +14,9 @@ public interface StateLog {
      */
     CompletionStage<List<Outcome>> submit(List<byte[]> commands);
 
+    /** Calls the listener, on any thread, whenever an entry that this node proposed was applied or has failed. */
+    void afterEachEntry(Runnable listener);
+
     /** This node leads by Raft and may act now. */
     boolean mayAct();
 

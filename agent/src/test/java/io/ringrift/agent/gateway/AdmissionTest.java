@@ -2,12 +2,9 @@ package io.ringrift.agent.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
-import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
-import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.StateRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -15,10 +12,7 @@ import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -68,43 +62,5 @@ class AdmissionTest {
 
     private static Answer answer(Promise<byte[]> request) throws Exception {
         return Answer.decode(request.future().await(30, TimeUnit.SECONDS));
-    }
-
-    /** A leader's log that applies each entry at once. */
-    private static final class InstantLog implements StateLog {
-        private final ReplicatedState state = new ReplicatedState();
-
-        @Override
-        public synchronized CompletionStage<List<Outcome>> submit(List<byte[]> commands) {
-            return CompletableFuture.completedFuture(
-                    state.apply(ReplicatedState.batch(0, nowMillis(), commands)).results().stream()
-                            .<Outcome>map(Outcome.Answered::new)
-                            .toList());
-        }
-
-        @Override
-        public boolean mayAct() {
-            return true;
-        }
-
-        @Override
-        public boolean isLeaseLapsed() {
-            return false;
-        }
-
-        @Override
-        public int newestEntry() {
-            return EntryKinds.NEWEST;
-        }
-
-        @Override
-        public long nowMillis() {
-            return 1;
-        }
-
-        @Override
-        public synchronized <T> T readLocal(Function<ReplicatedState, T> read) {
-            return read.apply(state);
-        }
     }
 }

@@ -54,7 +54,7 @@ public final class LongPollBatch {
         switch (longPollResult) {
             case LongPollResult.Open() -> out.tag(0);
             case LongPollResult.Ask() -> out.tag(1);
-            case LongPollResult.InVain(var answer) -> out.tag(2).bytes(Answer.readableBy(newestEntry, answer));
+            case LongPollResult.Answered(var answer) -> out.tag(2).bytes(Answer.readableBy(newestEntry, answer));
         }
     }
 
@@ -62,7 +62,7 @@ public final class LongPollBatch {
         return switch (in.tag(3, "prospect")) {
             case 0 -> new LongPollResult.Open();
             case 1 -> new LongPollResult.Ask();
-            default -> new LongPollResult.InVain(in.bytes());
+            default -> new LongPollResult.Answered(in.bytes());
         };
     }
 }

@@ -8,11 +8,11 @@ public sealed interface LongPollResult {
     record Ask() implements LongPollResult {}
 
     /**
-     * The time is over, or the request's key has its answer from before.
+     * The time is over, a read has its answer, or the request's key has its answer from before.
      *
      * @param answer what asking would have come to, an encoded {@link Answer}; for who has a key, asking says it
      */
-    record InVain(byte[] answer) implements LongPollResult {}
+    record Answered(byte[] answer) implements LongPollResult {}
 
     /** Nothing yet: wait on, at whoever leads now. */
     record Open() implements LongPollResult {}

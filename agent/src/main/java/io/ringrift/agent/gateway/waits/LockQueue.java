@@ -1,13 +1,15 @@
-package io.ringrift.agent.gateway;
+package io.ringrift.agent.gateway.waits;
 
 import io.ringrift.agent.state.model.Command;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -27,6 +29,10 @@ final class LockQueue<T> {
     static final Duration REMEMBERED = Duration.ofSeconds(10);
 
     private final Map<String, Line> lines = new HashMap<>();
+
+    /** The locks that the next call examines: those that have changed, and free ones that are kept for somebody. */
+    private final Set<String> active = new LinkedHashSet<>();
+
     private final int maxPlaces;
     private int size;
 
@@ -74,7 +80,20 @@ final class LockQueue<T> {
                 .computeIfAbsent(Owner.of(request), owner -> new Place())
                 .requests
                 .add(who);
+        active.add(request.name());
         size++;
+    }
+
+    /** The lock was acquired, renewed or released, or it has expired. */
+    void changed(String lock) {
+        if (lines.containsKey(lock)) {
+            active.add(lock);
+        }
+    }
+
+    /** The locks that have a queue. */
+    Set<String> names() {
+        return lines.keySet();
     }
 
     /** Whether nobody who waits comes before the sender of this request. */
@@ -92,6 +111,7 @@ final class LockQueue<T> {
             return List.of();
         }
         line.freeSince = Optional.empty();
+        active.add(request.name());
         Place place = line.places.remove(Owner.of(request));
         List<T> others = place == null ? List.of() : place.requests;
         size -= others.size();
@@ -106,27 +126,25 @@ final class LockQueue<T> {
      */
     List<T> call(Predicate<String> isFree, Predicate<T> gone, Duration now) {
         List<T> called = new ArrayList<>();
-        lines.forEach((lock, line) -> {
-            if (!isFree.test(lock)) {
-                line.freeSince = Optional.empty();
-                return;
+        for (String lock : List.copyOf(active)) {
+            Line line = lines.get(lock);
+            line.freeSince = isFree.test(lock) ? Optional.of(line.freeSince.orElse(now)) : Optional.empty();
+            Optional<Place> first =
+                    line.freeSince.flatMap(since -> line.first(now)).map(Map.Entry::getValue);
+            if (first.isEmpty()) {
+                active.remove(lock);
+            } else if (!first.get().requests.isEmpty()) {
+                boolean willAsk = !first.get().requests.stream().allMatch(gone);
+                take(first.get(), all -> true, called, now);
+                first.get().called = willAsk;
             }
-            line.freeSince = Optional.of(line.freeSince.orElse(now));
-            line.first(now)
-                    .map(Map.Entry::getValue)
-                    .filter(place -> !place.requests.isEmpty())
-                    .ifPresent(place -> {
-                        boolean willAsk = !place.requests.stream().allMatch(gone);
-                        take(place, all -> true, called, now);
-                        place.called = willAsk;
-                    });
-        });
+        }
         return called;
     }
 
-    /** Whether a lock was free at the last {@link #call}, which then has to be repeated as time passes. */
+    /** Whether a free lock may be kept for somebody, so that {@link #call} has to be repeated as time passes. */
     boolean hasFreeLock() {
-        return lines.values().stream().anyMatch(line -> line.freeSince.isPresent());
+        return !active.isEmpty();
     }
 
     /** Takes out the requests that wait no longer, and forgets the places that nobody has returned to. */
@@ -142,6 +160,7 @@ final class LockQueue<T> {
                             place.requests.isEmpty() && (crowded || !isWithin(REMEMBERED, place.emptySince, now)));
         }
         lines.values().removeIf(line -> line.places.isEmpty());
+        active.retainAll(lines.keySet());
         return removed;
     }
 

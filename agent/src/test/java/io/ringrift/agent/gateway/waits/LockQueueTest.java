@@ -1,4 +1,4 @@
-package io.ringrift.agent.gateway;
+package io.ringrift.agent.gateway.waits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,6 +28,8 @@ class LockQueueTest {
     void aHolderThatAsksAgainGoesToTheBack() {
         waits("a", "b");
         assertThat(queue.call(lock -> false, who -> false, now)).isEmpty();
+        assertThat(callForFreeLock()).as("no entry has changed the lock").isEmpty();
+        queue.changed("l");
         assertThat(callForFreeLock()).containsExactly("a");
         assertThat(callForFreeLock()).as("while the first one asks").isEmpty();
         assertThat(queue.isTurnOf(by("b"), now)).isFalse();

@@ -1,0 +1,55 @@
+package io.ringrift.agent.gateway;
+
+import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.StateLog;
+import io.ringrift.agent.state.forward.Outcome;
+import io.ringrift.agent.state.model.EntryKinds;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** A leader's log that applies each entry at once. */
+final class InstantLog implements StateLog {
+    private final ReplicatedState state = new ReplicatedState();
+    private Runnable listener = () -> {};
+
+    @Override
+    public synchronized CompletionStage<List<Outcome>> submit(List<byte[]> commands) {
+        List<byte[]> results =
+                state.apply(ReplicatedState.batch(0, nowMillis(), commands)).results();
+        listener.run();
+        return CompletableFuture.completedFuture(
+                results.stream().<Outcome>map(Outcome.Answered::new).toList());
+    }
+
+    @Override
+    public synchronized void afterEachEntry(Runnable listener) {
+        this.listener = listener;
+    }
+
+    @Override
+    public boolean mayAct() {
+        return true;
+    }
+
+    @Override
+    public boolean isLeaseLapsed() {
+        return false;
+    }
+
+    @Override
+    public int newestEntry() {
+        return EntryKinds.NEWEST;
+    }
+
+    @Override
+    public long nowMillis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public synchronized <T> T readLocal(Function<ReplicatedState, T> read) {
+        return read.apply(state);
+    }
+}
