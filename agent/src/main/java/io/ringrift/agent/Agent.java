@@ -31,9 +31,9 @@ import io.ringrift.agent.ratis.storage.PodVolume;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsMaterial;
 import io.ringrift.agent.security.TlsWatch;
-import io.ringrift.agent.telemetry.LogLines;
 import io.ringrift.agent.telemetry.Logs;
 import io.ringrift.agent.telemetry.Metrics;
+import io.ringrift.agent.telemetry.StartupValidation;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -107,7 +107,6 @@ final class Agent {
                     configuration.start(loop, swim);
                     return loop.start();
                 })
-                .onSuccess(started -> LogLines.startup(loop.view()).forEach(line -> log.log(line.level(), line.text())))
                 .onFailure(failed -> vertx.close());
     }
 
@@ -207,6 +206,7 @@ final class Agent {
                 store,
                 new EventLog(config.nodeId(), System.getLogger(LoggerNames.EVENT_LOG)),
                 swim::seeds);
+        loop.onView(new StartupValidation(log, delay -> vertx.setTimer(delay.toMillis() + 1, fired -> loop.wake())));
         swim.subscribe(loop::wake);
         raft = RaftHost.of(config, tls);
         loop.drive(raft);

@@ -1,57 +1,24 @@
 package io.ringrift.agent.telemetry;
 
-import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.config.ConfigStatus;
-import io.ringrift.agent.config.Token;
 import io.ringrift.agent.coordinator.AgentEvent;
-import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.election.Leadership;
+import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
 import java.lang.System.Logger.Level;
-import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
 /** The lines that people grep for. Their wording is a promise: change it nowhere. */
 public final class LogLines {
-    private static final Line ALONE = new Line(
-            Level.WARNING,
-            "[Startup Validation] No other node is named, so this one is a cluster by itself; RINGRIFT_PEERS names the others");
-
     private LogLines() {}
 
     /** One line and how loud it is. */
     public record Line(Level level, String text) {}
 
-    /** What runs, said once at start. */
-    public static List<Line> startup(AgentView view) {
-        AgentConfig config = view.config();
-        AgentView.SwimView swim = view.swim();
-        AgentView.RaftView raft = view.raft();
-        Stream<Line> protocols = Stream.of(
-                protocol(
-                        "SWIM",
-                        swim.enabled(),
-                        swim.available(),
-                        swim.message(),
-                        "membership_mode",
-                        config.membershipMode()),
-                protocol(
-                        "Raft",
-                        raft.enabled(),
-                        raft.available(),
-                        raft.message(),
-                        "consensus_mode",
-                        config.consensusMode()));
-        return Stream.concat(protocols, config.peers().isEmpty() ? Stream.of(ALONE) : Stream.empty())
-                .toList();
-    }
-
     /** What to say of an event on the node {@code self}. */
     public static Line of(AgentEvent event, String self) {
         return switch (event) {
-            case AgentEvent.MemberChanged member -> member(member);
+            case AgentEvent.MemberChanged member -> member(member.nodeId(), member.state(), member.source());
             case AgentEvent.LeaderChanged leader -> leader(leader.leadership(), self);
             case AgentEvent.FallbackChanged fallback -> fallback(fallback);
             case AgentEvent.ConfigChanged config -> config(config.status());
@@ -60,24 +27,10 @@ public final class LogLines {
         };
     }
 
-    private static Line protocol(
-            String name, boolean enabled, boolean available, Optional<String> message, String modeKey, Token mode) {
-        String modeText = " (" + modeKey + "=" + mode.token() + ")";
-        String start = "[Startup Validation] " + name + " protocol ";
-        if (!enabled) {
-            return new Line(Level.INFO, start + "off" + modeText);
-        }
-        return available
-                ? new Line(Level.INFO, start + "available" + modeText)
-                : new Line(
-                        Level.WARNING,
-                        start + "not available" + modeText
-                                + message.map(why -> ": " + why).orElse(""));
-    }
-
-    private static Line member(AgentEvent.MemberChanged member) {
-        Level level = member.state() == MemberState.FAILED ? Level.WARNING : Level.INFO;
-        return new Line(level, "[" + member.source() + "] " + member.nodeId() + " is now " + member.state());
+    /** What a failure detector says of a member. */
+    public static Line member(String nodeId, MemberState state, Member.Source source) {
+        Level level = state == MemberState.FAILED ? Level.WARNING : Level.INFO;
+        return new Line(level, "[" + source + "] " + nodeId + " is now " + state);
     }
 
     private static Line leader(Leadership leadership, String self) {

@@ -6,7 +6,6 @@ import io.ringrift.agent.config.ConfigStatus;
 import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.coordinator.io.LoopCounters;
 import io.ringrift.agent.membership.swim.io.SwimCounters;
-import io.ringrift.agent.telemetry.LogLines;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -70,12 +69,6 @@ class MetricsRouteTest {
             agent.metrics.record(new AgentEvent.ConfigChanged(
                     new ConfigStatus(OptionalLong.of(14), Optional.empty()), Duration.ZERO));
             assertThat(agent.metric("ringrift_config_refused_total")).isEqualTo(1);
-            assertThat(LogLines.startup(agent.view.get()))
-                    .extracting(LogLines.Line::text)
-                    .containsExactly(
-                            "[Startup Validation] SWIM protocol off (membership_mode=http)",
-                            "[Startup Validation] Raft protocol off (consensus_mode=bully)",
-                            "[Startup Validation] No other node is named, so this one is a cluster by itself; RINGRIFT_PEERS names the others");
         }
     }
 

@@ -67,6 +67,7 @@ public final class CoreLoop {
     private final long startNanos = System.nanoTime();
     private final HybridCoordinator core;
     private Optional<RaftPort> raft = Optional.empty();
+    private Consumer<AgentView> viewListener = view -> {};
     private volatile Snapshot snapshot;
     private long lastExchange;
     private long timer = -1;
@@ -106,6 +107,11 @@ public final class CoreLoop {
     public void drive(RaftPort port) {
         raft = Optional.of(port);
         port.follow(report -> run(now -> core.raft(report, now)));
+    }
+
+    /** Shows this listener the view after each input, on the loop's thread; call it before {@link #start}. */
+    public void onView(Consumer<AgentView> listener) {
+        viewListener = listener;
     }
 
     /**
@@ -274,6 +280,8 @@ public final class CoreLoop {
             List<Effect> effects = step.apply(now());
             snapshot = snapshot();
             effects.forEach(this::carryOut);
+            log.members(snapshot.view.members());
+            viewListener.accept(snapshot.view);
         } catch (RuntimeException defect) {
             log.defect(defect);
         } finally {

@@ -1,13 +1,16 @@
 package io.ringrift.agent.coordinator.io;
 
 import io.ringrift.agent.coordinator.AgentEvent;
+import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.telemetry.LogLines;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Writes the lines that people search for in logs. On the loop's thread only. */
 public final class EventLog implements Consumer<AgentEvent> {
     private final String self;
     private final System.Logger log;
+    private final SwimConfirmations confirmations = new SwimConfirmations();
     private boolean leaderKnown;
 
     /** @param self this node's id */
@@ -18,10 +21,25 @@ public final class EventLog implements Consumer<AgentEvent> {
 
     @Override
     public void accept(AgentEvent event) {
-        if (isNews(event)) {
-            LogLines.Line line = LogLines.of(event, self);
-            log.log(line.level(), line.text());
+        if (event instanceof AgentEvent.MemberChanged change) {
+            confirmations.logged(change);
         }
+        if (isNews(event)) {
+            write(LogLines.of(event, self));
+        }
+    }
+
+    /** Takes the members as they are after the events so far. */
+    void members(List<Member> members) {
+        for (Member member : confirmations.take(members)) {
+            if (!member.nodeId().equals(self)) {
+                write(LogLines.member(member.nodeId(), member.state(), member.source()));
+            }
+        }
+    }
+
+    private void write(LogLines.Line line) {
+        log.log(line.level(), line.text());
     }
 
     /** Not that this node lives, and not each higher epoch while there is no leader: only its loss. */
