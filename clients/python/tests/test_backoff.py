@@ -1,6 +1,5 @@
 from __future__ import annotations
 
-import logging
 import threading
 
 import pytest
@@ -12,57 +11,73 @@ from .agents import until
 from .programs import working
 
 
-def item(work_id: str, attempts: int, max_attempts: int = 3) -> ringrift.WorkItem:
-    return ringrift.WorkItem(work_id, "a", {}, "claimed", attempts=attempts, max_attempts=max_attempts)
-
-
-def failing(*work_ids: str) -> Backoff:
+def failing() -> Backoff:
     backoff = Backoff()
-    for work_id in work_ids:
-        backoff.failed(work_id, now=0)
+    backoff.failed()
+    backoff.failed()
+    backoff.observe(completed=0, others_hold=False, now=0)
     return backoff
 
 
-def test_the_rest_grows_from_the_second_failure_on_and_ends_with_a_success() -> None:
-    assert [failing(*"a" * failures).rest(0) for failures in range(9)] == [0, 0, 0.5, 1, 2, 4, 8, 10, 10]
+def test_failures_alone_hold_no_worker_back() -> None:
+    backoff = failing()
+    for now in range(1000):
+        backoff.failed()
+        backoff.observe(completed=0, others_hold=False, now=now)
+        assert backoff.rest(now) == 0 and not backoff.spares_last_attempts(now)
 
-    backoff = failing(*"a" * 5000)
-    backoff.saw_others(0)
-    assert (backoff.rest(0), backoff.rest(59), backoff.rest(61)) == (60, 1, 0)
+
+def test_each_rest_needs_a_failure_here_and_a_success_elsewhere() -> None:
+    backoff, rests = failing(), []
+    for step in range(1, 10):
+        backoff.failed()
+        backoff.observe(completed=step, others_hold=False, now=100 * step)
+        rests.append(backoff.rest(100 * step))
+    assert rests == [0.5, 1, 2, 4, 8, 16, 32, 60, 60]
+
+    assert not backoff.observe(completed=10, others_hold=True, now=1000)
+    backoff.failed()
+    assert backoff.observe(completed=10, others_hold=True, now=1001)
+    backoff.failed()
+    assert not backoff.observe(completed=10, others_hold=True, now=1100)
+
+
+def test_a_success_ends_a_rest() -> None:
+    backoff = failing()
+    backoff.observe(completed=1, others_hold=True, now=1)
+
     backoff.succeeded()
-    assert backoff.rest(0) == 0
+
+    assert backoff.rest(1) == 0 and not backoff.spares_last_attempts(1)
 
 
-def test_a_last_attempt_is_spared_only_while_another_worker_could_make_it() -> None:
-    backoff = failing("a", "b")
-    assert not backoff.spares(item("c", 3), 0)
+def test_last_attempts_are_spared_only_while_another_worker_works() -> None:
+    backoff = failing()
+    backoff.observe(completed=0, others_hold=True, now=1)
+    assert backoff.spares_last_attempts(1)
 
-    backoff.saw_others(0)
-    assert backoff.spares(item("c", 3), 0)
-    assert not backoff.spares(item("c", 2), 0)
-    assert not backoff.spares(item("c", 1, max_attempts=1), 0)
-    assert not backoff.spares(item("c", 3), 1000)
-
-
-def test_one_bad_item_does_not_speak_against_the_worker() -> None:
-    assert failing("a", "a").blames_item(item("a", 3))
-    assert not failing("a", "b", "a").blames_item(item("a", 3))
+    backoff.observe(completed=1, others_hold=False, now=2)
+    assert backoff.spares_last_attempts(3)
+    assert not backoff.spares_last_attempts(10)
 
 
-def test_old_failures_are_forgotten() -> None:
-    backoff = failing(*"abcdef")
-    assert not backoff.is_failing(4000)
+@pytest.mark.parametrize("bad", [30, 1000])
+def test_bad_items_do_not_keep_a_worker_from_a_good_one(
+    client: ringrift.Client, work_type: str, request: pytest.FixtureRequest, bad: int
+) -> None:
+    if bad > 30 and not request.config.getoption("--long"):
+        pytest.skip("it is one of the long tests")
+    client.worker(work_type)(lambda work: work.config["key"])
+    client.work.submit_many([ringrift.new_work(work_type, {"typo": 1}) for _ in range(bad)])
+    good = client.work.submit(work_type, {"key": 1})
 
-    backoff.failed("g", 4000)
-    assert backoff.rest(4000) == 0
+    with working(client, at_once=4):
+        assert client.work.wait(good.work_id, 30 if bad == 30 else 120).status == "completed"
 
 
 @pytest.mark.parametrize("at_once", [1, 4])
-def test_beside_a_broken_worker_no_item_fails_for_good(
-    client: ringrift.Client, work_type: str, caplog: pytest.LogCaptureFixture, at_once: int
-) -> None:
+def test_beside_a_broken_worker_no_item_fails_for_good(client: ringrift.Client, work_type: str, at_once: int) -> None:
     """The healthy worker is busy throughout, and the items do not pause, so no rest alone could save them."""
-    caplog.set_level(logging.INFO)
     busy, free = threading.Event(), threading.Event()
 
     @client.worker(work_type)
@@ -75,7 +90,7 @@ def test_beside_a_broken_worker_no_item_fails_for_good(
         items = client.work.submit_many([ringrift.new_work(work_type, retry_seconds=0) for _ in range(20)])
         assert busy.wait(60)
         with working(broken, at_once=at_once):
-            until("a spared item", lambda: "Left the last attempt" in caplog.text)
+            until("a spared item", lambda: any(client.work.get(item.work_id).attempts == 2 for item in items))
             free.set()
             assert {client.work.wait(item.work_id, 60).status for item in items} == {"completed"}
 

@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-import pytest
-
 import ringrift
 
-from .agents import until
-from .programs import RINGRIFT, Programs, alive, all_end, given_back
+from .programs import RINGRIFT, Programs, alive, all_end
 
 
 def test_the_item_is_in_the_environment_and_the_status_is_the_outcome(
@@ -54,29 +51,3 @@ def test_a_timeout_ends_the_command_and_says_so(client: ringrift.Client, program
 
     all_end(programs.marked("child"))
     worker.logged("timed out")
-
-
-@pytest.mark.parametrize(
-    ("trap", "completes"),
-    [("-", False), ("'exit 0'", False), ("""'echo 1 > "$RINGRIFT_WORK_RESULT_FILE"; exit 0'""", True), ("''", True)],
-    ids=["dies", "exits-with-0", "has-a-result", "ignores"],
-)
-def test_after_sigterm_only_a_finished_command_completes_its_item(
-    client: ringrift.Client, programs: Programs, work_type: str, trap: str, completes: bool
-) -> None:
-    script = f'trap {trap} TERM; echo 7 > "$RINGRIFT_WORK_PROGRESS_FILE"; mark began'
-    worker = programs.run(script + "; until [ -e finish ]; do sleep 0.1; done")
-    item = client.work.submit(work_type, max_attempts=1)
-    programs.marked("began")
-    until("its start", lambda: client.work.get(item.work_id).status == "running")
-
-    worker.terminate()
-    if trap == "''":
-        worker.logged("Stopping")
-        (programs.directory / "finish").touch()
-
-    assert worker.wait(60) == 0
-    if completes:
-        assert client.work.get(item.work_id).status == "completed"
-    else:
-        assert given_back(client, item.work_id).progress == 7

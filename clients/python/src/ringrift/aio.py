@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import ssl
 from collections.abc import AsyncIterator, Callable, Mapping
+from datetime import timedelta
 from typing import Any, TypeVar
 
 from . import changes
+from .durations import to_seconds
 from .errors import NotFound
 from .key_changes import KeyFollower
 from .leadership import Lead
@@ -17,12 +19,13 @@ from .settings import Settings, host_name
 from .signals import on_signals
 from .transport import Transport, path_of_key, segment
 from .values import as_stored
-from .work import AsyncWork, newer_route
+from .work import AsyncWork, Seconds, newer_route
 from .worker import Work, Worker
 from .worker.execution import Handler
 from .worker.inline import InlineHandler
 from .worker.isolated import IsolatedHandler
-from .worker.startup import log_by_default, refuse_in_child
+from .worker.startup import log_by_default, refuse_green_threads, refuse_in_child
+from .worker.stopping import Runs
 
 F = TypeVar("F", bound=Callable[[Work], Any])
 
@@ -114,6 +117,7 @@ class AsyncClient:
         self._bind()
 
     def _bind(self) -> None:
+        self._runs = Runs()
         self.kv = AsyncKeys(self.request)
         self.work = AsyncWork(self.request)
 
@@ -185,7 +189,9 @@ class AsyncClient:
         """The present leader and members, and then every change, without end."""
         return changes.cluster_changes(self.transport)
 
-    def lock(self, name: str, *, ttl: int = 30, wait: float | None = None, margin: float | None = None) -> AsyncLock:
+    def lock(
+        self, name: str, *, ttl: int | timedelta = 30, wait: Seconds | None = None, margin: Seconds | None = None
+    ) -> AsyncLock:
         """A lock, for an `async with`. What that guards is cancelled when the lock is lost, and `LockLost` raised.
 
         :param ttl: seconds for which it outlives this process
@@ -229,22 +235,23 @@ class AsyncClient:
         node: dict[str, Any] = await newer_route(change, "cordon a node")
         return node
 
-    def worker(self, work_type: str, *, isolate: bool = False) -> Callable[[F], F]:
+    def worker(self, work_type: str, *, isolate: bool = False, keep_process: bool = False) -> Callable[[F], F]:
         """Makes a function do the work of this type, once `run` is called. A plain function runs in a thread.
 
         :param isolate: run each item in the main thread of a new process, which is killed when it has to stop
+        :param keep_process: with `isolate`, use that process for further items until one fails or is stopped
         """
-        return registering(self._functions, work_type, isolate)
+        return registering(self._functions, work_type, isolate, keep_process)
 
     async def run(
         self,
         *,
         at_once: int = 1,
-        grace: float = GRACE_SECONDS,
+        grace: Seconds = GRACE_SECONDS,
         max_items: int | None = None,
-        max_idle: float | None = None,
+        max_idle: Seconds | None = None,
     ) -> None:
-        """Does work until SIGTERM or SIGINT comes, or this is cancelled.
+        """Does work until SIGTERM or SIGINT comes, `stop` is called, or this is cancelled.
 
         :param at_once: how many items at a time
         :param grace: seconds that running work has to end then, and also after a cancellation or a timeout
@@ -253,27 +260,37 @@ class AsyncClient:
         :raises WorkerStuck: a function hangs, and only the end of this process frees what it holds
         """
         log_by_default()
-        worker = await self.make_worker(at_once, grace, max_items, max_idle)
-        with on_signals(worker.handle_signal, hangup=True):
-            await worker.run()
+        with self._runs.new() as run:
+            if (worker := await run.start(self.make_worker(at_once, grace, max_items, max_idle))) is not None:
+                with on_signals(worker.handle_signal, hangup=True):
+                    await worker.run()
+
+    def stop(self) -> None:
+        """Makes `run` shut down as at SIGTERM, and returns without waiting for that. Any thread or job may call it."""
+        self._runs.stop()
 
     async def make_worker(
-        self, at_once: int, grace: float, max_items: int | None = None, max_idle: float | None = None
+        self, at_once: int, grace: Seconds, max_items: int | None = None, max_idle: Seconds | None = None
     ) -> Worker:
         """A worker without signal handlers, for programs with their own life cycle: `run()` it, and `stop()` it."""
         refuse_in_child()
+        refuse_green_threads()
         if not self._functions:
             raise ValueError('no function does any work yet; make one with @client.worker("TYPE")')
+        grace = to_seconds("grace", grace)
+        max_idle = None if max_idle is None else to_seconds("max_idle", max_idle)
         return Worker(self.transport, await self.node_id(), dict(self._functions), at_once, grace, max_items, max_idle)
 
 
-def registering(handlers: dict[str, Handler], work_type: str, isolate: bool) -> Callable[[F], F]:
+def registering(handlers: dict[str, Handler], work_type: str, isolate: bool, keep_process: bool) -> Callable[[F], F]:
     """The decorator that adds a function to `handlers`."""
     if not isinstance(work_type, str):
         raise TypeError(f'work_type={work_type!r}: allowed is a text, as in @client.worker("train")')
+    if keep_process and not isolate:
+        raise ValueError("keep_process=True needs isolate=True: other functions run in the worker's own process.")
 
     def register(function: F) -> F:
-        handlers[work_type] = IsolatedHandler(function) if isolate else InlineHandler(function)
+        handlers[work_type] = IsolatedHandler(function, keep_process) if isolate else InlineHandler(function)
         return function
 
     return register

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import asyncio
 import ssl
+import threading
 from collections.abc import AsyncIterator, Callable, Iterator, Mapping, Sequence
+from datetime import timedelta
 from functools import partial
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, TypeVar
@@ -16,10 +18,11 @@ from .portal import Portal
 from .running import Interruptible
 from .settings import Settings
 from .signals import on_signals
-from .work import WorkOptions
+from .work import Seconds, WorkOptions
 from .worker import Work, Worker
 from .worker.execution import Handler
-from .worker.startup import log_by_default
+from .worker.startup import log_by_default, refuse_green_threads
+from .worker.stopping import Runs
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -57,6 +60,7 @@ class Client:
     def _reach(self, portal: _Portal, choose: _Choose = _itself) -> None:
         self._portal = portal
         self._choose = choose
+        self._runs = Runs()
         self.kv = Keys(portal, choose)
         self.work = WorkQueue(portal, choose)
 
@@ -71,7 +75,7 @@ class Client:
         self.close()
 
     def close(self) -> None:
-        """While a worker of this client runs, it does nothing: the worker still has to report."""
+        """While a worker of this client runs, it does nothing: the worker still has to report. `stop` ends a worker."""
         inside = self._portal.inside_if_started
         if inside is None or not inside.transport.workers:
             self._portal.close()
@@ -116,7 +120,7 @@ class Client:
         """The present leader and members, and then every change, without end."""
         return _each(self._portal, lambda it: it.changes())
 
-    def lock(self, name: str, *, ttl: int = 30, wait: float | None = None) -> Lock:
+    def lock(self, name: str, *, ttl: int | timedelta = 30, wait: Seconds | None = None) -> Lock:
         """A lock, for a `with`. When it is lost, `Interrupted` is raised inside, and `LockLost` comes out.
 
         :param ttl: seconds for which it outlives this process
@@ -158,31 +162,45 @@ class Client:
         """Ends all cordons of a node."""
         return self._portal.call(lambda it: self._choose(it).uncordon(node_id))
 
-    def worker(self, work_type: str, *, isolate: bool = False) -> Callable[[F], F]:
+    def worker(self, work_type: str, *, isolate: bool = False, keep_process: bool = False) -> Callable[[F], F]:
         """Makes a function do the work of this type, in a thread, once `run` is called.
 
         :param isolate: run each item in the main thread of a new process, which is killed when it has to stop
+        :param keep_process: with `isolate`, use that process for further items until one fails or is stopped
         """
-        return registering(self._functions, work_type, isolate)
+        return registering(self._functions, work_type, isolate, keep_process)
 
     def run(
         self,
         *,
         at_once: int = 1,
-        grace: float = GRACE_SECONDS,
+        grace: Seconds = GRACE_SECONDS,
         max_items: int | None = None,
-        max_idle: float | None = None,
+        max_idle: Seconds | None = None,
     ) -> None:
-        """Does work until SIGTERM or SIGINT comes; see `AsyncClient.run`."""
+        """Does work until SIGTERM or SIGINT comes, or `stop` is called.
+
+        :param at_once: how many items at a time
+        :param grace: seconds that running work has to end then, and also after a cancellation or a timeout
+        :param max_items: return after so many attempts
+        :param max_idle: return after so many seconds without work
+        :raises WorkerStuck: a function hangs, and only the end of this process frees what it holds
+        """
 
         async def make(client: AsyncClient) -> Worker:
             client._functions.update(self._functions)
             return await client.make_worker(at_once, grace, max_items, max_idle)
 
-        log_by_default()
-        worker = self._portal.call(make)
-        with on_signals(worker.handle_signal, hangup=True):
-            self._portal.call(lambda it: worker.run())
+        with self._runs.new() as run:
+            refuse_green_threads()
+            log_by_default()
+            if (worker := self._portal.call(lambda it: run.start(make(it)))) is not None:
+                with on_signals(worker.handle_signal, hangup=True):
+                    self._portal.call(lambda it: worker.run())
+
+    def stop(self) -> None:
+        """Makes `run` shut down as at SIGTERM, and returns without waiting for that. Any thread or job may call it."""
+        self._runs.stop()
 
 
 class Keys:
@@ -267,7 +285,7 @@ class Lock:
     :ivar token: the fencing token, higher than that of every lock before; to be sent to whatever the lock protects
     """
 
-    def __init__(self, portal: _Portal, name: str, ttl: int, wait: float | None) -> None:
+    def __init__(self, portal: _Portal, name: str, ttl: int | timedelta, wait: Seconds | None) -> None:
         self.name = name
         self.token = 0
         self._portal = portal
@@ -281,7 +299,8 @@ class Lock:
         return self._lock.lost
 
     def __enter__(self) -> Lock:
-        self._portal.call(lambda it: self._lock.acquire())
+        thread = threading.current_thread()
+        self._portal.call(lambda it: self._lock._enter(thread))
         self.token = self._lock.token
         self._inside.__enter__()
         if self._lock.lost:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any, ClassVar
 
 
@@ -34,11 +34,25 @@ class WorkerStuck(RingRiftError):
 class Retry(RingRiftError):
     """Raised by a worker's function: give the work back, to be tried again. While `work.stopping`, that costs no attempt.
 
-    :param after: seconds until it may be claimed again; None: as the work item's `retry_seconds` say
+    :param after: when it may be claimed again, as for `Postpone`; None: as the work item's `retry_seconds` say
     """
 
-    def __init__(self, message: str = "given back by its worker", after: float | timedelta | None = None) -> None:
+    def __init__(
+        self, message: str = "given back by its worker", after: float | timedelta | datetime | None = None
+    ) -> None:
         super().__init__(message)
+        self.after = after
+
+
+class Postpone(RingRiftError):
+    """Raised by a worker's function: this work cannot be done yet. It waits, and that costs no attempt.
+
+    :param reason: is shown with the pending item
+    :param after: seconds, a `timedelta`, or a time with a time zone; at most 30 days from now
+    """
+
+    def __init__(self, reason: str = "postponed by its worker", after: float | timedelta | datetime = 60) -> None:
+        super().__init__(reason)
         self.after = after
 
 

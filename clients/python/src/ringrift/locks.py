@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import math
 import os
 import secrets
 from collections.abc import Callable
 from contextlib import suppress
+from datetime import timedelta
 from types import TracebackType
 from typing import Any
 
+from .durations import to_seconds
 from .errors import Locked, LockLost, NotFound, NotOwner, RingRiftError
 from .settings import host_name
 from .transport import Transport, segment
@@ -18,6 +21,8 @@ from .transport import Transport, segment
 log = logging.getLogger("ringrift")
 
 _LONGEST_WAIT = 20
+# The locks that are held inside a `with`, by process, thread or task, cluster and name.
+_entered: dict[tuple[object, ...], AsyncLock] = {}
 
 
 class AsyncLock:
@@ -33,15 +38,16 @@ class AsyncLock:
         self,
         transport: Transport,
         name: str,
-        ttl: int = 30,
-        wait: float | None = None,
-        margin: float | None = None,
+        ttl: int | timedelta = 30,
+        wait: float | timedelta | None = None,
+        margin: float | timedelta | None = None,
     ) -> None:
         """
         :param ttl: seconds for which it outlives its holder's last sign of life, from 1 to 86,400
         :param wait: seconds to wait for it; None: as long as it takes
         :param margin: how many seconds before its end it counts as lost; None: a tenth of `ttl`
         """
+        ttl = math.ceil(to_seconds("ttl", ttl))
         if not 1 <= ttl <= 86_400:
             raise ValueError(f"ttl={ttl}: allowed are 1 to 86400 seconds")
         self.name = name
@@ -51,13 +57,14 @@ class AsyncLock:
         self._transport = transport
         self._path = f"/locks/{segment(name)}"
         self._ttl = ttl
-        self._wait = wait
-        self._margin = ttl / 10 if margin is None else margin
+        self._wait = None if wait is None else to_seconds("wait", wait)
+        self._margin = ttl / 10 if margin is None else to_seconds("margin", margin)
         # Another one for every lock that is taken: nobody shares it, not even within this process.
         self._owner = ""
         self._since = 0.0
         self._keeper: asyncio.Task[None] | None = None
         self._holder: asyncio.Task[Any] | None = None
+        self._entry: tuple[object, ...] = ()
 
     async def acquire(self) -> None:
         """Takes the lock and keeps it until it is released.
@@ -87,6 +94,8 @@ class AsyncLock:
 
     async def release(self) -> None:
         """Gives it back; where that fails, it ends by itself."""
+        if _entered.get(self._entry) is self:
+            del _entered[self._entry]
         if self._keeper is not None:
             self._keeper.cancel()
             self._keeper = None
@@ -100,9 +109,22 @@ class AsyncLock:
             log.warning("The lock %s was not released, and ends by itself within %d s: %s", self.name, self._ttl, error)
 
     async def __aenter__(self) -> AsyncLock:
+        await self._enter(asyncio.current_task())
         self._holder = asyncio.current_task()
-        await self.acquire()
         return self
+
+    async def _enter(self, holder: object) -> None:
+        """Acquires it for a thread or task, unless that would wait for itself."""
+        entry = (os.getpid(), holder, self._transport.settings.urls, self.name)
+        if (outer := _entered.get(entry)) is not None and not outer.lost:
+            raise Locked(
+                f"The lock {self.name} is already held by an outer `with` of this thread or task, and locks are not "
+                "reentrant. Take it once, or use another name.",
+                details={"owner": outer._owner, "token": outer.token},
+            )
+        await self.acquire()
+        self._entry = entry
+        _entered[entry] = self
 
     async def __aexit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
@@ -117,6 +139,7 @@ class AsyncLock:
             raise self.loss() from None
 
     def loss(self) -> LockLost:
+        """The exception that says that this lock is lost."""
         return LockLost(f"The lock {self.name} (token {self.token}) is lost; what it guarded was ended.")
 
     async def _try(self, wait: int, last: bool) -> bool:

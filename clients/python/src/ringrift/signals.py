@@ -8,6 +8,8 @@ import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
+_handlers: list[Callable[[int, object], None]] = []
+
 
 @contextmanager
 def on_signals(handler: Callable[[int], object], hangup: bool = False) -> Iterator[None]:
@@ -31,11 +33,19 @@ def on_signals(handler: Callable[[int], object], hangup: bool = False) -> Iterat
     if hangup and hasattr(signal, "SIGHUP") and signal.getsignal(signal.SIGHUP) == signal.SIG_DFL:
         numbers.append(signal.SIGHUP)
     before = {number: signal.signal(number, handle) for number in numbers}
+    _handlers.append(handle)
     try:
         yield
     finally:
+        _handlers.remove(handle)
         for number, former in before.items():
             signal.signal(number, former)
+
+
+def pass_on_sigterm() -> None:
+    """Calls the handler of the innermost `on_signals`, for a SIGTERM that another handler has received in its place."""
+    for handle in _handlers[-1:]:
+        handle(signal.SIGTERM, None)
 
 
 def die_of(number: int) -> None:

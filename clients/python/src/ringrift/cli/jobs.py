@@ -14,10 +14,11 @@ from .guard import as_leader, under_lock
 
 _NOT_FOUND = 127
 
-_RUN_HELP = """The command gets RINGRIFT_WORK_ID, RINGRIFT_WORK_TYPE, RINGRIFT_WORK_ATTEMPT, and the config as JSON in
-RINGRIFT_WORK_CONFIG and in the file RINGRIFT_WORK_CONFIG_FILE. It may write to RINGRIFT_WORK_PROGRESS_FILE and
-RINGRIFT_WORK_RESULT_FILE. Status 0 completes the item, and any other fails the attempt. After the worker's SIGTERM
-the item is given back, unless the command exits with 0 and has written a result."""
+_RUN_HELP = """The command gets RINGRIFT_WORK_ID, RINGRIFT_WORK_TYPE, RINGRIFT_WORK_ATTEMPT, RINGRIFT_WORK_SLOT (from 0, to
+choose a GPU), and the config as JSON in RINGRIFT_WORK_CONFIG and in the file RINGRIFT_WORK_CONFIG_FILE. It may write to
+RINGRIFT_WORK_PROGRESS_FILE and RINGRIFT_WORK_RESULT_FILE. Status 0 completes the item, and any other fails the attempt.
+After SIGTERM the item is given back, unless the command ignores the signal, or creates RINGRIFT_WORK_FINISHED_FILE
+and exits with 0."""
 
 
 def add_to(commands: Any) -> None:

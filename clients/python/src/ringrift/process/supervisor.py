@@ -6,7 +6,7 @@ On Linux it adopts orphans, so it also finds processes that left the command's g
 
 If it leads a session, the command gets its own process group. Otherwise the command stays in the parent's group, so
 that a terminal treats both as one job. The parent sends one byte for each order. The supervisor answers with two lines,
-the command's pid and its status, and exits when no descendant is left.
+the command's pid and its status, and exits when no descendant is left. Between them it may send SIGNALLED.
 """
 
 import ctypes
@@ -22,6 +22,7 @@ TERMINATE_MAIN = b"M"  # Send SIGTERM to the command's first process only.
 FORWARD = b"F"  # Like TERMINATE, unless the signal that the parent just got went to the whole group.
 KILL = b"K"  # Send SIGKILL to every descendant.
 DETACH = b"D"  # Exit, and leave the remaining descendants alone.
+SIGNALLED = b"S\n"  # Somebody outside has sent SIGTERM to the command's group.
 
 _PR_SET_PDEATHSIG = 1
 _PR_SET_CHILD_SUBREAPER = 36
@@ -61,12 +62,14 @@ class Supervisor:
         self._terminated: set[int] = set()
         self._killing = False
         self._exited = False
+        _open_closed_streams()
         self._wakeup = self._handle_signals()
         os.set_inheritable(channel, False)
         _prctl(_PR_SET_CHILD_SUBREAPER, 1)
         self._pid = self._start(command)
         self._group = self._pid if self._own_group else os.getpgrp()
-        self._report(self._pid)
+        self._witness = self._start_witness() if self._own_group and sys.platform == "linux" else 0
+        self._report(b"%d\n" % self._pid)
 
     def run(self) -> None:
         while self._reap():
@@ -129,13 +132,59 @@ class Supervisor:
         finally:
             os._exit(status)
 
+    def _start_witness(self) -> int:
+        """Puts a process into the command's group, because only its members learn of a signal that is sent to it.
+
+        The witness exits with 1 at a SIGTERM from outside the session, and with 0 when it is dismissed.
+        """
+        supervisor = os.getpid()
+        before = signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals())
+        try:
+            if witness := os.fork():
+                with suppress(OSError):  # The command may have left its group.
+                    os.setpgid(witness, self._group)
+                return witness
+            status = 0
+            try:
+                _prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
+                while status == 0 and os.getppid() == supervisor:
+                    got = signal.sigwaitinfo({signal.SIGTERM, signal.SIGRTMIN})
+                    if got.si_signo != signal.SIGTERM:
+                        break
+                    status = int(not self._is_inside(got.si_pid))
+            finally:
+                os._exit(status)
+        finally:
+            signal.pthread_sigmask(signal.SIG_SETMASK, before)
+
+    def _is_inside(self, sender: int) -> bool:
+        """Scripts end their helpers with `kill 0`, which does not cut them short."""
+        with suppress(OSError):
+            return sender == self._pid or (sender > 0 and os.getsid(sender) == os.getsid(0))
+        return False
+
+    def _witness_ended(self, status: int) -> None:
+        self._witness = 0
+        if os.waitstatus_to_exitcode(status) == 1:
+            self._report(SIGNALLED)
+
+    def _dismiss_witness(self) -> None:
+        """A pending SIGTERM is delivered before this signal, which has a higher number."""
+        if self._witness:
+            send(self._witness, signal.SIGRTMIN)
+            send(self._witness, signal.SIGCONT)
+            self._witness_ended(os.waitpid(self._witness, 0)[1])
+
     def _reap(self) -> bool:
         """Collects the children that have exited. Returns whether any process is left."""
         try:
             while (ended := os.waitpid(-1, os.WNOHANG))[0]:
-                if ended[0] == self._pid and not self._exited:
+                if ended[0] == self._witness:
+                    self._witness_ended(ended[1])
+                elif ended[0] == self._pid and not self._exited:
                     self._exited = True
-                    self._report(os.waitstatus_to_exitcode(ended[1]))
+                    self._dismiss_witness()
+                    self._report(b"%d\n" % os.waitstatus_to_exitcode(ended[1]))
         except ChildProcessError:
             # Without adoption of orphans, the group is all that is known of them.
             return self._own_group and send(-self._group, 0)
@@ -147,9 +196,9 @@ class Supervisor:
         except OSError:
             return KILL
 
-    def _report(self, number: int) -> None:
+    def _report(self, line: bytes) -> None:
         with suppress(OSError):
-            os.write(self._channel, b"%d\n" % number)
+            os.write(self._channel, line)
 
     def _terminate(self) -> None:
         if self._own_group:
@@ -180,6 +229,13 @@ class Supervisor:
     def _below(self, group: int | None) -> set[int]:
         found = {pid for pid, _, its_group in descendants(os.getpid()) if group in (None, its_group)}
         return found if self._exited else found | {self._pid}
+
+
+def _open_closed_streams() -> None:
+    """If the worker was started without a standard stream, the command's first file would take its place."""
+    while (descriptor := os.open(os.devnull, os.O_RDWR)) <= 2:
+        os.set_inheritable(descriptor, True)
+    os.close(descriptor)
 
 
 def _prctl(option: int, value: int) -> None:

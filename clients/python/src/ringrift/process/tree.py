@@ -20,6 +20,8 @@ class ProcessTree:
     :ivar exited: the status of its first process; a negative one is the signal that ended it
     :ivar gone: done when none of its processes is left
     :ivar terminated: its group was sent SIGTERM
+    :ivar signalled: somebody else has sent SIGTERM to its group
+    :ivar cut_short: its group got SIGTERM while its first process ran, and not all of the group ignored that
     """
 
     def __init__(
@@ -27,7 +29,10 @@ class ProcessTree:
     ) -> None:
         self._writer = writer
         self._pid: int | None = None
+        self._had_handler = False
         self.terminated = False
+        self.signalled = False
+        self.cut_short = False
         self.exited: asyncio.Future[int] = asyncio.get_running_loop().create_future()
         self.gone = asyncio.create_task(self._follow(process, reader))
 
@@ -60,6 +65,7 @@ class ProcessTree:
         """Sends SIGTERM to the group, once. Many programs take a second one as an order to skip their cleanup."""
         if not self.terminated:
             self.terminated = True
+            self._note_sigterm()
             self._order(supervisor.TERMINATE)
 
     def terminate_main(self) -> None:
@@ -85,12 +91,21 @@ class ProcessTree:
         self.kill()
         await asyncio.wait([self.gone])
 
-    def ignores_sigterm(self) -> bool:
-        """Whether the first process is known to ignore SIGTERM."""
-        with suppress(OSError, IndexError):
-            ignored = Path(f"/proc/{self._pid}/status").read_bytes().partition(b"\nSigIgn:")[2].split()[0]
-            return bool(int(ignored, 16) >> (signal.SIGTERM - 1) & 1)
-        return False
+    def note_handler(self) -> None:
+        """Remembers if the first process handles SIGTERM now. Many handlers begin by ignoring further signals."""
+        if not self.exited.done() and self._pid is not None:
+            self._had_handler = self._had_handler or bool(_has_sigterm_in("SigCgt", self._pid))
+
+    def _note_sigterm(self) -> None:
+        if not self.exited.done() and not self.cut_short:
+            self.cut_short = self._had_handler or not self._ignores_sigterm()
+
+    def _ignores_sigterm(self) -> bool:
+        """A wrapper script may ignore the signal while the program below it does not."""
+        if self._pid is None or not _has_sigterm_in("SigIgn", self._pid):
+            return False
+        below = [pid for pid, _, group in supervisor.descendants(self._pid) if group == self._pid]
+        return all(_has_sigterm_in("SigIgn", pid) is not False for pid in below)
 
     def _order(self, order: bytes) -> None:
         if not self._writer.is_closing():
@@ -100,7 +115,11 @@ class ProcessTree:
         try:
             with suppress(ValueError, OSError):  # The supervisor itself was killed.
                 self._pid = int(await reader.readline())
-                self.exited.set_result(int(await reader.readline()))
+                if (line := await reader.readline()) == supervisor.SIGNALLED:
+                    self.signalled = True
+                    self._note_sigterm()
+                    line = await reader.readline()
+                self.exited.set_result(int(line))
             status = await process.wait()
             if status != 0 and self._pid is not None:
                 supervisor.send(-self._pid, signal.SIGKILL)
@@ -108,6 +127,14 @@ class ProcessTree:
                 self.exited.set_result(status or 1)
         finally:
             self._writer.close()
+
+
+def _has_sigterm_in(mask: str, pid: int) -> bool | None:
+    """Reads one of the signal masks of a process. None if it has ended, or if there is no /proc."""
+    with suppress(OSError, IndexError):
+        bits = Path(f"/proc/{pid}/status").read_bytes().partition(f"\n{mask}:".encode())[2].split()[0]
+        return bool(int(bits, 16) >> (signal.SIGTERM - 1) & 1)
+    return None
 
 
 def _has_terminal() -> bool:

@@ -11,6 +11,7 @@ from contextlib import suppress
 from typing import Any
 
 from ..errors import ApiError, InvalidRequest, RingRiftError
+from ..model import WorkItem
 from .claim import CANCELLED, OVER, Claim
 from .execution import Execution, Handler
 from .handle import Work
@@ -29,15 +30,22 @@ WORKER_ENDED = "its worker was ended"
 class Attempt:
     """It belongs to the worker's event loop, except where a method says otherwise.
 
+    :param record: is told how it ended, if that says something about the health of this worker
+    :ivar ended: its code has ended
     :ivar revoked: the item was taken back before it could be started, as happens if this node counts as dead
     :ivar stuck: its code has not ended although it was interrupted and killed
-    :ivar outcome: how it ended, if that says something about the health of this worker
     :ivar must_end_by: when its code must have ended, by `time.monotonic`
     :ivar sent_progress: the last progress that the agent has got
     """
 
     def __init__(
-        self, claim: Claim, handler: Handler, grace: float, stopping: Callable[[], bool], on_stuck: Callable[[], None]
+        self,
+        claim: Claim,
+        handler: Handler,
+        grace: float,
+        stopping: Callable[[], bool],
+        on_stuck: Callable[[], None],
+        record: Callable[[WorkItem, Outcome], None],
     ) -> None:
         self.claim = claim
         self.item = claim.item
@@ -46,18 +54,18 @@ class Attempt:
         self.claimed_at = time.monotonic()
         self.revoked = False
         self.stuck = False
-        self.outcome: Outcome | None = None
+        self.ended = False
         self.must_end_by = math.inf
         self.sent_progress: Any = None
         self._grace = grace
         self._on_stuck = on_stuck
+        self._record = record
         self._loop = asyncio.get_running_loop()
         self._execution: Execution | None = None
         self._running: asyncio.Task[Outcome] | None = None
         self._started: asyncio.Task[None] | None = None
         self._timers: list[asyncio.TimerHandle] = []
         self._interrupted = False
-        self._ended = False
         self._last_stack = ""
 
     async def do(self, ended: Callable[[], None], next_types: Callable[[], Sequence[str]]) -> Mapping[str, Any] | None:
@@ -76,8 +84,9 @@ class Attempt:
         try:
             outcome = await self._run()
         finally:
-            self._ended = True
+            self.ended = True
             self.stuck = False
+            self.work._mailbox.close()
             for timer in self._timers:
                 timer.cancel()
             ended()
@@ -90,19 +99,25 @@ class Attempt:
         await self._flush_progress()
         if outcome.kind == "completed":
             return await self._complete(outcome, next_types(), took)
-        if self.work.stopping and outcome.kind != "fatal":
+        if outcome.kind == "postponed":
+            await self._postpone(outcome, took)
+        elif outcome.kind == "signalled" or (self.work.stopping and outcome.kind != "fatal"):
             await self._give_back(outcome)
         else:
             await self._fail(outcome, took)
         return None
 
     def announce_shutdown(self) -> None:
-        if self._execution is not None:
+        if self._execution is not None and not self.ended:
+            self._tell_children()
             self._execution.announce_shutdown()
+
+    def _tell_children(self) -> None:
+        self.work._mailbox.put_state(self.work.stopping, self.work.over)
 
     def end(self, kill_after: float) -> None:
         """Interrupts the code, and kills it if it has not ended after so many seconds."""
-        if self._ended:
+        if self.ended:
             return
         self.must_end_by = min(self.must_end_by, time.monotonic() + kill_after)
         self._later(kill_after, self._kill)
@@ -118,14 +133,15 @@ class Attempt:
 
     def lose(self, why: str) -> None:
         """Ends the attempt because it no longer counts. Any thread may call this."""
-        if self.work.over is None and not self._ended:
+        if self.work.over is None and not self.ended:
             self.work._over = why
             self.must_end_by = min(self.must_end_by, time.monotonic() + self._grace)
             self._loop.call_soon_threadsafe(self._end_lost)
 
     def _end_lost(self) -> None:
-        if not self._ended:
+        if not self.ended:
             log.warning("Work %s is over (%s): stopping %s.", self.item.work_id, self.work.over, self.handler.name)
+            self._tell_children()
             self.end(self._grace)
 
     async def _run(self) -> Outcome:
@@ -188,13 +204,17 @@ class Attempt:
             log.warning("Work %s could not be marked as running: %s", self.item.work_id, error)
 
     async def _flush_progress(self) -> None:
-        if (progress := self.work._progress) is not self.sent_progress:
+        if (progress := self.work._latest_progress()) is not self.sent_progress:
             with suppress(ApiError):  # The report that follows meets the same refusal, and deals with it.
                 await self.claim.heartbeat(progress)
 
     async def _acknowledge_loss(self, took: float) -> None:
+        self.work._mailbox.discard_progress()
+        # A cancelled or timed-out attempt counts towards the limit of its type until we say that it has stopped.
         if self.work.over == CANCELLED:
-            await self.claim.fail(CANCELLED, retry=False)  # The item stays ours until we say that it has stopped.
+            await self.claim.fail(CANCELLED, retry=False)
+        elif self.claim.fenced and self.claim.beats and not self.revoked:
+            await self.claim.fail("it has stopped")
         log.warning("Work %s stopped after %.1f s: %s", self.item.work_id, took, self.work.over)
 
     async def _give_back(self, outcome: Outcome) -> None:
@@ -208,8 +228,15 @@ class Attempt:
             outcome.error.partition("\n")[0],
         )
 
+    async def _postpone(self, outcome: Outcome, took: float) -> None:
+        if await self.claim.postpone(outcome.error, outcome.pause or 0):
+            log.info("Work %s is postponed for %d s: %s", self.item.work_id, outcome.pause, outcome.error)
+        else:
+            error = f"{outcome.error} (Postpone costs an attempt, because some agents are older than 0.3.0)"
+            await self._fail(Outcome("failed", error=error, pause=outcome.pause), took)
+
     async def _fail(self, outcome: Outcome, took: float) -> None:
-        self.outcome = outcome
+        self._record(self.item, outcome)  # The report may bring the item's next attempt here at once.
         log.warning("Work %s failed after %.1f s: %s", self.item.work_id, took, outcome.error)
         after = await self.claim.fail(outcome.error, retry=outcome.kind != "fatal", pause=outcome.pause)
         if after is not None and after.status == "failed":
@@ -231,7 +258,7 @@ class Attempt:
             error = f"The result was not taken: {refused}"
             await self._fail(Outcome("fatal" if isinstance(refused, InvalidRequest) else "failed", error=error), took)
             return None
-        self.outcome = outcome
+        self._record(self.item, outcome)
         log.info("Work %s completed in %.1f s.", self.item.work_id, took)
         return claimed
 

@@ -1,4 +1,4 @@
-"""The process that runs one work item of an isolated function, in its main thread.
+"""The process that runs the work items of an isolated function, in its main thread.
 
 It exchanges lines of JSON with the worker over a socket. It starts no thread, so the function may fork.
 """
@@ -35,7 +35,9 @@ from ..transport import close_connections
 from ..values import encode
 from . import inherited
 from .handle import Work
-from .outcome import INTERRUPTED, Outcome
+from .mailbox import Mailbox
+from .outcome import SIGNALLED, Outcome
+from .sigterm import SigtermWatch
 from .startup import StartedByImport
 
 _MAX_ORDERS_BYTES = 65_536
@@ -79,13 +81,20 @@ class Channel:
 
 
 class IsolatedWork(Work):
-    def __init__(self, item: WorkItem, channel: Channel) -> None:
-        super().__init__(item, item.last_attempt, self._is_stopping)
+    def __init__(self, assignment: dict[str, Any], channel: Channel) -> None:
+        item = read(WorkItem, assignment["item"])
+        super().__init__(item, item.last_attempt, self._is_stopping, Mailbox(assignment["mailbox"]))
+        self.slot = assignment["slot"]
         self._channel = channel
-        self._pid = os.getpid()
+        self._sigterm = SigtermWatch()
         self._watched = False
         self._signalled = False
         self._raised = False
+        self._ended = False
+
+    @property
+    def stopping(self) -> bool:
+        return self._is_stopping()
 
     @property
     def over(self) -> str | None:
@@ -100,15 +109,21 @@ class IsolatedWork(Work):
                 if inspect.iscoroutine(value):
                     value = asyncio.run(_await_and_disconnect(value))
             finally:
-                self._raised = True
+                self._ended = True
         except BaseException as error:
-            if os.getpid() != self._pid:
+            if self._in_child():
                 raise  # A fork of the function ends with its own status.
-            return Outcome.of_error(error, self._told_to_stop())
-        # A script with its own SIGTERM handler returns early, so only a result shows that it finished.
-        if value is None and self._told_to_stop() and not self._watched:
-            return INTERRUPTED
-        return Outcome.of_result(value)
+            outcome = Outcome.of_error(error, self._told_to_stop() and not self._finished)
+            signalled = self._was_cut_short() or (self._signalled and not self._finished)
+            return outcome.after_sigterm() if signalled else outcome
+        return SIGNALLED if self._was_cut_short() else Outcome.of_result(value)
+
+    def _was_cut_short(self) -> bool:
+        if self._finished:
+            return False
+        # If it neither watches nor ignores the signal, and has not been interrupted, a handler in C has taken it.
+        unexplained = self._told_to_stop() and not self._watched and not self._sigterm.ignored
+        return self._sigterm.handled or self._raised or unexplained
 
     def _told_to_stop(self) -> bool:
         return self._signalled or "stopping" in self._channel.orders()
@@ -120,14 +135,16 @@ class IsolatedWork(Work):
         return self._told_to_stop()
 
     def _set_progress(self, value: Any) -> None:
-        self._channel.send({"progress": value})
+        if not self._ended:  # A thread that was left running must not report for the next item.
+            self._channel.send({"progress": value})
 
     def _on_sigterm(self, number: int, frame: types.FrameType | None) -> None:
         orders = self._channel.orders()
-        if os.getpid() != self._pid or not (orders or self._watched):
+        # A handler of the job's may call this one after its own work.
+        if self._in_child() or not (orders or self._watched or self._sigterm.handled or self._ended):
             die_of(number)
         self._signalled = True
-        if self._raised or (self._watched and "interrupted" not in orders):
+        if self._raised or self._ended or ((self._watched or self._finished) and "interrupted" not in orders):
             return
         self._raised = True
         # The awaited process got the signal too. An exception would make `subprocess.run` kill it while it saves.
@@ -151,11 +168,30 @@ def main() -> None:
     except BaseException as error:  # noqa: BLE001 (every failure is reported)
         text = Outcome.of_error(error, stopping=False).error or "it called sys.exit()"
         outcome = Outcome("failed", error=f"The function could not be imported in its new process: {text}")
+        if os.getpid() == pid:
+            channel.send({"outcome": dataclasses.asdict(outcome)})
     else:
-        outcome = IsolatedWork(read(WorkItem, assignment["item"]), channel).run(function)
-    if os.getpid() == pid:
+        with suppress(EOFError, ConnectionError):
+            _serve(function, assignment, channel)
+
+
+def _serve(function: Callable[[Work], Any], assignment: dict[str, Any], channel: Channel) -> None:
+    """Runs one item, or if the process is kept, items until the worker has no more."""
+    while assignment["item"] is not None:
+        os.environ.update(assignment["environment"])
+        work = IsolatedWork(assignment, channel)
+        outcome = work.run(function)
+        if work._in_child():
+            return
+        for stream in (sys.stdout, sys.stderr):
+            with suppress(AttributeError, OSError, ValueError):
+                stream.flush()
         channel.send({"outcome": dataclasses.asdict(outcome)})
-    signal.signal(signal.SIGTERM, signal.SIG_DFL)
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)
+        if not assignment["keep"]:
+            return
+        del work, outcome
+        assignment = channel.receive("item")
 
 
 def find(module: object, qualified_name: str) -> Any:

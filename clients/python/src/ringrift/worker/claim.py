@@ -18,13 +18,16 @@ from ..errors import (
 )
 from ..model import WorkItem, read
 from ..transport import ANSWER_SECONDS, segment, warn_once
-from ..work import WITHOUT_HEARTBEATS, Request, is_unknown
+from ..values import cut
+from ..work import WITHOUT_HEARTBEATS, Request, is_unknown, newer_route
 
 log = logging.getLogger("ringrift")
 
 # An agent refuses a request with one of these if the attempt is over.
 OVER = (NotClaimant, NotFound, StaleAttempt, WrongState)
 CANCELLED = "cancelled"
+_MAX_REASON_CHARACTERS = 250
+_OLD_MAX_PAUSE_SECONDS = 3600
 
 
 class Claim:
@@ -113,6 +116,23 @@ class Claim:
             return read(WorkItem, await self._post("fail", body))
         except OVER:
             return None
+        except (InvalidRequest, UpgradePending):
+            if pause is None or pause <= _OLD_MAX_PAUSE_SECONDS:
+                raise
+        shortened = f"agents before 0.3.0 wait for {_OLD_MAX_PAUSE_SECONDS} s at most, not for {pause} s"
+        log.warning("Work %s is tried again early: %s.", self.item.work_id, shortened)
+        return await self.fail(f"{error} ({shortened})", retry, _OLD_MAX_PAUSE_SECONDS)
+
+    async def postpone(self, reason: str, seconds: int) -> bool:
+        """Gives the item back until later. Returns false if the agents cannot do that."""
+        body = {"after_seconds": seconds, "reason": cut(reason, _MAX_REASON_CHARACTERS)}
+        try:
+            await newer_route(self._post("postpone", body), "postpone work")
+        except UpgradePending:
+            return False
+        except OVER:
+            pass
+        return True
 
     async def release(self, reason: str) -> bool:
         """Gives the item back. Returns false if that cost an attempt, as it may with older agents.
@@ -148,7 +168,8 @@ class Claim:
                 answer_within=answer_within,
             )
         except (UpgradePending, InvalidRequest) as refused:
-            if step == "release" or not self.beats or not is_unknown(refused) or _knows_no_next(refused):
+            newer = step in ("release", "postpone") or body.get("retry_seconds", 0) > _OLD_MAX_PAUSE_SECONDS
+            if newer or not self.beats or not is_unknown(refused) or _knows_no_next(refused):
                 raise
             self.beats = False
             self.fenced = self.fenced and isinstance(refused, UpgradePending)

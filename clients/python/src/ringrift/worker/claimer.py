@@ -1,4 +1,4 @@
-"""Gets work items for a worker, and holds back while the worker keeps failing."""
+"""Gets work items for a worker, and holds back while the worker keeps failing and others do not."""
 
 from __future__ import annotations
 
@@ -7,29 +7,35 @@ import logging
 import math
 import time
 import uuid
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
-from ..errors import Internal, LimitExceeded, NotFound, RingRiftError
+from ..errors import Internal, InvalidRequest, LimitExceeded, RingRiftError, UpgradePending
 from ..model import WorkItem, read
-from ..transport import segment
-from ..work import Request
+from ..transport import warn_once
+from ..work import Request, is_unknown
 from .backoff import Backoff
 from .claim import Claim
 from .outcome import Outcome
 
 log = logging.getLogger("ringrift")
 
-_MAX_SPARED = 20
 _QUICK_SECONDS = 2.0
 _REFUSED_PAUSE_SECONDS = 5.0
+_OBSERVE_SECONDS = 0.5
+_FAILING_WAIT_SECONDS = 2
+_ASK_AGAIN_SECONDS = 60.0
+_TOO_OLD = (
+    "Some agents are older than 0.3.0: a worker that keeps failing cannot pass over an item's last attempt, "
+    "so it may wait behind that item while other workers are busy."
+)
 NOT_BEGUN = "its worker had no time for it"
 
 
 class Claimer:
     """
-    :param held: lists the ids of the items that this worker holds
+    :param running: counts the items of a type whose code runs in this worker
     :param halted: is done when no more work is wanted
     """
 
@@ -38,19 +44,20 @@ class Claimer:
         request: Request,
         node_id: str,
         types: Sequence[str],
-        held: Callable[[], Collection[str]],
+        running: Callable[[str], int],
         halted: asyncio.Future[Any],
     ) -> None:
         self._request = request
         self._node_id = node_id
-        self._held = held
+        self._running = running
         self._halted = halted
         self._backoffs = {work_type: Backoff() for work_type in sorted(types)}
-        self._fenced = False
+        self._fenced: bool | None = None
+        self._too_old_until = -math.inf
+        self._found_work = False
 
     def healthy_types(self) -> list[str]:
-        now = time.monotonic()
-        return [work_type for work_type, backoff in self._backoffs.items() if not backoff.is_failing(now)]
+        return [work_type for work_type, backoff in self._backoffs.items() if not backoff.is_failing]
 
     def rest(self) -> float:
         """Seconds until work of any type may be claimed."""
@@ -59,81 +66,110 @@ class Claimer:
 
     def record(self, item: WorkItem, outcome: Outcome) -> None:
         """Notes how an attempt ended. A function that gives up or names its own pause says that the item is at fault."""
-        backoff, now = self._backoffs[item.work_type], time.monotonic()
+        backoff = self._backoffs[item.work_type]
         if outcome.kind == "completed":
             backoff.succeeded()
         elif outcome.kind != "fatal" and outcome.pause is None:
-            backoff.failed(item.work_id, now)
-            if backoff.is_failing(now):
-                log.warning(
-                    "%d attempts in a row have failed here: no %s work is claimed for %.1f s.",
-                    backoff.failures,
-                    item.work_type,
-                    backoff.rest(now),
-                )
+            backoff.failed()
 
     def claim_of(self, document: Mapping[str, Any]) -> Claim:
         self._fenced = "attempt" in document
         return Claim(self._request, self._node_id, read(WorkItem, document))
 
     async def claim(self, most: int, wait_seconds: int) -> list[Claim]:
-        """Claims up to `most` items of the types that do not rest."""
-        now = time.monotonic()
-        rests = {work_type: backoff.rest(now) for work_type, backoff in self._backoffs.items()}
-        types = [work_type for work_type, rest in rests.items() if rest == 0]
-        if not types:
-            return []
-        wait_seconds = min([wait_seconds, *(math.ceil(rest) for rest in rests.values() if rest > 0)])
-        failing = any(self._backoffs[work_type].is_failing(now) for work_type in types)
-        claims = await self._ask(types, 1 if failing else most, wait_seconds)
-        return [chosen for claim in claims if (chosen := await self._choose(claim)) is not None]
+        """Claims up to `most` items. If all types rest, it only tells the agent so, for the pending reason."""
+        if failing := self._failing():
+            claims = await self._claim_while_failing(failing, most, wait_seconds)
+        else:
+            claims = await self._ask(list(self._backoffs), most, wait_seconds)
+        return await self._without_spared(claims) if self._failing() else claims
 
-    async def _choose(self, claim: Claim) -> Claim | None:
-        """Exchanges an item that a failing worker should not try for another of its type, if there is one."""
-        work_type = claim.item.work_type
-        backoff = self._backoffs[work_type]
+    def _failing(self) -> list[str]:
+        return [work_type for work_type, backoff in self._backoffs.items() if backoff.is_failing]
+
+    async def _claim_while_failing(self, failing: list[str], most: int, wait_seconds: int) -> list[Claim]:
+        """Last attempts come after all other work, and are never waited for, so that an idle worker gets them first."""
+        if any(time.monotonic() > self._backoffs[name].observed_at + _OBSERVE_SECONDS for name in failing):
+            await self._observe()
+        resting = [name for name in failing if self._backoffs[name].rest(time.monotonic())]
+        awake = [name for name in failing if name not in resting]
+        wait = 0 if self._found_work or self.rest() else min(wait_seconds, _FAILING_WAIT_SECONDS)
+        claims = await self._ask_holding_back(awake, resting, most, wait)
+        if not claims and awake:
+            await self._observe()
+            if alone := [name for name in awake if not self._spares(name)]:
+                claims = await self._ask(alone, most, 0)
+        self._found_work = bool(claims)
+        return claims
+
+    async def _ask_holding_back(self, spare: list[str], resting: list[str], most: int, wait: int) -> list[Claim]:
+        if time.monotonic() > self._too_old_until:
+            fields = {name: types for name, types in (("spare_types", spare), ("resting_types", resting)) if types}
+            try:
+                return await self._ask(list(self._backoffs), most, wait, fields)
+            except (InvalidRequest, UpgradePending) as refused:
+                if not is_unknown(refused):
+                    raise
+                warn_once(_TOO_OLD)
+                self._too_old_until = time.monotonic() + _ASK_AGAIN_SECONDS
+        return await self._ask([name for name in self._backoffs if name not in resting], most, wait)
+
+    async def _without_spared(self, claims: list[Claim]) -> list[Claim]:
+        """Releases last attempts that came from an older agent, or from a request that was sent before the failures."""
         # Agents of the first release count an item that is given back as failed.
-        if not backoff.is_failing(time.monotonic()) or not claim.fenced:
-            return claim
-        if await self._others_work(claim.item, backoff):
-            backoff.saw_others(time.monotonic())
-        # Spared items are held until the end, or each claim would bring the same one again.
-        spared: list[Claim] = []
-        chosen: Claim | None = claim
-        while chosen is not None and backoff.spares(chosen.item, time.monotonic()):
-            spared.append(chosen)
-            more = await self._ask([work_type], 1, 0) if len(spared) < _MAX_SPARED else []
-            chosen = more[0] if more else None
-        if chosen is None and backoff.blames_item(claim.item):
-            chosen = spared.pop(0)
-        await asyncio.gather(*(other.release(NOT_BEGUN) for other in spared))
-        if spared:
-            log.info("Left the last attempt of %d work items to other workers.", len(spared))
-        backoff.claimed(time.monotonic())
-        return chosen
+        last = [claim for claim in claims if claim.fenced and 1 < claim.item.max_attempts <= claim.item.attempts]
+        if last:
+            await self._observe(claims)
+        spared = [claim for claim in last if self._spares(claim.item.work_type)]
+        await asyncio.gather(*(claim.release(NOT_BEGUN) for claim in spared))
+        if spared and len(spared) == len(claims):
+            await asyncio.wait([self._halted], timeout=_FAILING_WAIT_SECONDS)
+        return [claim for claim in claims if claim not in spared]
 
-    async def _others_work(self, item: WorkItem, backoff: Backoff) -> bool:
-        ours = {item.work_id, *self._held()}
-        with suppress(RingRiftError):
-            for status in ("claimed", "running"):
-                query = {"type": item.work_type, "status": status, "limit": min(1000, len(ours) + 1)}
-                page = await self._request("GET", "/work", query=query, timeout=_QUICK_SECONDS)
-                if any(other["work_id"] not in ours for other in page["items"]):
-                    return True
-            for work_id in list(backoff.failed_ids):
-                with suppress(NotFound):
-                    now = await self._request("GET", f"/work/{segment(work_id)}", timeout=_QUICK_SECONDS)
-                    if now["status"] == "completed" and work_id in backoff.failed_ids:
-                        backoff.failed_ids.remove(work_id)
-                        return True
-        return False
+    def _spares(self, work_type: str) -> bool:
+        return self._backoffs[work_type].spares_last_attempts(time.monotonic())
 
-    async def _ask(self, types: Sequence[str], most: int, wait_seconds: int) -> list[Claim]:
-        if self._halted.done():
+    async def _observe(self, claimed: Sequence[Claim] = ()) -> None:
+        """Looks whether other workers hold or complete items of the types that fail here."""
+        for name in self._failing():
+            with suppress(RingRiftError):
+                completed, held = await self._counts(name)
+                # An item that is being reported counts as another's. That only delays a last attempt.
+                ours = self._running(name) + sum(claim.item.work_type == name for claim in claimed)
+                self._take_in(name, completed, held > ours)
+
+    def _take_in(self, work_type: str, completed: int, others_hold: bool) -> None:
+        backoff, now = self._backoffs[work_type], time.monotonic()
+        if backoff.is_failing and backoff.observe(completed, others_hold, now):
+            log.warning(
+                "%d attempts in a row have failed here, while other workers succeed: no %s work is claimed for %.1f s.",
+                backoff.failures,
+                work_type,
+                backoff.rest(now),
+            )
+
+    async def _counts(self, work_type: str) -> tuple[int, int]:
+        """How many items of a type are completed, and how many are held."""
+        try:
+            stats = await self._request("GET", "/work/stats", query={"by": "type"}, timeout=_QUICK_SECONDS)
+        except (InvalidRequest, UpgradePending):
+            stats = {}
+        # Agents before 0.2.0 only count all types together.
+        counts = (
+            stats["types"].get(work_type, {})
+            if "types" in stats
+            else await self._request("GET", "/work/stats", timeout=_QUICK_SECONDS)
+        )
+        return counts.get("completed", 0), counts.get("claimed", 0) + counts.get("running", 0)
+
+    async def _ask(
+        self, types: Sequence[str], most: int, wait_seconds: int, fields: Mapping[str, Any] | None = None
+    ) -> list[Claim]:
+        if self._halted.done() or not types:
             return []
-        wanted = {"node_id": self._node_id, "work_types": types, "max": min(most, 1000)}
+        wanted = {"node_id": self._node_id, "work_types": types, "max": min(most, 1000), **(fields or {})}
         # Newer agents take back an unanswered claim by themselves, unless it has a key with which it may be repeated.
-        key = "" if self._fenced else uuid.uuid4().hex
+        key = "" if await self._takes_claims_back() else uuid.uuid4().hex
         asking = asyncio.ensure_future(
             self._request("POST", "/work/claim", body={**wanted, "wait_seconds": wait_seconds}, key=key, timeout=None)
         )
@@ -151,6 +187,13 @@ class Claimer:
             log.warning("No work could be claimed, trying again in %.0f s: %s", _REFUSED_PAUSE_SECONDS, refused)
             await asyncio.wait([self._halted], timeout=_REFUSED_PAUSE_SECONDS)
             return []
+
+    async def _takes_claims_back(self) -> bool:
+        """With a key, a worker that is killed while it waits would be granted the next item, and keep it for a lease."""
+        if self._fenced is None:
+            with suppress(RingRiftError):
+                self._fenced = "reads" in await self._request("GET", "/status", timeout=_QUICK_SECONDS)
+        return bool(self._fenced)
 
     async def _take_back(self, wanted: dict[str, Any], key: str) -> None:
         """Repeats an abandoned claim to learn what it was granted, and releases that."""

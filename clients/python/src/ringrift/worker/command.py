@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import asyncio
+import codecs
 import json
 import os
+import re
 import shlex
 import tempfile
 from collections.abc import Sequence
@@ -15,7 +17,8 @@ from typing import Any
 
 from ..values import as_progress, cut, encode
 from .handle import Work
-from .outcome import INTERRUPTED, MAX_RESULT_BYTES, Outcome
+from .mailbox import scratch_directory
+from .outcome import MAX_RESULT_BYTES, SIGNALLED, Outcome
 from .supervised import SupervisedExecution
 
 _PROGRESS_POLL_SECONDS = 0.5
@@ -38,27 +41,27 @@ class CommandHandler:
     def prepare(self, work: Work, grace: float) -> CommandExecution:
         return CommandExecution(self, work, grace)
 
+    async def close(self, grace: float) -> None:
+        """Nothing is kept between items."""
+
 
 class CommandExecution(SupervisedExecution):
     def __init__(self, handler: CommandHandler, work: Work, grace: float) -> None:
         super().__init__(work, grace)
         self._handler = handler
-        self._cut_short = False
-        self._progress_content = b""
-
-    def _terminate(self) -> None:
-        if not self._must_end:
-            tree = self._tree
-            self._cut_short = tree is None or not (tree.exited.done() or tree.ignores_sigterm())
-        super()._terminate()
+        self._progress_content = ""
 
     async def _run(self) -> Outcome:
-        with _scratch_directory() as directory:
-            config, progress, result = (Path(directory, name) for name in ("config.json", "progress", "result"))
+        with tempfile.TemporaryDirectory(
+            prefix="ringrift-", dir=scratch_directory(), ignore_cleanup_errors=True
+        ) as directory:
+            names = ("config.json", "progress", "result", "finished")
+            config, progress, result, finished = (Path(directory, name) for name in names)
             environment = {
                 "RINGRIFT_WORK_CONFIG_FILE": str(config),
                 "RINGRIFT_WORK_PROGRESS_FILE": str(progress),
                 "RINGRIFT_WORK_RESULT_FILE": str(result),
+                "RINGRIFT_WORK_FINISHED_FILE": str(finished),
             }
             document = json.dumps(self._work.config)
             config.write_text(document)
@@ -66,45 +69,47 @@ class CommandExecution(SupervisedExecution):
                 environment["RINGRIFT_WORK_CONFIG"] = document
             if self._work.last_progress is not None:
                 progress.write_bytes(encode(self._work.last_progress))
-            finished = asyncio.create_task(self._finish(await self._start(self._handler.command, environment)))
-            while not finished.done():
-                await asyncio.wait([finished], timeout=_PROGRESS_POLL_SECONDS)
+            tree = await self._start(self._handler.command, environment)
+            status = asyncio.create_task(self._finish(tree))
+            while not status.done():
+                await asyncio.wait([status], timeout=_PROGRESS_POLL_SECONDS)
+                tree.note_handler()
                 self._read_progress(progress)
-            return self._outcome(finished.result(), result)
+            # Many programs answer SIGTERM by saving, reporting and exiting with 0, in the middle of their work.
+            if tree.cut_short and not (status.result() == 0 and finished.exists()):
+                return SIGNALLED
+            return self._outcome(status.result(), result)
 
     def _read_progress(self, file: Path) -> None:
         with suppress(OSError), file.open("rb") as opened:
             opened.seek(max(0, os.fstat(opened.fileno()).st_size - _MAX_PROGRESS_FILE_BYTES))
-            content = opened.read(_MAX_PROGRESS_FILE_BYTES).strip()
-            if content not in (b"", self._progress_content):
+            content = _decode(opened.read(_MAX_PROGRESS_FILE_BYTES)).strip()
+            if content not in ("", self._progress_content):
                 self._progress_content = content
                 value = _json_or_text(content)
-                if isinstance(value, str) and b"\n" in content:  # The command appends a line for each report.
-                    value = _json_or_text(content.splitlines()[-1])
+                if isinstance(value, str):  # The command may append a line for each report, or redraw a bar.
+                    value = _json_or_text(re.split(r"[\r\n]", content)[-1])
                 self._work._set_progress(as_progress(value))
 
     def _outcome(self, status: int, result: Path) -> Outcome:
         if status != 0:
-            fatal = status in self._handler.fatal_statuses and not self._cut_short
+            fatal = status in self._handler.fatal_statuses
             return Outcome("fatal" if fatal else "failed", error=f"The command {self._describe_exit(status)}.")
         if not result.exists():
-            # Many programs answer SIGTERM by saving and exiting with 0. Running them again is the smaller harm.
-            return INTERRUPTED if self._cut_short else Outcome("completed")
+            return Outcome("completed")
         if (size := result.stat().st_size) > MAX_RESULT_BYTES:
             return Outcome.too_large(size)
-        return Outcome.of_result(_json_or_text(result.read_bytes()) if size else None)
+        return Outcome.of_result(_json_or_text(_decode(result.read_bytes())) if size else None)
 
 
-def _json_or_text(content: bytes) -> Any:
+def _decode(content: bytes) -> str:
+    """Reads UTF-8, or what a byte order mark names. An invalid byte does not spoil the rest."""
+    wide = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    return content.decode(json.detect_encoding(content) if wide else "utf-8-sig", errors="replace")
+
+
+def _json_or_text(content: str) -> Any:
     try:
         return json.loads(content)
     except (ValueError, RecursionError):
-        return content.decode("utf-8-sig", errors="replace").rstrip("\r\n")
-
-
-def _scratch_directory() -> tempfile.TemporaryDirectory[str]:
-    try:
-        parent = tempfile.gettempdir()
-    except FileNotFoundError:
-        parent = "/dev/shm"  # It is writable even in a container with a read-only root file system.
-    return tempfile.TemporaryDirectory(prefix="ringrift-", dir=parent, ignore_cleanup_errors=True)
+        return content.rstrip("\r\n")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import heapq
 import logging
 import math
 import signal
@@ -18,6 +19,7 @@ from .attempt import KILL_SECONDS, Attempt
 from .claim import Claim
 from .claimer import NOT_BEGUN, Claimer
 from .execution import Handler
+from .journal import fail_abandoned
 from .monitor import Monitor
 from .startup import limit_exit
 
@@ -31,6 +33,8 @@ _AHEAD = 3
 # An item that was claimed ahead is given back if it would have to wait longer.
 _HELD_SECONDS = 0.1
 _LONGEST_PAUSE_SECONDS = 15.0
+# A resting worker tells the agent so this often, for the pending reason.
+_REST_NOTICE_SECONDS = 10.0
 # With the default grace of 25 s, these end a shutdown within the 30 s that Kubernetes gives a pod.
 _CLEANUP_SECONDS = 2.0
 _REPORT_SECONDS = 3.0
@@ -78,6 +82,7 @@ class Worker:
         self._shutdown_deadline = math.inf
         self._changed = asyncio.Event()
         self._slots = asyncio.Semaphore(at_once)
+        self._slot_numbers = list(range(at_once))
         self._under_way: dict[asyncio.Task[None], Attempt] = {}
         self._idle_since = time.monotonic()
         self._joins = max_items is None
@@ -108,18 +113,22 @@ class Worker:
         """
         doing = ", ".join(f"{work_type} ({handler.name})" for work_type, handler in self._handlers.items())
         log.info("Waits for work as node %s, %d at a time: %s", self._node_id, self._at_once, doing)
-        claimer = Claimer(self._request, self._node_id, list(self._handlers), self._held_ids, self._halted)
+        claimer = Claimer(self._request, self._node_id, list(self._handlers), self._running, self._halted)
         async with (
             self._transport.kept_open(),
-            Monitor(self._transport, self._attempts, lambda: self._shutdown_deadline),
+            Monitor(self._transport, self._node_id, self._attempts, lambda: self._shutdown_deadline),
         ):
+            recovery = asyncio.create_task(fail_abandoned(self._request, self._node_id))
             try:
+                await asyncio.wait([recovery, self._halted], return_when=asyncio.FIRST_COMPLETED)
                 await self._dispatch(claimer)
             finally:
+                recovery.cancel()
                 stuck = [] if self._stopping else self._stuck()
                 self.stop()
                 if await self._shut_down(bool(stuck)):
                     limit_exit(1 if stuck else 0)
+                await asyncio.gather(*(handler.close(_CLEANUP_SECONDS) for handler in self._handlers.values()))
         if stuck:
             hanging = ", ".join(f"{attempt.handler.name} (work {attempt.item.work_id})" for attempt in stuck)
             raise WorkerStuck(
@@ -137,10 +146,12 @@ class Worker:
                 await self._changed.wait()
             elif (free := self._free_slots()) <= 0:
                 await self._changed.wait()
+            elif await self._fill(claimer, free):
+                continue
             elif rest := claimer.rest():
                 with suppress(asyncio.TimeoutError):
-                    await asyncio.wait_for(self._changed.wait(), rest)
-            elif not await self._fill(claimer, free) and self._idle_left() <= 0:
+                    await asyncio.wait_for(self._changed.wait(), min(rest, _REST_NOTICE_SECONDS))
+            elif self._idle_left() <= 0:
                 log.info("No work has come for %g s.", self._max_idle)
                 return
 
@@ -167,16 +178,15 @@ class Worker:
             self._brief = 0
         for claim in claims:
             task = asyncio.create_task(self._work(claimer))
-            self._under_way[task] = self._attempt(claim)
+            self._under_way[task] = self._attempt(claim, claimer)
             task.add_done_callback(self._forget)
         if self._items_left is not None:
             self._items_left -= len(claims)
         return bool(claims)
 
-    def _attempt(self, claim: Claim) -> Attempt:
-        return Attempt(
-            claim, self._handlers[claim.item.work_type], self._grace, lambda: self._stopping, self._changed.set
-        )
+    def _attempt(self, claim: Claim, claimer: Claimer) -> Attempt:
+        handler = self._handlers[claim.item.work_type]
+        return Attempt(claim, handler, self._grace, lambda: self._stopping, self._changed.set, claimer.record)
 
     async def _work(self, claimer: Claimer) -> None:
         """Does one item after the other, as long as each report brings the next."""
@@ -187,16 +197,16 @@ class Worker:
             if not await self._take_slot():
                 await attempt.claim.release(NOT_BEGUN)
                 return
-            document = await attempt.do(partial(self._free_slot, time.monotonic()), partial(self._next_types, claimer))
-            if attempt.outcome is not None:
-                claimer.record(attempt.item, attempt.outcome)
+            attempt.work.slot = heapq.heappop(self._slot_numbers)
+            ended = partial(self._free_slot, attempt.work.slot, time.monotonic())
+            document = await attempt.do(ended, partial(self._next_types, claimer))
             self._joins = self._joins and attempt.claim.joins
             # Claims that come to nothing use up attempts.
             self._pause = min(_LONGEST_PAUSE_SECONDS, max(1.0, 2 * self._pause)) if attempt.revoked else 0.0
             if document is None:
                 self._brief = 0
                 return
-            self._under_way[task] = self._attempt(claimer.claim_of(document))
+            self._under_way[task] = self._attempt(claimer.claim_of(document), claimer)
 
     def _next_types(self, claimer: Claimer) -> Sequence[str]:
         return claimer.healthy_types() if self._joins and not self._stopping and not self._stuck() else ()
@@ -215,7 +225,8 @@ class Worker:
             self._slots.release()
         return not self._stopping
 
-    def _free_slot(self, began: float) -> None:
+    def _free_slot(self, slot: int, began: float) -> None:
+        heapq.heappush(self._slot_numbers, slot)
         self._slots.release()
         self._brief = self._brief + 1 if self._joins and time.monotonic() - began < _BRIEF_SECONDS else 0
         if self._brief == _BRIEF_ITEMS:
@@ -233,6 +244,9 @@ class Worker:
 
     def _held_ids(self) -> list[str]:
         return [attempt.item.work_id for attempt in self._attempts()]
+
+    def _running(self, work_type: str) -> int:
+        return sum(attempt.item.work_type == work_type and not attempt.ended for attempt in self._attempts())
 
     def _stuck(self) -> list[Attempt]:
         return [attempt for attempt in self._under_way.values() if attempt.stuck]

@@ -38,6 +38,9 @@ class Handler(Protocol):
     def prepare(self, work: Work, grace: float) -> Execution:
         """:param grace: seconds from SIGTERM to SIGKILL"""
 
+    async def close(self, grace: float) -> None:
+        """Ends what it has kept between items."""
+
 
 def function_name(function: Callable[..., Any]) -> str:
     function = getattr(function, "func", function)

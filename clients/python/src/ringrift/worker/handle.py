@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+import os
+import socket
 from collections.abc import Callable
 from typing import Any
 
 from ..errors import Interrupted
 from ..model import WorkItem
 from ..values import as_progress
+from .mailbox import Mailbox
 
 
 class Work:
-    """A work item that is being done. Any thread may use it.
+    """A work item that is being done. Any thread may use it, and so may a child process on the same machine.
 
     :ivar id: its name
     :ivar type: its type
@@ -19,28 +22,38 @@ class Work:
     :ivar attempt: 1 the first time, and higher each time; use it if two attempts must not overwrite each other
     :ivar last_progress: what earlier attempts last gave to `progress`, or None
     :ivar inputs: the ids of the work that it depends on; `client.work.get(id).result` has their results
+    :ivar slot: from 0 to `at_once` - 1, and different for all jobs that run at once in this worker; use it to choose a GPU
     """
 
-    def __init__(self, item: WorkItem, attempt: int, stopping: Callable[[], bool]) -> None:
+    def __init__(
+        self, item: WorkItem, attempt: int, stopping: Callable[[], bool], mailbox: Mailbox | None = None
+    ) -> None:
         self.id = item.work_id
         self.type = item.work_type
         self.config = item.config
         self.attempt = attempt
         self.last_progress = item.progress
         self.inputs = list(item.inputs or ())
+        self.slot = 0
         self._stopping = stopping
+        self._mailbox = mailbox or Mailbox()
+        self._pid = os.getpid()
         self._progress: Any = None
         self._over: str | None = None
+        self._finished = False
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return _for_child, (self._item(), self.slot, self._mailbox.path, socket.gethostname())
 
     @property
     def stopping(self) -> bool:
         """The worker is shutting down: save your state and raise `Retry`, or finish soon."""
-        return self._stopping()
+        return bool(self._mailbox.state().get("stopping")) if self._in_child() else self._stopping()
 
     @property
     def over(self) -> str | None:
         """Why this attempt no longer counts, such as a cancellation or a timeout. None while it counts."""
-        return self._over
+        return self._mailbox.state().get("over") if self._in_child() else self._over
 
     def progress(self, value: Any) -> None:
         """Reports how far the work is. It takes any value, and shortens one of more than 4,000 bytes of JSON.
@@ -49,7 +62,50 @@ class Work:
         """
         if (over := self.over) is not None:
             raise Interrupted(over)
-        self._set_progress(as_progress(value))
+        if self._in_child():
+            self._mailbox.put_progress(as_progress(value))
+        else:
+            self._mailbox.discard_progress()
+            self._set_progress(as_progress(value))
+
+    def finished(self) -> None:
+        """Says that all the work is done, so that returning completes the item even if the job has handled SIGTERM.
+
+        Without this call such a job is given back, because libraries answer SIGTERM by saving and returning early.
+
+        :raises RuntimeError: it was called in a child process
+        """
+        if self._in_child():
+            raise RuntimeError("work.finished() was called in a child process: call it in the worker's function.")
+        self._finished = True
+
+    def _in_child(self) -> bool:
+        return os.getpid() != self._pid
+
+    def _item(self) -> WorkItem:
+        """As much of the item as a copy in another process needs."""
+        return WorkItem(
+            self.id,
+            self.type,
+            self.config,
+            "running",
+            attempt=self.attempt,
+            progress=self.last_progress,
+            inputs=self.inputs,
+        )
 
     def _set_progress(self, value: Any) -> None:
         self._progress = value
+
+    def _latest_progress(self) -> Any:
+        if (value := self._mailbox.take_progress()) is not None:
+            self._progress = value
+        return self._progress
+
+
+def _for_child(item: WorkItem, slot: int, mailbox: str, host: str) -> Work:
+    if host != socket.gethostname():
+        raise RuntimeError(f"The `work` of {item.work_id} cannot leave {host}: pass work.id and work.config instead.")
+    work = Work(item, item.last_attempt, bool, Mailbox(mailbox))
+    work.slot, work._pid = slot, 0
+    return work

@@ -10,7 +10,6 @@ import threading
 import time
 import traceback
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
 from types import FrameType
 from typing import Any
 
@@ -18,10 +17,14 @@ from ..errors import Interrupted
 from ..process.awaited import awaited_process
 from ..process.owned import Processes, owned_processes
 from ..running import Running
+from ..signals import pass_on_sigterm
 from .execution import function_name
 from .handle import Work
-from .outcome import INTERRUPTED, Outcome
+from .outcome import INTERRUPTED, SIGNALLED, Outcome
+from .sigterm import SigtermWatch
+from .sources import SourceWatch
 from .stacks import format_stack
+from .startup import marking_children
 
 # A collection can take a tenth of a second, which is too much after each of many short items.
 _COLLECT_AFTER_SECONDS = 1.0
@@ -29,16 +32,21 @@ _PROCESS_POLL_SECONDS = 0.05
 _SIGKILL = getattr(signal, "SIGKILL", signal.SIGTERM)  # Windows has none.
 
 
-@dataclass(frozen=True)
 class InlineHandler:
-    function: Callable[[Work], Any]
+    def __init__(self, function: Callable[[Work], Any]) -> None:
+        self.function = function
+        self._sources = SourceWatch(function, "restart the worker to run the new code")
 
     @property
     def name(self) -> str:
         return function_name(self.function)
 
     def prepare(self, work: Work, grace: float) -> InlineExecution:
+        self._sources.check()
         return InlineExecution(self.function, work)
+
+    async def close(self, grace: float) -> None:
+        """Nothing is kept between items."""
 
 
 class InlineExecution:
@@ -51,21 +59,28 @@ class InlineExecution:
         self._thread: threading.Thread | None = None
         self._loop = asyncio.get_running_loop()
         self._task: asyncio.Task[Any] | None = None
+        self._sigterm: SigtermWatch | None = None
+        self._interrupted = False
 
     async def run(self) -> Outcome:
         body = self._as_task if inspect.iscoroutinefunction(self._function) else self._in_thread
-        self._running = Running(body, name=f"ringrift-{self._work.id}")
-        try:
-            outcome: Outcome = await asyncio.shield(self._running.result)
-        except Interrupted:  # It arrived just before or after the function.
-            outcome = INTERRUPTED
+        collections = _older_collections()
+        with marking_children():
+            self._running = Running(body, name=f"ringrift-{self._work.id}")
+            try:
+                outcome: Outcome = await asyncio.shield(self._running.result)
+            except Interrupted:  # It arrived just before or after the function.
+                outcome = INTERRUPTED
         self._running = None
         # They may be saving their state, and `kill` ends this wait.
         while self._processes.any_running():  # noqa: ASYNC110 (they are not all children of this process)
             await asyncio.sleep(_PROCESS_POLL_SECONDS)
         self.kill()
-        if outcome.kind != "completed" or time.monotonic() - self._began > _COLLECT_AFTER_SECONDS:
-            gc.collect()  # Models usually contain cycles, and the next attempt needs their memory.
+        # Models usually contain cycles, and the next attempt needs their memory.
+        if time.monotonic() - self._began > _COLLECT_AFTER_SECONDS:
+            gc.collect()
+        elif outcome.kind != "completed":
+            gc.collect(1 if _older_collections() == collections else 2)  # Its objects may all be young still.
         # A function that ignores the status of its terminated subprocess returns without having done the work.
         return INTERRUPTED if self._processes else outcome
 
@@ -75,6 +90,7 @@ class InlineExecution:
     def interrupt(self) -> None:
         if self._running is None:
             return
+        self._interrupted = True
         frame = self._running.frame()
         pids = owned_processes(self._frames(frame), self._thread, self._began)
         # No exception reaches a thread that waits for a process, so that process has to end even if it is shared.
@@ -105,15 +121,34 @@ class InlineExecution:
         try:
             value = self._function(self._work)
             if not inspect.iscoroutine(value):
-                return Outcome.of_result(value)
+                return self._returned(value)
         except BaseException as error:  # noqa: BLE001 (every failure is reported)
-            return Outcome.of_error(error, self._work.stopping)
+            return self._raised(error)
         # A decorator may hide that the function is an `async def`.
         return asyncio.run_coroutine_threadsafe(self._as_task(value), self._loop).result()
 
     async def _as_task(self, coroutine: Awaitable[Any] | None = None) -> Outcome:
         self._task = asyncio.current_task()
+        if threading.current_thread() is threading.main_thread():  # Only there can it replace the worker's handler.
+            self._sigterm = SigtermWatch(pass_on_sigterm)
         try:
-            return Outcome.of_result(await (coroutine or self._function(self._work)))
+            return self._returned(await (coroutine or self._function(self._work)))
         except BaseException as error:  # noqa: BLE001 (every failure is reported)
-            return Outcome.of_error(error, self._work.stopping)
+            return self._raised(error)
+
+    def _returned(self, value: Any) -> Outcome:
+        """A function that has caught its interruption or handled SIGTERM returns without having done the work."""
+        if self._work._finished:
+            return Outcome.of_result(value)
+        if self._sigterm is not None and self._sigterm.handled:
+            return SIGNALLED
+        return INTERRUPTED if self._interrupted else Outcome.of_result(value)
+
+    def _raised(self, error: BaseException) -> Outcome:
+        handled = self._sigterm is not None and self._sigterm.handled and not self._work._finished
+        outcome = Outcome.of_error(error, self._work.stopping and not self._work._finished)
+        return outcome.after_sigterm() if handled else outcome
+
+
+def _older_collections() -> int:
+    return sum(generation["collections"] for generation in gc.get_stats()[1:])

@@ -1,4 +1,4 @@
-"""Runs a function in a new Python process for each work item. This is the parent's side of `child`.
+"""Runs a function in a Python process of its own. This is the parent's side of `child`.
 
 The process is started afresh and not forked, because CUDA, threads and connections do not survive a fork.
 """
@@ -20,11 +20,14 @@ from typing import Any
 
 import cloudpickle
 
+from ..process.exits import oom_kills
+from ..process.tree import ProcessTree
 from ..values import describe, encode
 from . import child, inherited
 from .execution import function_name
 from .handle import Work
-from .outcome import MAX_RESULT_BYTES, Outcome
+from .outcome import MAX_RESULT_BYTES, SIGNALLED, Outcome
+from .sources import SourceWatch
 from .supervised import SupervisedExecution
 
 log = logging.getLogger("ringrift")
@@ -34,24 +37,55 @@ _BOOTSTRAP = (
     f"import json, sys; sys.path[:] = json.loads(sys.argv[1]); import {child.__name__}; {child.__name__}.main()"
 )
 _LAST_MESSAGES_SECONDS = 1.0
+_NO_MORE_ITEMS = {"item": None}
 
 
 @dataclass(frozen=True)
+class _Process:
+    """A running `child`, with the socket to it."""
+
+    tree: ProcessTree
+    reader: asyncio.StreamReader
+    writer: asyncio.StreamWriter
+
+    async def end(self, grace: float) -> None:
+        """Lets an idle process exit by itself, so that it runs its exit handlers."""
+        self.writer.write(encode(_NO_MORE_ITEMS) + b"\n")
+        self.writer.close()
+        await asyncio.wait([self.tree.exited], timeout=grace)
+        await self.tree.stop(0)
+
+
 class IsolatedHandler:
-    function: Callable[[Work], Any]
+    """
+    :ivar keep: a process goes on to the next item of its slot, unless its item failed or was stopped
+    :ivar idle: the kept processes, by slot
+    """
+
+    def __init__(self, function: Callable[[Work], Any], keep: bool = False) -> None:
+        self.function = function
+        self.keep = keep
+        self.idle: dict[int, _Process] = {}
+        self._sources = SourceWatch(function, "each new process runs the new code")
 
     @property
     def name(self) -> str:
         return function_name(self.function)
 
     def prepare(self, work: Work, grace: float) -> IsolatedExecution:
-        return IsolatedExecution(self.function, work, grace)
+        self._sources.check()
+        return IsolatedExecution(self, work, grace)
+
+    async def close(self, grace: float) -> None:
+        idle, self.idle = self.idle, {}
+        await asyncio.gather(*(process.end(grace) for process in idle.values()))
 
 
 class IsolatedExecution(SupervisedExecution):
-    def __init__(self, function: Callable[[Work], Any], work: Work, grace: float) -> None:
+    def __init__(self, handler: IsolatedHandler, work: Work, grace: float) -> None:
         super().__init__(work, grace)
-        self._function = function
+        self._handler = handler
+        self._function = handler.function
         self._writer: asyncio.StreamWriter | None = None
         self._watches_stopping = False
         self._outcome: asyncio.Future[Outcome] = asyncio.get_running_loop().create_future()
@@ -69,45 +103,72 @@ class IsolatedExecution(SupervisedExecution):
         self._terminate()
 
     async def _run(self) -> Outcome:
-        ours, theirs = socket.socketpair()
-        with theirs:
-            reader, self._writer = await asyncio.open_unix_connection(sock=ours, limit=2 * MAX_RESULT_BYTES)
-            listening = asyncio.create_task(self._listen(reader))
+        try:
+            process = await self._reuse() or await self._launch()
+            tree, listening = process.tree, asyncio.create_task(self._listen(process.reader))
             try:
-                self._send(self._assignment())
-                tree = await self._start(_command(theirs.fileno()), {}, [theirs.fileno()])
-                theirs.close()
                 await asyncio.wait([tree.exited, self._outcome], return_when=asyncio.FIRST_COMPLETED)  # type: ignore[type-var]
-                # Exit handlers get their time, but a thread or process that was left running does not hold up the worker.
-                await asyncio.wait([tree.exited], timeout=self._grace)
-                if not tree.exited.done():
-                    log.warning(
-                        "Work %s: its function has ended, but left threads or processes running.", self._work.id
-                    )
-                await tree.stop(self._grace)
-                await asyncio.wait([listening], timeout=_LAST_MESSAGES_SECONDS)
+                if self._may_keep(tree):
+                    self._handler.idle[self._work.slot] = process
+                    self._tree = self._writer = None
+                else:
+                    await self._end(tree)
+                    await asyncio.wait([listening], timeout=_LAST_MESSAGES_SECONDS)
             finally:
                 listening.cancel()
+        finally:
+            if self._writer is not None:
                 self._writer.close()
         if self._outcome.done():
             return _with_hint(self._outcome.result())
+        if tree.signalled:
+            return SIGNALLED
         ending = self._describe_exit(tree.exited.result())
         return Outcome("failed", error=f"The process of {function_name(self._function)} {ending}.")
+
+    async def _reuse(self) -> _Process | None:
+        process = self._handler.idle.pop(self._work.slot, None)
+        if process is None:
+            return None
+        if process.tree.exited.done() or process.tree.signalled:
+            await process.end(0)
+            return None
+        self._tree, self._writer, self._oom_kills = process.tree, process.writer, oom_kills()
+        self._send(self._assignment())
+        return process
+
+    async def _launch(self) -> _Process:
+        ours, theirs = socket.socketpair()
+        with theirs:
+            reader, self._writer = await asyncio.open_unix_connection(sock=ours, limit=2 * MAX_RESULT_BYTES)
+            self._send(self._assignment())
+            return _Process(await self._start(_command(theirs.fileno()), {}, [theirs.fileno()]), reader, self._writer)
+
+    def _may_keep(self, tree: ProcessTree) -> bool:
+        """After a failure its state, such as CUDA's, cannot be trusted."""
+        healthy = self._outcome.done() and self._outcome.result().kind in ("completed", "postponed")
+        wanted = self._handler.keep and not self._work.stopping and self._work.slot not in self._handler.idle
+        return wanted and healthy and not (self._must_end or tree.exited.done())
+
+    async def _end(self, tree: ProcessTree) -> None:
+        if self._handler.keep:
+            self._send(_NO_MORE_ITEMS)
+        # Exit handlers get their time, but a thread or process that was left running does not hold up the worker.
+        await asyncio.wait([tree.exited], timeout=self._grace)
+        if not tree.exited.done():
+            log.warning("Work %s: its function has ended, but left threads or processes running.", self._work.id)
+        await tree.stop(self._grace)
 
     def _assignment(self) -> dict[str, Any]:
         work = self._work
         module, name = getattr(self._function, "__module__", ""), getattr(self._function, "__qualname__", "")
         importable = child.find(sys.modules.get(module), name) is self._function
         return {
-            "item": {
-                "work_id": work.id,
-                "work_type": work.type,
-                "config": work.config,
-                "status": "running",
-                "attempt": work.attempt,
-                "progress": work.last_progress,
-                "inputs": work.inputs,
-            },
+            "item": vars(work._item()),
+            "slot": work.slot,
+            "mailbox": work._mailbox.path,
+            "environment": self._variables(),
+            "keep": self._handler.keep,
             "preparation": {"sys_argv": sys.argv, **_main_module()},
             "settings": inherited.collect(),
             "function": [module, name] if importable else None,

@@ -17,6 +17,7 @@ from ..transport import Transport
 from .attempt import WORKER_ENDED, Attempt
 from .claim import CANCELLED, OVER, Claim
 from .inline import InlineHandler
+from .journal import Journal
 from .stacks import format_stack
 from .startup import exit_now
 
@@ -41,9 +42,14 @@ class Monitor:
     """
 
     def __init__(
-        self, transport: Transport, attempts: Callable[[], Collection[Attempt]], shutdown_deadline: Callable[[], float]
+        self,
+        transport: Transport,
+        node_id: str,
+        attempts: Callable[[], Collection[Attempt]],
+        shutdown_deadline: Callable[[], float],
     ) -> None:
         self._transport = Transport(transport.settings, transport.tls)
+        self._journal = Journal(node_id)
         self._attempts = attempts
         self._shutdown_deadline = shutdown_deadline
         self._worker_loop = asyncio.get_running_loop()
@@ -75,23 +81,26 @@ class Monitor:
         finally:
             for task in beating.values():
                 task.cancel()
+            self._journal.close()
             await self._transport.close()
 
     def _update(self, beating: dict[Attempt, asyncio.Task[None]]) -> None:
         attempts = set(self._attempts())
+        if attempts != beating.keys():
+            self._journal.record(attempt.item for attempt in attempts)
         for ended in beating.keys() - attempts:
             beating.pop(ended).cancel()
         for new in attempts - beating.keys():
             beating[new] = asyncio.create_task(self._beat(new))
 
     async def _beat(self, attempt: Attempt) -> None:
-        """Goes on whatever happens: while no agent answers, nobody else gets the item either."""
+        """The job goes on while no agent answers, because an outage must not stop it. In a partition it may run twice."""
         claim = attempt.claim.through(self._transport.request)
         interval = _interval(attempt.item.heartbeat_seconds)
         sent_at = attempt.claimed_at
-        # Cancelled work stays ours while it stops, and counts towards the limit of its type.
-        while attempt.work.over is None or (attempt.work.over == CANCELLED and time.monotonic() < attempt.must_end_by):
-            progress = attempt.work._progress
+        # Cancelled work stays ours for as long as its code runs, and counts towards the limit of its type.
+        while attempt.work.over in (None, CANCELLED):
+            progress = attempt.work._progress if attempt.ended else attempt.work._latest_progress()
             due = sent_at + (interval if progress is attempt.sent_progress else min(interval, _PROGRESS_INTERVAL))
             if (wait := due - time.monotonic()) > 0:
                 await asyncio.sleep(min(wait, _PROGRESS_INTERVAL / 4))

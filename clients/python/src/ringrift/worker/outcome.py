@@ -5,28 +5,30 @@ from __future__ import annotations
 import asyncio
 import math
 import traceback
+from contextlib import suppress
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import datetime, timedelta, timezone
 from typing import Any, Literal
 
-from ..errors import GiveUp, Interrupted, Retry
+from ..errors import GiveUp, Interrupted, Postpone, Retry
 from ..values import cut, describe, encode, plain
 from .stacks import is_ours
 
 MAX_RESULT_BYTES = 1_000_000
 MAX_ERROR_CHARACTERS = 8_000
-_MAX_PAUSE_SECONDS = 3600
+_MAX_PAUSE_SECONDS = 30 * 24 * 3600
 
 
 @dataclass(frozen=True)
 class Outcome:
     """
-    :ivar kind: `failed` is tried again, `fatal` is not, and `interrupted` was stopped from outside
+    :ivar kind: `failed` is tried again, `fatal` is not, and `interrupted` was stopped from outside.
+        `signalled` and `postponed` return to the queue at no cost.
     :ivar error: its first line is a summary
     :ivar pause: seconds before the next attempt; None leaves that to the work item
     """
 
-    kind: Literal["completed", "failed", "fatal", "interrupted"]
+    kind: Literal["completed", "failed", "fatal", "interrupted", "signalled", "postponed"]
     result: Any = None
     error: str = ""
     pause: int | None = None
@@ -56,23 +58,40 @@ class Outcome:
         if isinstance(error, SystemExit) and error.code in (None, 0):
             return INTERRUPTED if stopping else Outcome("completed")
         if isinstance(error, Retry):
-            return Outcome("failed", error=_message(error) or "it raised Retry", pause=_pause(error.after))
+            message = _message(error) or "it raised Retry"
+            return Outcome("failed", error=message) if error.after is None else _delayed("failed", message, error)
+        if isinstance(error, Postpone):
+            return _delayed("postponed", _message(error) or "it raised Postpone", error)
         if isinstance(error, GiveUp):
             return Outcome("fatal", error=_message(error) or "it raised GiveUp")
         interrupted = isinstance(error, (Interrupted, asyncio.CancelledError))
         return Outcome("interrupted" if interrupted else "failed", error=_with_traceback(error))
 
+    def after_sigterm(self) -> Outcome:
+        """What an exception means if the job has got SIGTERM: only a deliberate one still counts."""
+        if self.kind in ("fatal", "postponed"):
+            return self
+        return Outcome("signalled", error=self.error) if self.kind == "failed" else SIGNALLED
+
 
 INTERRUPTED = Outcome("interrupted", error="it was interrupted")
+SIGNALLED = Outcome("signalled", error="it got SIGTERM, and did not say that it had finished")
 
 
-def _pause(after: object) -> int | None:
-    if isinstance(after, timedelta):
-        after = after.total_seconds()
-    try:
-        return math.ceil(min(max(float(after), 0), _MAX_PAUSE_SECONDS))  # type: ignore[arg-type]
-    except (TypeError, ValueError, OverflowError):
-        return None
+def _delayed(kind: Literal["failed", "postponed"], message: str, error: Retry | Postpone) -> Outcome:
+    """A delay that cannot be kept is an ordinary failure, whose error says so."""
+    after: Any = error.after
+    with suppress(TypeError, ValueError, OverflowError):
+        if isinstance(after, datetime):
+            after -= datetime.now(timezone.utc)
+        pause = math.ceil(max(after.total_seconds() if isinstance(after, timedelta) else float(after), 0))
+        if pause <= _MAX_PAUSE_SECONDS:
+            return Outcome(kind, error=message, pause=pause)
+    return Outcome(
+        "failed",
+        error=f"{type(error).__name__}(after={describe(error.after)}) is refused: allowed are seconds, a timedelta or a "
+        f"time with a time zone, up to 30 days ({_MAX_PAUSE_SECONDS} s) from now. Its reason was: {message}",
+    )
 
 
 def _message(error: BaseException) -> str:

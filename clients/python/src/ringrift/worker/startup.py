@@ -8,13 +8,18 @@ import os
 import sys
 import threading
 import time
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from typing import NoReturn
 
 WORK_ID_VARIABLE = "RINGRIFT_WORK_ID"
+_WORKER_VARIABLE = "RINGRIFT_WORKER_PID"
 _EXIT_SECONDS = 5.0
 
 log = logging.getLogger("ringrift")
+
+_marking = threading.Lock()
+_marked_jobs = 0
 
 
 class StartedByImport(RuntimeError):
@@ -28,10 +33,39 @@ def refuse_in_child() -> None:
             "A child process reached client.run() while it imported the main file, and must not become a worker. "
             'Put client.run() under `if __name__ == "__main__":`.'
         )
-    if work_id := os.environ.get(WORK_ID_VARIABLE):
+    for name in (WORK_ID_VARIABLE, _WORKER_VARIABLE):
+        if (value := os.environ.get(name)) and (name, value) != (_WORKER_VARIABLE, str(os.getpid())):
+            raise RuntimeError(
+                f"{name}={value}: this process was started by a job, and must not become a worker. "
+                "If a library starts your file again for each GPU, as Lightning does, put the training into a file "
+                f"without client.run() and use `ringrift run TYPE -- python FILE`. If a worker is intended, unset {name}."
+            )
+
+
+@contextmanager
+def marking_children() -> Iterator[None]:
+    """Marks the processes that are started while a job runs in the worker's own process, for `refuse_in_child`."""
+    global _marked_jobs
+    with _marking:
+        _marked_jobs += 1
+        if _marked_jobs == 1:
+            os.environ[_WORKER_VARIABLE] = str(os.getpid())
+    try:
+        yield
+    finally:
+        with _marking:
+            _marked_jobs -= 1
+            if _marked_jobs == 0:
+                os.environ.pop(_WORKER_VARIABLE, None)
+
+
+def refuse_green_threads() -> None:
+    """Heartbeats and interruptions need threads of the operating system."""
+    gevent, eventlet = sys.modules.get("gevent.monkey"), sys.modules.get("eventlet.patcher")
+    if (gevent and gevent.is_module_patched("threading")) or (eventlet and eventlet.is_monkey_patched("thread")):
         raise RuntimeError(
-            f"{WORK_ID_VARIABLE}={work_id}: this process was started for a work item, and must not become a worker. "
-            "Start the job from a file that does not call client.run(), or unset the variable if a worker is intended."
+            f"{'gevent' if gevent else 'eventlet'} has patched threading, so this worker could neither send heartbeats "
+            "nor stop a job. Start the worker without the patch, or run your program with `ringrift run TYPE -- COMMAND`."
         )
 
 

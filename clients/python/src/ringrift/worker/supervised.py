@@ -54,13 +54,20 @@ class SupervisedExecution(ABC):
     async def _start(
         self, command: Sequence[str], environment: Mapping[str, str], pass_fds: Sequence[int] = ()
     ) -> ProcessTree:
-        work = self._work
-        named = {WORK_ID_VARIABLE: work.id, "RINGRIFT_WORK_TYPE": work.type, "RINGRIFT_WORK_ATTEMPT": str(work.attempt)}
         self._oom_kills = oom_kills()
-        self._tree = await ProcessTree.start(command, {**named, **environment}, pass_fds=pass_fds)
+        self._tree = await ProcessTree.start(command, {**self._variables(), **environment}, pass_fds=pass_fds)
         if self._must_end:
             self._tree.terminate()
         return self._tree
+
+    def _variables(self) -> dict[str, str]:
+        work = self._work
+        return {
+            WORK_ID_VARIABLE: work.id,
+            "RINGRIFT_WORK_TYPE": work.type,
+            "RINGRIFT_WORK_ATTEMPT": str(work.attempt),
+            "RINGRIFT_WORK_SLOT": str(work.slot),
+        }
 
     async def _finish(self, tree: ProcessTree) -> int:
         """Waits for the first process, and then ends the others, which could keep a GPU. Returns the status."""

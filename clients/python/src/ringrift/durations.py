@@ -1,0 +1,15 @@
+"""Durations as users give them."""
+
+from __future__ import annotations
+
+import numbers
+from datetime import timedelta
+
+
+def to_seconds(name: str, duration: float | timedelta) -> float:
+    """:raises ValueError: it is neither a number nor a timedelta; the message has the parameter's name"""
+    if isinstance(duration, timedelta):
+        return duration.total_seconds()
+    if not isinstance(duration, numbers.Real):
+        raise ValueError(f"{name}={duration!r}: allowed is a number of seconds, or a timedelta")
+    return float(duration)
