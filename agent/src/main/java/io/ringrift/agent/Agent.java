@@ -23,6 +23,7 @@ import io.ringrift.agent.membership.swim.io.SwimTcp;
 import io.ringrift.agent.network.AdvertisedHost;
 import io.ringrift.agent.network.EventLoops;
 import io.ringrift.agent.network.TcpPort;
+import io.ringrift.agent.output.io.OutputGateway;
 import io.ringrift.agent.peers.KnownPeers;
 import io.ringrift.agent.peers.MessageDropped;
 import io.ringrift.agent.peers.PeerTransport;
@@ -68,6 +69,7 @@ final class Agent {
     private RestServer server;
     private PeerTransport transport;
     private PeerTransport forwards;
+    private PeerTransport outputs;
     private LeavingVoter leavingVoter;
     private Optional<TlsWatch> tls = Optional.empty();
 
@@ -145,7 +147,7 @@ final class Agent {
                     raft.close();
                     return null;
                 }))
-                .transform(closed -> Future.join(transport.close(), forwards.close()))
+                .transform(closed -> Future.join(transport.close(), forwards.close(), outputs.close()))
                 .transform(closed -> vertx.close())
                 .onSuccess(ended -> log.log(Level.INFO, "[Agent] Left"));
     }
@@ -189,6 +191,7 @@ final class Agent {
     private void build(AgentConfig config, Boot boot, EpochStore store, Metrics metrics) {
         transport = transport(PeerTransport.Limits.MESSAGES);
         forwards = transport(StateGateway.LIMITS);
+        outputs = transport(OutputGateway.LIMITS);
         EventLoops loops = EventLoops.of(vertx);
         swim = new SwimLoop(
                 loops.swim(),
@@ -216,6 +219,7 @@ final class Agent {
         Supplier<AgentView> view = loop::view;
         String run = Long.toUnsignedString(instance, Character.MAX_RADIX);
         StateGateway state = new StateGateway(vertx, view, loop::now, raft.localLog(), forwards, run);
+        OutputGateway output = new OutputGateway(loops.rest(), view, loop::now, raft.localLog(), state, outputs);
         server = new RestServer(
                 loops.rest(),
                 new RestServer.Dependencies(
@@ -233,12 +237,14 @@ final class Agent {
                         new SwimApi(swim::instance, swim::sync, swim::why),
                         this::drain,
                         state,
+                        output,
                         new RaftOperations(vertx, view, raft.localLog(), state, forwards),
                         metrics));
         loop.subscribe(server::publish);
         loop.subscribe(metrics::record);
         loop.subscribe(state::note);
         state.observe(metrics);
+        output.start(metrics);
         new Housekeeper(view, raft.localLog(), new HostProber(loops.rest(), forwards)).follow(raft);
         leavingVoter = new LeavingVoter(loops.rest(), view, raft.localLog(), state);
     }

@@ -42,6 +42,7 @@ class ArchitectureTest {
                     "io.ringrift.agent.raft..",
                     "io.ringrift.agent.coordinator..",
                     "io.ringrift.agent.state..",
+                    "io.ringrift.agent.output..",
                     "io.ringrift.agent.gateway.waits..",
                     "io.ringrift.agent.time..")
             .and(not(resideInAnyPackage("io.ringrift.agent..io")));

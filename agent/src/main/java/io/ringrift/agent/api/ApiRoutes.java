@@ -1,5 +1,6 @@
 package io.ringrift.agent.api;
 
+import io.ringrift.agent.api.output.OutputRoutes;
 import io.ringrift.agent.api.state.StateRoutes;
 import io.ringrift.agent.http.RouteTable;
 import java.util.List;
@@ -9,7 +10,7 @@ final class ApiRoutes {
     private ApiRoutes() {}
 
     /** The state's routes come first, because they are called thousands of times a second. */
-    static RouteTable of(AgentRoutes agent, SwimRoutes swim, StateRoutes state, RaftRoutes raft) {
-        return RouteTable.of(List.of(state.table(), agent.table(), swim.table(), raft.table()));
+    static RouteTable of(AgentRoutes agent, SwimRoutes swim, StateRoutes state, OutputRoutes output, RaftRoutes raft) {
+        return RouteTable.of(List.of(state.table(), output.table(), agent.table(), swim.table(), raft.table()));
     }
 }

@@ -5,6 +5,7 @@ import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.http.connections.ListenException;
 import io.ringrift.agent.http.connections.ShutdownGrace;
+import io.ringrift.agent.output.io.OutputGateway;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsWatch;
 import io.ringrift.agent.telemetry.Metrics;
@@ -50,6 +51,7 @@ public final class RestServer {
             SwimApi swim,
             Supplier<Future<Void>> drain,
             StateApi state,
+            OutputGateway output,
             RaftApi raft,
             Metrics metrics) {}
 

@@ -3,6 +3,7 @@ package io.ringrift.agent.api;
 import io.ringrift.agent.api.events.EventDocuments;
 import io.ringrift.agent.api.events.EventRing;
 import io.ringrift.agent.api.events.EventStreams;
+import io.ringrift.agent.api.output.OutputRoutes;
 import io.ringrift.agent.api.state.StateRoutes;
 import io.ringrift.agent.api.status.Documents;
 import io.ringrift.agent.api.status.WallClock;
@@ -123,6 +124,7 @@ final class ServerVerticle extends VerticleBase {
                         new SwimRoutes(
                                 dependencies.view(), dependencies.swim(), new WallClock(dependencies.startedAt())),
                         new StateRoutes(dependencies.state()),
+                        new OutputRoutes(dependencies.output()),
                         new RaftRoutes(dependencies.raft()))
                 .router(vertx, dispatcher);
         listeners = new HttpListeners(vertx, dependencies.tls(), server -> handle(server, router), log);

@@ -27,6 +27,7 @@ public record AgentConfig(
         Bully bully,
         Raft raft,
         Path dataDir,
+        Output output,
         Security security,
         Logging logging) {
 
@@ -135,6 +136,20 @@ public record AgentConfig(
             Optional<Path> tlsDir,
             Optional<TokenRing> tokenRing,
             boolean protectReads) {}
+
+    /**
+     * What becomes of the output of jobs.
+     *
+     * @param enabled if false, workers are told to keep it out of errors too
+     * @param sizeBytes the most that it may take on this voter's disk
+     */
+    public record Output(boolean enabled, long sizeBytes) {
+        public static final Output DEFAULT = new Output(true, 64L << 20);
+
+        public boolean isStored() {
+            return enabled && sizeBytes > 0;
+        }
+    }
 
     /** How and from which level on the agent logs. */
     public record Logging(LogFormat format, System.Logger.Level level) {}

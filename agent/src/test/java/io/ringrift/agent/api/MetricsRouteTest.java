@@ -35,6 +35,7 @@ class MetricsRouteTest {
             new SwimCounters().observe(agent.metrics);
             agent.raft.localLog().observe(agent.metrics);
             agent.state.observe(agent.metrics);
+            agent.dependencies.output().start(agent.metrics);
             agent.metrics.certificateLoaded(Instant.now());
             HttpResponse<String> response = agent.get("/metrics");
             assertThat(response.headers().firstValue("content-type").orElseThrow())

@@ -3,6 +3,7 @@ package io.ringrift.agent.api;
 import io.ringrift.agent.api.events.EventDocuments;
 import io.ringrift.agent.api.events.EventRing;
 import io.ringrift.agent.api.events.EventStreams;
+import io.ringrift.agent.api.output.OutputRoutes;
 import io.ringrift.agent.api.state.StateRoutes;
 import io.ringrift.agent.api.status.Documents;
 import io.ringrift.agent.api.status.WallClock;
@@ -20,11 +21,13 @@ import io.ringrift.agent.http.RouteTable;
 import io.ringrift.agent.http.connections.ConnectionGuard;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
+import io.ringrift.agent.output.io.OutputGateway;
 import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.ratis.RaftHost;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsWatch;
 import io.ringrift.agent.telemetry.Metrics;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -110,6 +113,7 @@ final class TestAgent implements AutoCloseable {
         credential = new Credential(setup.token());
         tls = setup.tlsDir().map(dir -> orClose(TlsWatch.open(vertx, dir, metrics)));
         state = new StateGateway(vertx, view::get, now::get, raft.localLog(), peers(), "boot1");
+        Context loop = ((VertxInternal) vertx).createEventLoopContext();
         dependencies = new RestServer.Dependencies(
                 view::get,
                 now::get,
@@ -125,9 +129,10 @@ final class TestAgent implements AutoCloseable {
                 SwimApi.off(),
                 Future::succeededFuture,
                 state,
+                new OutputGateway(loop, view::get, now::get, raft.localLog(), state, peers()),
                 new RaftOperations(vertx, view::get, raft.localLog(), state, peers()),
                 metrics);
-        server = new RestServer(((VertxInternal) vertx).createEventLoopContext(), dependencies);
+        server = new RestServer(loop, dependencies);
         orClose(server.start());
     }
 
@@ -172,6 +177,7 @@ final class TestAgent implements AutoCloseable {
                 new AgentRoutes(agent.dependencies, new Documents(new WallClock(STARTED), "0.1.0"), events),
                 new SwimRoutes(agent.view::get, SwimApi.off(), new WallClock(STARTED)),
                 new StateRoutes(agent.dependencies.state()),
+                new OutputRoutes(agent.dependencies.output()),
                 new RaftRoutes(agent.dependencies.raft()));
     }
 
@@ -287,6 +293,7 @@ final class TestAgent implements AutoCloseable {
                         false,
                         Optional.empty()),
                 Path.of("data"),
+                AgentConfig.Output.DEFAULT,
                 new AgentConfig.Security(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false),
                 new AgentConfig.Logging(AgentConfig.LogFormat.TEXT, System.Logger.Level.INFO));
     }
@@ -307,6 +314,7 @@ final class TestAgent implements AutoCloseable {
                 config.bully(),
                 config.raft(),
                 config.dataDir(),
+                config.output(),
                 config.security(),
                 config.logging());
     }

@@ -58,6 +58,7 @@ class GoodConfigurationTest {
                         new Bully(0, BullyQuorum.MAJORITY),
                         new Raft(false, List.of(), RaftProfile.DEFAULT, 0, KnownState.NONE, false, Optional.empty()),
                         Path.of("/work-dir/ringrift-data/host-7"),
+                        AgentConfig.Output.DEFAULT,
                         new Security(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false),
                         new Logging(LogFormat.TEXT, System.Logger.Level.INFO)));
     }
@@ -92,6 +93,8 @@ class GoodConfigurationTest {
                         "RINGRIFT_BULLY_PRIORITY=-5",
                         "RINGRIFT_BULLY_QUORUM=none",
                         "RINGRIFT_DATA_DIR=/var/lib/ringrift",
+                        "RINGRIFT_WORK_OUTPUT_ENABLED=false",
+                        "RINGRIFT_WORK_OUTPUT_SIZE=2Gi",
                         "RINGRIFT_CLUSTER_AUTH_TOKEN_FILE=/etc/ringrift/token",
                         "RINGRIFT_GOSSIP_KEYS_FILE=/etc/ringrift/keys",
                         "RINGRIFT_TLS_DIR=/etc/tls",
@@ -129,6 +132,7 @@ class GoodConfigurationTest {
                                 false,
                                 Optional.empty()),
                         Path.of("/var/lib/ringrift"),
+                        new AgentConfig.Output(false, 2L << 30),
                         new Security(
                                 Optional.of(new Secret(Inputs.TOKEN)),
                                 Optional.of(Path.of("/etc/ringrift/keys")),

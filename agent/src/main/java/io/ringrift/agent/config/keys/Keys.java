@@ -167,6 +167,16 @@ public final class Keys {
             Values.WRITABLE_DIRECTORY,
             "ringrift-data/NODE_ID under the working directory",
             "Raft's log and the storage id.");
+    public static final Key<Boolean> WORK_OUTPUT_ENABLED = Key.live(
+            "RINGRIFT_WORK_OUTPUT_ENABLED",
+            Values.BOOLEAN,
+            "true",
+            "Whether the output of jobs is stored, and added to their errors. False deletes what is stored.");
+    public static final Key<Long> WORK_OUTPUT_SIZE = Key.live(
+            "RINGRIFT_WORK_OUTPUT_SIZE",
+            Sizes.BYTES,
+            "64Mi",
+            "The most that the output of jobs takes on this voter's disk. 0 stores none.");
     public static final Key<Secret> AUTH_TOKEN = Key.live(
                     "RINGRIFT_CLUSTER_AUTH_TOKEN",
                     Values.AUTH_TOKEN,
@@ -240,6 +250,8 @@ public final class Keys {
             BULLY_PRIORITY,
             BULLY_QUORUM,
             DATA_DIR,
+            WORK_OUTPUT_ENABLED,
+            WORK_OUTPUT_SIZE,
             AUTH_TOKEN,
             AUTH_TOKEN_FILE,
             TOKEN_RING_FILE,

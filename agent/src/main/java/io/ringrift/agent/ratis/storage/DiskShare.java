@@ -44,6 +44,12 @@ public record DiskShare(long free, long own, long snapshot) {
         return new DiskUse(room(), free, own);
     }
 
+    /** How much of the free space others could take, and still leave enough. */
+    public long spare() {
+        long needed = needed(1);
+        return Math.max(0, Math.min(free - RESERVE, total() - needed - needed / 2));
+    }
+
     Room room() {
         if (free < RESERVE / 2) {
             return Room.NONE;

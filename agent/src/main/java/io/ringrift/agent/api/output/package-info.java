@@ -1,0 +1,2 @@
+/** The routes by which workers send job output, and users read it. */
+package io.ringrift.agent.api.output;
