@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.RollingUpdateStatefulSetStrategy;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.model.Revisions;
+import io.ringrift.operator.model.VolumeRestore;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.workload.AgentContainer;
 import java.util.List;
@@ -29,6 +30,7 @@ public record StuckPods(List<PodObservation> neverReady, List<PodObservation> cr
                 "RollingUpdate".equals(workload.getSpec().getUpdateStrategy().getType());
         List<Pod> waiting = pods.filter(
                         pod -> rolls && pod.hasOwnerReferenceFor(workload) && !pod.isMarkedForDeletion())
+                .filter(pod -> !VolumeRestore.isUnderWay(pod))
                 .filter(pod -> revision(pod) != null
                         && agent(pod).filter(ContainerStatus::getReady).isEmpty())
                 .toList();

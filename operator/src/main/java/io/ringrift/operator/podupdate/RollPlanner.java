@@ -38,7 +38,11 @@ public final class RollPlanner {
     /** @param now wall-clock time, as the pods' conditions have it */
     public static RollStep next(RollView view, Instant now) {
         if (view.outdated().isEmpty()) {
-            return moved(view, now);
+            return view.restoring().isPresent() ? new RollStep.Done() : moved(view, now);
+        }
+        if (view.restoring().isPresent()) {
+            return waitFor("Velero is still filling the volumes of "
+                    + view.restoring().get() + "; if its restore has failed, delete that pod");
         }
         if (!view.templateKnown()) {
             return waitFor("the StatefulSet's controller has not seen the new template yet");

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Revisions;
+import io.ringrift.operator.model.VolumeRestore;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.workload.TemplateAdditions;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -37,6 +38,7 @@ import java.util.stream.Stream;
  * @param misplaced a voter that could run where no other does; empty: none is known to
  * @param work which pod is the best to go for the work queue, and whether it may
  * @param foreign members whose pod belongs to another cluster, or lacks the consent to use its disk
+ * @param restoring a member whose volumes are being filled from a backup; empty: there is none
  */
 @RecordBuilder
 public record RollView(
@@ -55,7 +57,8 @@ public record RollView(
         Set<String> stranded,
         Optional<MisplacedVoter> misplaced,
         WorkGate work,
-        Set<String> foreign)
+        Set<String> foreign,
+        Optional<String> restoring)
         implements RollViewBuilder.With {
     public RollView {
         members = List.copyOf(members);
@@ -113,7 +116,12 @@ public record RollView(
                 seen.stranded(),
                 Optional.empty(),
                 WorkGate.OPEN,
-                foreign);
+                foreign,
+                live.stream()
+                        .filter(VolumeRestore::isUnderWay)
+                        .map(pod -> pod.getMetadata().getName())
+                        .filter(model.members()::contains)
+                        .min(String::compareTo));
     }
 
     /** The pod may have been read later than {@code seen}, whose reply is then that of the pod it has replaced. */

@@ -16,6 +16,7 @@ import io.ringrift.operator.events.PodFailures;
 import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Platform;
+import io.ringrift.operator.model.VolumeRestore;
 import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.PodObservation;
@@ -128,6 +129,7 @@ final class ClusterObserver {
     private String agentImage(RingRiftCluster cluster, Context<RingRiftCluster> context) {
         return Optional.ofNullable(cluster.knownStatus().agentImage())
                 .or(() -> ownWorkload(cluster, context).flatMap(ClusterModel::agentImageIn))
+                .or(() -> VolumeRestore.agentImage(pods(context)))
                 .orElse(defaultAgentImage);
     }
 

@@ -12,6 +12,7 @@ import io.ringrift.operator.injection.io.SidecarInjector;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.model.Transition;
+import io.ringrift.operator.model.VolumeRestore;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.secrets.ClusterSecrets;
 import io.ringrift.operator.secrets.GossipAnnotation;
@@ -103,7 +104,10 @@ final class ObjectActor {
                 secrets,
                 podMonitors.supported(model.namespace()));
         List<Obstacle> obstacles = new ArrayList<>(objects.apply(model, desired, stored, context));
-        injector.reconcile(model, cluster, observed.workload()).ifPresent(obstacles::add);
+        // A changed template would have the StatefulSet's own controller replace pods that are being restored.
+        if (observed.pods().stream().noneMatch(VolumeRestore::isUnderWay)) {
+            injector.reconcile(model, cluster, observed.workload()).ifPresent(obstacles::add);
+        }
         announce(cluster, secrets, obstacles);
         if (!pushFirst) {
             agents.push(observed, plan.documents(), secrets);

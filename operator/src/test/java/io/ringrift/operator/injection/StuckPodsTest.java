@@ -41,6 +41,13 @@ class StuckPodsTest {
         assertThat(stuck.crashing()).hasSize(1);
     }
 
+    @Test
+    void oneWhoseVolumesAreBeingRestoredStays() {
+        assertThat(of(OBJECTS + "spec: {initContainers: [{name: restore-wait}]}\n")
+                        .neverReady())
+                .isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "type: RollingUpdate, type: OnDelete",

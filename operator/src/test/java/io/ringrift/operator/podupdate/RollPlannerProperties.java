@@ -89,7 +89,8 @@ class RollPlannerProperties {
                     Set.of(),
                     Optional.empty(),
                     WorkGate.OPEN,
-                    Set.of());
+                    Set.of(),
+                    Optional.empty());
         }
 
         void misfortune() {

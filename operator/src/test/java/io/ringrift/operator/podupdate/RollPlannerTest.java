@@ -322,7 +322,8 @@ class RollPlannerTest {
                 stranded,
                 misplaced,
                 WorkGate.OPEN,
-                Set.of());
+                Set.of(),
+                Optional.empty());
     }
 
     private void old(String member) {
