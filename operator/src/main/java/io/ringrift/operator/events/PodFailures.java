@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.ringrift.operator.kube.AnswerCache;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.QuotaAdvice;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.PodObservation;
 import java.time.Duration;
@@ -78,7 +79,7 @@ public final class PodFailures {
         Map<String, String> missing = new HashMap<>();
         if (!without.isEmpty()) {
             events(namespace, "StatefulSet", name, Set.of("FailedCreate"))
-                    .map(words -> "has no pod: " + words)
+                    .map(words -> "has no pod: " + QuotaAdvice.addTo(words))
                     .ifPresentOrElse(
                             words -> without.forEach(member -> missing.put(member, words)),
                             () -> workload.ifPresent(set -> without.stream()
