@@ -1,5 +1,7 @@
 # Fills a new claim from the bucket of upload.yaml. Let it finish before you create the RingRiftCluster:
 # with `restore: IfEmpty`, a cluster that finds an empty claim starts empty.
+# It fetches all that the bucket holds, which can be more than `keep` backups. If the claim is too small, add --max-age=7d.
+# It fails with status 9 if it finds nothing new: the bucket's path is wrong, or the claim has everything already.
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -200,6 +200,20 @@ spec:
             summary: {{ printf "Backups of %s fail or are overdue." $cluster | quote }}
             description: {{ printf "A backup or restore of %s has failed, or its last backup is too old. The condition BackedUp says why: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "backups-fail") }}
+        - alert: RingRiftBackupNeverSucceeded
+          # A known failure has its own alert. This one covers a backup that has no outcome at all.
+          expr: |-
+            label_join(
+              max by (namespace, name) (ringrift_cluster_backup_never_succeeded) == 1,
+              "job", "/", "namespace", "name")
+            unless on (namespace, name) (ringrift_cluster_condition{condition="BackedUp"} == 0)
+          for: 1h
+          labels:
+            severity: warning
+          annotations:
+            summary: {{ printf "No backup of %s has ever succeeded." $cluster | quote }}
+            description: {{ printf "%s asks for backups, but there is none to restore. The condition BackedUp says more: %s" $cluster $look | quote }}
+            runbook_url: {{ include "ringrift.runbook" (list . "backups-fail") }}
         - alert: RingRiftOperatorFails
           expr: |-
             label_join(

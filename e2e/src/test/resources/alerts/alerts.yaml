@@ -134,6 +134,21 @@ tests:
           - {labels: 'ALERTS{alertname="RingRiftBackupFails", alertstate="firing", severity="warning", namespace="games", name="full", job="games/full"}', value: 1}
           - {labels: 'ALERTS{alertname="RingRiftBackupFails", alertstate="firing", severity="warning", namespace="games", name="late", job="games/late"}', value: 1}
 
+  - name: backups that have never succeeded, of which one is known to fail
+    interval: 5m
+    input_series:
+      - {series: 'up{namespace="ringrift-system", service="ringrift-operator"}', values: '1x20'}
+      - {series: 'ringrift_cluster_backup_never_succeeded{namespace="games", name="never"}', values: '1x20'}
+      - {series: 'ringrift_cluster_backup_never_succeeded{namespace="games", name="new"}', values: '1x2 0x18'}
+      - {series: 'ringrift_cluster_backup_never_succeeded{namespace="games", name="full"}', values: '1x20'}
+      - {series: 'ringrift_cluster_condition{namespace="games", name="full", condition="BackedUp"}', values: '0x20'}
+    promql_expr_test:
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 65m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RingRiftBackupFails", alertstate="firing", severity="warning", namespace="games", name="full", job="games/full"}', value: 1}
+          - {labels: 'ALERTS{alertname="RingRiftBackupNeverSucceeded", alertstate="firing", severity="warning", namespace="games", name="never", job="games/never"}', value: 1}
+
   - name: an operator that is gone
     interval: 30s
     input_series:

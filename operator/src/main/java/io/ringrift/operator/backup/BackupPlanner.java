@@ -23,7 +23,8 @@ public final class BackupPlanner {
     private final ClusterModel model;
     private final RingRiftClusterStatus recorded;
     private final Optional<RaftPeer> leader;
-    private final List<JobRun> backups;
+    private final BackupRuns backups;
+    private final Optional<BackupObstacle> obstacle;
     private final Optional<JobRun> restore;
     private final Instant now;
 
@@ -33,13 +34,17 @@ public final class BackupPlanner {
             RingRiftClusterStatus recorded,
             Optional<RaftPeer> leader,
             List<JobRun> runs,
+            Optional<BackupObstacle> obstacle,
             Instant now) {
         String restoreName = DesiredBackupJobs.restoreJobName(model);
         this.model = model;
         this.recorded = recorded;
         this.leader = leader;
-        this.backups =
-                runs.stream().filter(run -> !run.name().equals(restoreName)).toList();
+        this.backups = new BackupRuns(
+                model,
+                runs.stream().filter(run -> !run.name().equals(restoreName)).toList(),
+                now);
+        this.obstacle = obstacle;
         this.restore =
                 runs.stream().filter(run -> run.name().equals(restoreName)).findFirst();
         this.now = now;
@@ -50,13 +55,25 @@ public final class BackupPlanner {
     }
 
     public Optional<Job> jobToCreate() {
-        return awaitsRestore() && restore.isEmpty()
-                ? Optional.of(DesiredBackupJobs.restoreJob(model))
+        if (awaitsRestore()) {
+            return restore.isEmpty() ? Optional.of(DesiredBackupJobs.restoreJob(model)) : Optional.empty();
+        }
+        boolean couldRun = hasState() && leader.flatMap(RaftPeer::awaitsRestore).isPresent() && obstacle.isEmpty();
+        return couldRun && backups.needTrial(status().lastSuccess() != null, hadObstacle())
+                ? Optional.of(DesiredBackupJobs.trialJob(model, now))
                 : Optional.empty();
     }
 
-    public Optional<Job> jobToDelete() {
-        return restore.filter(this::isObsolete).map(JobRun::job);
+    private boolean hadObstacle() {
+        return recorded.conditions().stream()
+                .anyMatch(condition -> condition.getType().equals(BackupReport.CONDITION)
+                        && BackupObstacle.REASONS.contains(condition.getReason()));
+    }
+
+    public List<Job> jobsToDelete() {
+        return Stream.concat(restore.filter(this::isObsolete).stream(), backups.obsolete())
+                .map(JobRun::job)
+                .toList();
     }
 
     /** A finished Job stays until the status has its result. An outdated one goes, since a Job cannot be changed. */
@@ -77,9 +94,9 @@ public final class BackupPlanner {
 
     public BackupStatus status() {
         BackupStatus before = before();
+        boolean sameClaim = model.spec().backup().claimName().equals(before.claimName());
         String lastSuccess = Stream.concat(
-                        Stream.ofNullable(before.lastSuccess()),
-                        backups.stream().flatMap(run -> run.completed().stream()))
+                        Stream.ofNullable(before.lastSuccess()).filter(any -> sameClaim), backups.successes())
                 .max(Comparator.comparing(Instant::parse))
                 .orElse(null);
         Optional<JobRun> restored = restore.filter(
@@ -102,19 +119,33 @@ public final class BackupPlanner {
         if (awaitsRestore()) {
             return restoring(status);
         }
-        if (!hasState()) {
-            return unknown(status, "NoReplicatedState", "Backups begin when the cluster runs stage 3 or 4.");
+        if (obstacle.isPresent()) {
+            return BackupReport.failing(
+                    status, obstacle.get().reason(), obstacle.get().message());
         }
-        Optional<JobRun> last = backups.stream()
-                .filter(run -> run.completed().isPresent() || run.failure(now).isPresent())
-                .findFirst();
+        String schedule = model.spec().backup().schedule();
+        if (CronSchedule.neverRuns(schedule)) {
+            return BackupReport.failing(
+                    status,
+                    "ScheduleNeverRuns",
+                    "spec.backup.schedule is " + schedule
+                            + ", but its months have no such day. Choose one that exists.");
+        }
+        if (!hasState()) {
+            return unknown(status, BackupReport.NO_STATE, "Backups begin when the cluster runs stage 3 or 4.");
+        }
+        Optional<JobRun> last = backups.last();
         Optional<String> failure = last.flatMap(run -> run.failure(now));
         if (failure.isPresent()) {
-            return BackupReport.failing(
-                    status, "BackupFailed", "The backup Job " + last.get().name() + " failed: " + failure.get());
+            return new BackupReport(
+                    status,
+                    Optional.of(false),
+                    "BackupFailed",
+                    "The backup Job " + last.get().name() + " failed: " + withNetworkAdvice(failure.get()),
+                    recheck());
         }
         if (status.lastSuccess() == null) {
-            return unknown(status, "NoBackupYet", "No scheduled backup has ended yet.");
+            return unknown(status, "NoBackupYet", "No backup has ended yet.");
         }
         String result = last.flatMap(JobRun::result).map(text -> " " + text).orElse("");
         return new BackupReport(
@@ -129,7 +160,10 @@ public final class BackupPlanner {
         String waits = "The replicated state is new and serves nothing until Job "
                 + DesiredBackupJobs.restoreJobName(model) + " has restored a backup from claim " + status.claimName();
         return restore.filter(run -> run.completed().isEmpty())
-                .flatMap(run -> run.lastError().or(() -> run.failure(now)))
+                .flatMap(run -> run.lastError()
+                        .map(this::withNetworkAdvice)
+                        .or(() -> obstacle.map(BackupObstacle::message))
+                        .or(() -> run.failure(now)))
                 .map(why -> new BackupReport(
                         status,
                         Optional.of(false),
@@ -137,6 +171,14 @@ public final class BackupPlanner {
                         waits + ". To start empty instead, set spec.backup.restore to Never. The Job fails: " + why,
                         WHILE_RUNNING))
                 .orElseGet(() -> unknown(status, "Restoring", waits + "."));
+    }
+
+    /** The program's words are those of {@code ClusterClient} in every release of the agent. */
+    private String withNetworkAdvice(String failure) {
+        return failure.contains(" does not answer (")
+                ? failure + ". If a NetworkPolicy denies egress, allow DNS and TCP "
+                        + model.spec().ports().http() + " for pods with the label " + DesiredBackupJobs.LABEL
+                : failure;
     }
 
     private BackupReport unknown(BackupStatus status, String reason, String message) {
@@ -149,9 +191,8 @@ public final class BackupPlanner {
         }
         // The recorded stage, on which the CronJob waits, changes without an event.
         boolean soon = (!hasState() && leader.isPresent())
-                || backups.stream()
-                        .anyMatch(run ->
-                                run.completed().isEmpty() && run.failure(now).isEmpty());
+                || backups.isAnyUnderWay()
+                || jobToCreate().isPresent();
         return soon ? WHILE_RUNNING : BackupReport.AT_REST;
     }
 

@@ -12,6 +12,11 @@ import java.util.Optional;
  */
 public record BackupReport(
         BackupStatus status, Optional<Boolean> good, String reason, String message, Duration recheck) {
+    public static final String CONDITION = "BackedUp";
+
+    /** The reason while the cluster runs no Raft, so that no backup is due. */
+    public static final String NO_STATE = "NoReplicatedState";
+
     static final Duration AT_REST = Duration.ofSeconds(30);
 
     public static BackupReport failing(BackupStatus status, String reason, String message) {

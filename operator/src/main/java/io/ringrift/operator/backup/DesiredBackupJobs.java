@@ -5,6 +5,8 @@ import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.KeyToPath;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSecurityContextBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -17,6 +19,8 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
+import io.fabric8.kubernetes.api.model.batch.v1.JobSpecBuilder;
 import io.ringrift.operator.api.BackupSpec;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Digest;
@@ -26,9 +30,12 @@ import io.ringrift.operator.model.UserMetadata;
 import io.ringrift.operator.secrets.ClusterSecrets;
 import io.ringrift.operator.secrets.pki.ClusterTls;
 import io.ringrift.operator.workload.PodTemplate;
+import io.ringrift.operator.workload.Reloader;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** The CronJob that saves backups and the Job that restores one. Both run the second program of the agent's image. */
@@ -66,11 +73,18 @@ public final class DesiredBackupJobs {
         return model.name() + "-restore";
     }
 
+    /** A digest of all that decides whether a backup can succeed. Backup Jobs carry it as {@link Labels#TEMPLATE}. */
+    public static String settings(ClusterModel model) {
+        return Digest.ofJson(backupSpec(model));
+    }
+
     /** @param suspended there is no state to back up yet */
     public static CronJob cronJob(ClusterModel model, boolean suspended) {
         BackupSpec spec = model.spec().backup();
         return new CronJobBuilder()
-                .withMetadata(model.metadata(cronJobName(model)))
+                .withMetadata(new ObjectMetaBuilder(model.metadata(cronJobName(model)))
+                        .addToAnnotations(Reloader.jobExclusions(model))
+                        .build())
                 .withNewSpec()
                 .withSchedule(spec.schedule())
                 .withTimeZone(spec.timeZone())
@@ -79,16 +93,58 @@ public final class DesiredBackupJobs {
                 .withSuccessfulJobsHistoryLimit(1)
                 .withFailedJobsHistoryLimit(1)
                 .withNewJobTemplate()
-                .withNewMetadataLike(UserMetadata.of(model.spec()).addedTo(new ObjectMeta()))
-                .addToLabels(LABEL, model.name())
-                .endMetadata()
-                .withNewSpec()
-                .withBackoffLimit(2)
-                .withActiveDeadlineSeconds(DEADLINE_SECONDS)
-                .withTemplate(pod(model, "Never", List.of("save", "--keep=" + spec.keep())))
-                .endSpec()
+                .withMetadata(
+                        jobMetadata(model, UserMetadata.of(model.spec()).addedTo(new ObjectMeta()), settings(model)))
+                .withSpec(backupSpec(model))
                 .endJobTemplate()
                 .endSpec()
+                .build();
+    }
+
+    /** A backup outside the schedule. The time in its name keeps it apart from the one that it replaces. */
+    static Job trialJob(ClusterModel model, Instant now) {
+        String name = cronJobName(model) + "-" + Long.toString(now.getEpochSecond(), Character.MAX_RADIX);
+        return new JobBuilder()
+                .withMetadata(jobMetadata(model, model.metadata(name), settings(model)))
+                .withSpec(backupSpec(model))
+                .build();
+    }
+
+    /** A pod like those of the backup Jobs. */
+    public static Pod backupPod(ClusterModel model) {
+        PodTemplateSpec template = backupSpec(model).getTemplate();
+        return new PodBuilder()
+                .withNewMetadataLike(template.getMetadata())
+                .withNamespace(model.namespace())
+                .withName(cronJobName(model) + "-dry-run")
+                .endMetadata()
+                .withSpec(template.getSpec())
+                .build();
+    }
+
+    static Optional<String> claimOf(Job job) {
+        return job.getSpec().getTemplate().getSpec().getVolumes().stream()
+                .filter(volume -> volume.getName().equals(BACKUPS) && volume.getPersistentVolumeClaim() != null)
+                .map(volume -> volume.getPersistentVolumeClaim().getClaimName())
+                .findFirst();
+    }
+
+    private static JobSpec backupSpec(ClusterModel model) {
+        return new JobSpecBuilder()
+                .withBackoffLimit(2)
+                .withActiveDeadlineSeconds(DEADLINE_SECONDS)
+                .withTemplate(pod(
+                        model,
+                        "Never",
+                        List.of("save", "--keep=" + model.spec().backup().keep())))
+                .build();
+    }
+
+    private static ObjectMeta jobMetadata(ClusterModel model, ObjectMeta common, String digest) {
+        return new ObjectMetaBuilder(common)
+                .addToLabels(LABEL, model.name())
+                .addToAnnotations(Labels.TEMPLATE, digest)
+                .addToAnnotations(Reloader.jobExclusions(model))
                 .build();
     }
 
@@ -96,10 +152,7 @@ public final class DesiredBackupJobs {
     public static Job restoreJob(ClusterModel model) {
         PodTemplateSpec pod = pod(model, "OnFailure", List.of("restore"));
         return new JobBuilder()
-                .withMetadata(new ObjectMetaBuilder(model.metadata(restoreJobName(model)))
-                        .addToLabels(LABEL, model.name())
-                        .addToAnnotations(Labels.TEMPLATE, Digest.of(pod.toString()))
-                        .build())
+                .withMetadata(jobMetadata(model, model.metadata(restoreJobName(model)), Digest.of(pod.toString())))
                 .withNewSpec()
                 .withBackoffLimit(Integer.MAX_VALUE)
                 .withTemplate(pod)

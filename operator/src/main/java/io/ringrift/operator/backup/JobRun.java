@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
+import io.ringrift.operator.model.Labels;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -56,8 +57,25 @@ public record JobRun(Job job, List<Pod> pods) {
         return exits().filter(exit -> exit.getExitCode() == 0).findFirst().flatMap(JobRun::message);
     }
 
+    boolean hasEnded() {
+        return condition("Complete").or(() -> condition("Failed")).isPresent();
+    }
+
+    public boolean hasLivePod() {
+        return statuses().anyMatch(status -> List.of("Pending", "Running").contains(String.valueOf(status.getPhase())));
+    }
+
+    /** The digest of the settings that it was made from; empty for a backup of an older operator. */
+    Optional<String> settings() {
+        return Optional.ofNullable(job.getMetadata().getAnnotations()).map(all -> all.get(Labels.TEMPLATE));
+    }
+
+    boolean isRunning() {
+        return states().anyMatch(state -> state.getRunning() != null);
+    }
+
     boolean hasStarted() {
-        return exits().findAny().isPresent() || states().anyMatch(state -> state.getRunning() != null);
+        return exits().findAny().isPresent() || isRunning();
     }
 
     /** Why it has given up, or does not start. */

@@ -7,6 +7,7 @@ import io.ringrift.operator.api.MembershipStatus;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.backup.BackupReport;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import java.util.stream.Collectors;
  * @param phase empty until there is one
  * @param epoch the highest of a leader; empty until there was one
  * @param lastBackup when a scheduled backup last succeeded
+ * @param awaitsFirstBackup backups are due and none has succeeded; empty without {@code spec.backup}
  * @param members by state, as most agents see them; empty while none answers
  * @param conditions by type, whether it is true; without those of which nothing is known
  */
@@ -31,11 +33,13 @@ record ClusterFigures(
         Optional<Phase> phase,
         Optional<Long> epoch,
         Optional<Instant> lastBackup,
+        Optional<Boolean> awaitsFirstBackup,
         Map<String, Integer> members,
         Map<String, Boolean> conditions) {
 
     /** Of a cluster of which nothing was recorded yet. */
     static final ClusterFigures NONE = new ClusterFigures(
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
@@ -59,6 +63,10 @@ record ClusterFigures(
                 Optional.ofNullable(status.backup())
                         .map(BackupStatus::lastSuccess)
                         .map(Instant::parse),
+                Optional.ofNullable(status.backup())
+                        .map(backup -> backup.lastSuccess() == null
+                                && status.conditions().stream()
+                                        .noneMatch(condition -> BackupReport.NO_STATE.equals(condition.getReason()))),
                 Optional.ofNullable(status.membership())
                         .map(ClusterFigures::members)
                         .orElse(Map.of()),

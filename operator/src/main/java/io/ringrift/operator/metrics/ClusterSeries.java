@@ -39,6 +39,7 @@ final class ClusterSeries {
         DISK_FREE("disk_free_bytes", "What can still be written to the disk that has the least room."),
         CERTIFICATE("certificate_not_after_seconds", "When the first certificate in use expires, since 1970."),
         BACKUP("backup_last_success_seconds", "When a scheduled backup last succeeded, since 1970."),
+        NO_BACKUP("backup_never_succeeded", "1 while backups are due and none has succeeded."),
         FAILING("reconcile_failing", "1 while the operator cannot look after the cluster.");
 
         private final String metric;
@@ -99,6 +100,7 @@ final class ClusterSeries {
             figures.wantedMembers().ifPresent(members -> put(Family.WANTED_MEMBERS, members));
             figures.epoch().ifPresent(epoch -> put(Family.EPOCH, epoch));
             figures.lastBackup().ifPresent(time -> put(Family.BACKUP, time.getEpochSecond()));
+            figures.awaitsFirstBackup().ifPresent(awaits -> put(Family.NO_BACKUP, awaits ? 1 : 0));
             put(Family.SILENT, known.silent());
             put(Family.FAILING, known.failing() ? 1 : 0);
             return this;

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** The condition of scheduled backups. Only clusters that ask for them have it. */
 public final class BackupCondition {
-    static final String TYPE = "BackedUp";
+    static final String TYPE = BackupReport.CONDITION;
 
     private BackupCondition() {}
 

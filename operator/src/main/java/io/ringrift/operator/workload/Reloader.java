@@ -1,6 +1,7 @@
 package io.ringrift.operator.workload;
 
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.UserMetadata;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,7 +12,7 @@ import java.util.stream.Stream;
  * Keeps Stakater's Reloader from restarting pods for the operator's own ConfigMap and Secrets. Agents reload those while
  * they run, and the ConfigMap changes with every step of a stage.
  */
-final class Reloader {
+public final class Reloader {
     private static final String DOMAIN = "reloader.stakater.com/";
     private static final String EXCLUDED_CONFIG_MAPS = "configmaps.exclude." + DOMAIN + "reload";
     private static final String EXCLUDED_SECRETS = "secrets.exclude." + DOMAIN + "reload";
@@ -30,7 +31,21 @@ final class Reloader {
                 PodAnnotations.joined(
                         annotations.getOrDefault(EXCLUDED_CONFIG_MAPS, ""), List.of(model.runtimeConfigMap())),
                 EXCLUDED_SECRETS,
-                PodAnnotations.joined(annotations.getOrDefault(EXCLUDED_SECRETS, ""), secrets(model))));
+                excludedSecrets(model, annotations)));
+    }
+
+    /**
+     * Returns the annotations for backup and restore Jobs and their CronJob. Reloader would otherwise start or restart
+     * them at each step of a token's rotation, also without any annotation if it runs with --auto-reload-all.
+     */
+    public static Map<String, String> jobExclusions(ClusterModel model) {
+        return Map.of(
+                EXCLUDED_SECRETS,
+                excludedSecrets(model, UserMetadata.of(model.spec()).annotations()));
+    }
+
+    private static String excludedSecrets(ClusterModel model, Map<String, String> annotations) {
+        return PodAnnotations.joined(annotations.getOrDefault(EXCLUDED_SECRETS, ""), secrets(model));
     }
 
     /** Returns whether Reloader set this annotation because one of the operator's objects changed. */

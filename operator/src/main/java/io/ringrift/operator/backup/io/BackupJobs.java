@@ -29,12 +29,14 @@ public final class BackupJobs {
     private final KubernetesClient client;
     private final ObjectApplier applier;
     private final ObjectWrites writes;
+    private final BackupChecker checker;
     private final InstantSource clock;
 
     public BackupJobs(KubernetesClient client, InstantSource clock) {
         this.client = client;
         this.applier = new ObjectApplier(client);
         this.writes = new ObjectWrites(clock);
+        this.checker = new BackupChecker(client, clock);
         this.clock = clock;
     }
 
@@ -50,16 +52,19 @@ public final class BackupJobs {
         } catch (KubernetesClientException e) {
             requireForbidden(e);
             return Optional.of(BackupReport.failing(
-                    new BackupPlanner(model, recorded, seen.raftLeader(), List.of(), clock.instant()).status(),
+                    new BackupPlanner(model, recorded, seen.raftLeader(), List.of(), Optional.empty(), clock.instant())
+                            .status(),
                     "PermissionMissing",
                     "Backups need permissions for Jobs and CronJobs, which helm upgrade gives the operator: "
                             + Refusals.words(e)));
         }
-        var planner = new BackupPlanner(model, recorded, seen.raftLeader(), runs, clock.instant());
-        List<Obstacle> obstacles = Stream.of(
-                        planner.jobToDelete().flatMap(job -> delete(model, job)),
-                        planner.jobToCreate().flatMap(job -> apply(model, job)),
-                        apply(model, planner.cronJob()))
+        var planner = new BackupPlanner(
+                model, recorded, seen.raftLeader(), runs, checker.obstacle(model, runs), clock.instant());
+        // The CronJob changes first, or it would replace a deleted Job with one of the old settings.
+        Stream<Optional<Obstacle>> applied =
+                Stream.of(apply(model, planner.cronJob()), planner.jobToCreate().flatMap(job -> apply(model, job)));
+        List<Obstacle> obstacles = Stream.concat(
+                        applied, planner.jobsToDelete().stream().map(job -> delete(model, job)))
                 .flatMap(Optional::stream)
                 .filter(obstacle -> !obstacle.isUnanswered())
                 .toList();
@@ -87,10 +92,11 @@ public final class BackupJobs {
 
     private Optional<BackupReport> remove(ClusterModel model, RingRiftClusterStatus recorded) {
         try {
-            return Stream.of(
-                            get(CronJob.class, model, DesiredBackupJobs.cronJobName(model)),
-                            get(Job.class, model, DesiredBackupJobs.restoreJobName(model)))
-                    .flatMap(Optional::stream)
+            CronJob cronJob = client.resources(CronJob.class)
+                    .inNamespace(model.namespace())
+                    .withName(DesiredBackupJobs.cronJobName(model))
+                    .get();
+            return Stream.<HasMetadata>concat(Stream.ofNullable(cronJob), list(Job.class, model).stream())
                     .flatMap(object -> delete(model, object).stream())
                     .findFirst()
                     .map(obstacle -> BackupReport.failing(recorded.backup(), "JobRefused", obstacle.sentence()));
@@ -99,13 +105,6 @@ public final class BackupJobs {
             requireForbidden(e);
             return Optional.empty();
         }
-    }
-
-    private Optional<HasMetadata> get(Class<? extends HasMetadata> kind, ClusterModel model, String name) {
-        return Optional.ofNullable(client.resources(kind)
-                .inNamespace(model.namespace())
-                .withName(name)
-                .get());
     }
 
     private <T extends HasMetadata> Optional<Obstacle> apply(ClusterModel model, T wanted) {
@@ -119,7 +118,10 @@ public final class BackupJobs {
     }
 
     private Optional<Obstacle> delete(ClusterModel model, HasMetadata object) {
-        return Ownership.isOurs(model, object)
+        boolean ofCronJob = object.getMetadata().getOwnerReferences().stream()
+                .anyMatch(owner -> owner.getKind().equals("CronJob")
+                        && owner.getName().equals(DesiredBackupJobs.cronJobName(model)));
+        return ofCronJob || Ownership.isOurs(model, object)
                 ? writes.send(object, () -> client.resource(object).delete())
                 : Optional.empty();
     }
