@@ -53,7 +53,8 @@ final class Requeue {
             outcome.objects()
                     .secrets()
                     .rotation()
-                    .filter(rotation -> !rotation.behind().isEmpty())
+                    .filter(rotation ->
+                            !rotation.behind().isEmpty() || rotation.revokedBy().isPresent())
                     .ifPresent(rotation -> due.add(FOR_OBSTACLES));
             forStartingPods(observed.seen()).ifPresent(due::add);
             PodFailures.recheck(observed.seen(), observed.now()).ifPresent(due::add);

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * @param senders pods at which clients still send an old token
  * @param lockedOut pods with an old token whose agents have no ring, and so drop that token after a minute
  * @param heldForPools old tokens hold because nobody can tell whether the workloads of pools still send them
+ * @param revokedBy the latest time at which every agent refuses the old tokens; empty if no revocation is under way
  */
 public record TokenRotation(
         TokenRing ring,
@@ -28,7 +29,8 @@ public record TokenRotation(
         List<String> behind,
         List<String> senders,
         List<String> lockedOut,
-        boolean heldForPools) {
+        boolean heldForPools,
+        Optional<Instant> revokedBy) {
 
     /** Kubelets deliver a Secret within this time. It stands in for the word of agents that are not heard. */
     static final Duration DELIVERY = Duration.ofMinutes(2);
@@ -44,7 +46,7 @@ public record TokenRotation(
 
     /** No rotation is under way. */
     public static TokenRotation atRest(TokenRing ring) {
-        return new TokenRotation(ring, Optional.empty(), List.of(), List.of(), List.of(), false);
+        return new TokenRotation(ring, Optional.empty(), List.of(), List.of(), List.of(), false, Optional.empty());
     }
 
     /**
@@ -73,7 +75,10 @@ public record TokenRotation(
                 return introduce();
             }
             if (ring.tokens().size() == 1) {
-                return standing(ring.fulfilling(holders.revocation()), Optional.empty());
+                Optional<String> tooEarly = Optional.of("There was no old token to revoke. First change the credential,"
+                                + " then give the annotation " + TokenHolders.REVOKE + " a new value.")
+                        .filter(any -> isRevoking());
+                return standing(ring.fulfilling(holders.revocation()), tooEarly);
             }
             if (isRevoking() && hasSpread()) {
                 return standing(
@@ -149,7 +154,20 @@ public record TokenRotation(
                     behind(next),
                     switched ? names(holders.rings(), sends).toList() : List.of(),
                     switched ? lockedOut(next) : List.of(),
-                    switched && holders.hasPoolMembers());
+                    switched && holders.hasPoolMembers(),
+                    revokedBy(next));
+        }
+
+        /** Each change of the ring takes at most one delivery, and so does the last one at agents that have not confirmed it. */
+        private Optional<Instant> revokedBy(TokenRing next) {
+            if (next.tokens().size() > 1) {
+                int deliveries = next.first().equals(credential) ? 2 : 3;
+                return Optional.of(next.changed().plus(DELIVERY.multipliedBy(deliveries)))
+                        .filter(any -> isRevoking());
+            }
+            // Pool members keep an old token from ending by itself, so the last change was a revocation.
+            return Optional.of(next.changed().plus(DELIVERY))
+                    .filter(end -> holders.hasPoolMembers() && next.fulfilled().isPresent() && now.isBefore(end));
         }
 
         /** A silent agent matters only while a step waits for it. */

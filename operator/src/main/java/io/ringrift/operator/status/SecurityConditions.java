@@ -73,6 +73,18 @@ public final class SecurityConditions {
     }
 
     static void credential(Conditions conditions, TokenRotation rotation, String cluster) {
+        if (rotation.revokedBy().isPresent()) {
+            String waiting = rotation.behind().isEmpty()
+                    ? "Kubelets are delivering the change to pool members."
+                    : "Waiting for the agents of " + UnreachableMembers.names(rotation.behind()) + ".";
+            conditions.put(
+                    CREDENTIAL_CURRENT,
+                    false,
+                    "Revoking",
+                    "The old tokens are being revoked, and end by about "
+                            + rotation.revokedBy().get() + " at the latest. " + waiting);
+            return;
+        }
         List<String> dependants = new ArrayList<>();
         if (!rotation.lockedOut().isEmpty()) {
             dependants.add("The workloads of " + UnreachableMembers.names(rotation.lockedOut())

@@ -108,6 +108,30 @@ class TokenRotationTest {
     }
 
     @Test
+    void aRevocationWithPoolMembersEndsAtTheTimeThatItFirstNamed() {
+        var holders = new TokenHolders(Map.of(), Map.of(), Set.of(), true, true, REVOKE);
+        TokenRotation rotation = next(ring(OLD), NEW, holders, LATER);
+        Instant end = rotation.revokedBy().orElseThrow();
+        assertThat(end).isEqualTo(LATER.plus(Duration.ofMinutes(6)));
+
+        for (Instant now = LATER; now.isBefore(end); now = now.plusSeconds(10)) {
+            rotation = next(rotation.ring(), NEW, holders, now);
+            assertThat(rotation.revokedBy()).contains(end);
+        }
+
+        assertThat(rotation.ring().tokens()).containsExactly(NEW);
+        assertThat(next(rotation.ring(), NEW, holders, end).revokedBy()).isEmpty();
+    }
+
+    @Test
+    void aRevocationBeforeTheChangeOfTheCredentialSaysSoOnce() {
+        TokenRotation early = next(ring(OLD), OLD, silent(REVOKE), LATER);
+
+        assertThat(early.change().orElseThrow()).contains("no old token");
+        assertThat(next(early.ring(), OLD, silent(REVOKE), LATER).change()).isEmpty();
+    }
+
+    @Test
     void aBadCredentialChangesNothing() {
         for (String bad : List.of("", "short", "with spaces in the middle", "two-lines-of-text\nrevision 3")) {
             assertThat(next(ring(OLD), bad, TokenHolders.NONE, LATER).ring()).isEqualTo(ring(OLD));

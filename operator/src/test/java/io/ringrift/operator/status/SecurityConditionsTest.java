@@ -35,8 +35,8 @@ class SecurityConditionsTest {
     @Test
     void namesThePodsThatDependOnAnOldTokenAndTheWayToEndIt() {
         var ring = new TokenRing(List.of("secret-new", "secret-old"), 1, Optional.empty());
-        var rotation =
-                new TokenRotation(ring, Optional.empty(), List.of(), List.of("demo-0"), List.of("demo-2"), false);
+        var rotation = new TokenRotation(
+                ring, Optional.empty(), List.of(), List.of("demo-0"), List.of("demo-2"), false, Optional.empty());
 
         Condition condition = only(conditions -> SecurityConditions.credential(conditions, rotation, "demo"));
 
@@ -44,6 +44,19 @@ class SecurityConditionsTest {
         assertThat(condition.getMessage())
                 .contains("demo-0", "demo-2", "revoke-old-tokens")
                 .doesNotContain("secret-");
+    }
+
+    @Test
+    void aRevocationSaysThatItIsUnderWayAndAsksForNoAnnotation() {
+        var ring = new TokenRing(List.of("secret-new", "secret-old"), 1, Optional.empty());
+        var end = Instant.parse("2030-01-01T00:04:00Z");
+        var rotation = new TokenRotation(
+                ring, Optional.empty(), List.of(), List.of("demo-0"), List.of(), true, Optional.of(end));
+
+        Condition condition = only(conditions -> SecurityConditions.credential(conditions, rotation, "demo"));
+
+        assertThat(condition.getReason()).isEqualTo("Revoking");
+        assertThat(condition.getMessage()).contains(end.toString()).doesNotContain("kubectl annotate");
     }
 
     @Test
