@@ -48,6 +48,11 @@ final class RingRift implements AutoCloseable {
     /** Applies a resource with a spec in YAML's flow style, such as <code>{stage: 0}</code>, in a new namespace. */
     static RingRift of(Kubernetes kubernetes, String namespace, String name, String spec) {
         kubernetes.kubectl("create", "namespace", namespace).ok();
+        return in(kubernetes, namespace, name, spec);
+    }
+
+    /** The same in a namespace that exists. */
+    static RingRift in(Kubernetes kubernetes, String namespace, String name, String spec) {
         var ringRift = new RingRift(kubernetes, namespace, name);
         ringRift.apply(spec).ok();
         return ringRift;
@@ -55,9 +60,7 @@ final class RingRift implements AutoCloseable {
 
     /** Another resource in the same namespace; it goes with this one. */
     RingRift beside(String other, String spec) {
-        var ringRift = new RingRift(kubernetes, namespace, other);
-        ringRift.apply(spec).ok();
-        return ringRift;
+        return in(kubernetes, namespace, other, spec);
     }
 
     Command.Result apply(String spec) {

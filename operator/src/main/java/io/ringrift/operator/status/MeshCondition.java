@@ -8,10 +8,22 @@ import java.util.Optional;
 final class MeshCondition {
     static final String TYPE = "MeshBypassed";
 
+    private static final String LEAVE_AMBIENT = "To take these pods out of the mesh, add istio.io/dataplane-mode: none"
+            + " to spec.commonMetadata.labels, or with workloadRef to the labels of the StatefulSet's template.";
+
     private MeshCondition() {}
 
     /** Outside a mesh there is no such condition. */
     static void put(Conditions conditions, ClusterObservation seen, int httpPort) {
+        if (isAmbient(seen)) {
+            conditions.put(
+                    TYPE,
+                    false,
+                    "AmbientMode",
+                    "Istio's ambient mode carries the agents' TCP traffic, so the NetworkPolicy does not keep other pods"
+                            + " of the mesh from Raft's port; only spec.security.tls does. " + LEAVE_AMBIENT);
+            return;
+        }
         setting(seen, httpPort)
                 .ifPresent(setting -> conditions.put(
                         TYPE,
@@ -23,9 +35,20 @@ final class MeshCondition {
 
     /** What may help if agents do not answer the operator, as a sentence. */
     static Optional<String> adviceForOperator(ClusterObservation seen, int httpPort) {
+        if (isAmbient(seen)) {
+            return Optional.of(
+                    "In Istio's ambient mode, a strict PeerAuthentication refuses an operator outside the mesh. "
+                            + LEAVE_AMBIENT);
+        }
         return setting(seen, httpPort)
                 .map(setting ->
                         "If the operator's pod is in the mesh too, " + setting + " in the chart's podAnnotations.");
+    }
+
+    private static boolean isAmbient(ClusterObservation seen) {
+        return seen.pods().values().stream()
+                .flatMap(pod -> pod.proxy().stream())
+                .anyMatch(Mesh.Proxy::ambient);
     }
 
     private static Optional<String> setting(ClusterObservation seen, int httpPort) {

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.networking.v1.IPBlock;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRule;
@@ -35,6 +36,10 @@ public final class DesiredNetworkPolicy {
 
     private static final int FIRST_PORT = 1;
     private static final int LAST_PORT = 65_535;
+
+    /** In Istio's ambient mode the kubelet's probes come from these addresses, which no real host has. */
+    private static final List<String> AMBIENT_PROBES =
+            List.of("169.254.7.127/32", "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128");
 
     private DesiredNetworkPolicy() {}
 
@@ -98,6 +103,11 @@ public final class DesiredNetworkPolicy {
                 .withNewNamespaceSelector()
                 .endNamespaceSelector()
                 .endFrom()
+                .addAllToFrom(AMBIENT_PROBES.stream()
+                        .map(address -> new NetworkPolicyPeerBuilder()
+                                .withIpBlock(new IPBlock(address, List.of()))
+                                .build())
+                        .toList())
                 .build();
     }
 

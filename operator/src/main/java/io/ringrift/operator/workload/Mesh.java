@@ -19,6 +19,8 @@ public enum Mesh {
             "config.linkerd.io/skip-inbound-ports",
             "config.linkerd.io/skip-outbound-ports");
 
+    private static final String AMBIENT = "ambient.istio.io/redirection";
+
     private final String injected;
     private final String inbound;
     private final String outbound;
@@ -29,8 +31,12 @@ public enum Mesh {
         this.outbound = outbound;
     }
 
-    /** A mesh's proxy in a pod, with the items of the list of inbound ports that bypass it. */
-    public record Proxy(Mesh mesh, Set<String> excluded) {
+    /**
+     * A mesh's proxy for a pod, with the items of the list of inbound ports that bypass it.
+     *
+     * @param ambient it is Istio's proxy on the node, which no port can bypass
+     */
+    public record Proxy(Mesh mesh, Set<String> excluded, boolean ambient) {
         /** Whether callers reach this port without the proxy. */
         public boolean isBypassedAt(int port) {
             return excluded.contains(String.valueOf(port));
@@ -42,7 +48,10 @@ public enum Mesh {
         return Arrays.stream(values())
                 .filter(mesh -> annotations.containsKey(mesh.injected))
                 .findFirst()
-                .map(mesh -> new Proxy(mesh, PodAnnotations.items(annotations.getOrDefault(mesh.inbound, ""))));
+                .map(mesh -> new Proxy(mesh, PodAnnotations.items(annotations.getOrDefault(mesh.inbound, "")), false))
+                .or(() -> "enabled".equals(annotations.get(AMBIENT))
+                        ? Optional.of(new Proxy(ISTIO, Set.of(), true))
+                        : Optional.empty());
     }
 
     /** The annotation that lists the ports at which a pod is called without its proxy. */

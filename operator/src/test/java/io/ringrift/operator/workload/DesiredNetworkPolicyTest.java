@@ -47,7 +47,11 @@ class DesiredNetworkPolicyTest {
         NetworkPolicyIngressRule members = rules.get(2);
 
         assertThat(ports(http)).containsExactly("TCP 8770");
-        assertThat(http.getFrom()).singleElement().satisfies(from -> {
+        assertThat(http.getFrom().subList(1, http.getFrom().size()))
+                .as("the kubelet's probes in Istio's ambient mode")
+                .extracting(from -> from.getIpBlock().getCidr())
+                .containsExactly("169.254.7.127/32", "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128");
+        assertThat(http.getFrom().getFirst()).satisfies(from -> {
             assertThat(from.getNamespaceSelector()).isNotNull();
             assertThat(from.getPodSelector()).isNull();
         });
