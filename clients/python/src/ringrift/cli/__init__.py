@@ -30,6 +30,7 @@ from ..errors import (
     Unauthorized,
     UpgradePending,
 )
+from ..output.fields import FieldFormatter
 from ..signals import die_of
 from ..terminal import escaped
 from ..transport import is_from_proxy
@@ -58,7 +59,9 @@ def main(arguments: Sequence[str] | None = None) -> None:
     parsed = _parse(arguments)
     if isinstance(sys.stdout, io.TextIOWrapper):
         sys.stdout.reconfigure(errors="backslashreplace")  # Stored text may hold what the terminal's encoding lacks.
-    logging.basicConfig(format="ringrift: %(message)s", level=logging.INFO if parsed.verbose else logging.WARNING)
+    handler = logging.StreamHandler()
+    handler.setFormatter(FieldFormatter("ringrift: %(message)s"))
+    logging.basicConfig(handlers=[handler], level=logging.INFO if parsed.verbose else logging.WARNING)
     status = 0
     try:
         status = asyncio.run(_run(parsed))

@@ -38,12 +38,18 @@ class ProcessTree:
 
     @staticmethod
     async def start(
-        command: Sequence[str], environment: Mapping[str, str], *, pass_fds: Sequence[int] = (), inline: bool = False
+        command: Sequence[str],
+        environment: Mapping[str, str],
+        *,
+        pass_fds: Sequence[int] = (),
+        inline: bool = False,
+        streams: tuple[int | None, int | None] = (None, None),
     ) -> ProcessTree:
         """Starts a command with this process's standard streams.
 
         :param environment: variables in addition to this process's
         :param inline: the command stands in for this process: it inherits all descriptors, and shares its terminal
+        :param streams: descriptors for its stdout and stderr, instead of this process's
         """
         ours, theirs = socket.socketpair()
         with theirs:
@@ -52,6 +58,8 @@ class ProcessTree:
                 process = await asyncio.create_subprocess_exec(
                     *(sys.executable, "-IS", supervisor.__file__, str(os.getpid()), str(theirs.fileno()), *command),
                     env={**os.environ, **environment},
+                    stdout=streams[0],
+                    stderr=streams[1],
                     start_new_session=not (inline and _has_terminal()),
                     close_fds=not inline,
                     pass_fds=() if inline else (theirs.fileno(), *pass_fds),

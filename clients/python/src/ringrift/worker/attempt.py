@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 import math
 import time
 from collections.abc import Callable, Mapping, Sequence
@@ -12,12 +11,12 @@ from typing import Any
 
 from ..errors import ApiError, InvalidRequest, RingRiftError
 from ..model import WorkItem
+from ..output.fields import work_log
+from ..output.sender import AttemptOutput
 from .claim import CANCELLED, OVER, Claim
 from .execution import Execution, Handler
 from .handle import Work
 from .outcome import INTERRUPTED, Outcome
-
-log = logging.getLogger("ringrift")
 
 # Work that ends sooner is started by the request that completes it.
 _START_AFTER_SECONDS = 0.05
@@ -46,11 +45,13 @@ class Attempt:
         stopping: Callable[[], bool],
         on_stuck: Callable[[], None],
         record: Callable[[WorkItem, Outcome], None],
+        output: AttemptOutput,
     ) -> None:
         self.claim = claim
         self.item = claim.item
         self.handler = handler
         self.work = Work(self.item, self.item.last_attempt, stopping)
+        self.log = work_log(self.work.id, self.work.type, self.work.attempt)
         self.claimed_at = time.monotonic()
         self.revoked = False
         self.stuck = False
@@ -60,6 +61,7 @@ class Attempt:
         self._grace = grace
         self._on_stuck = on_stuck
         self._record = record
+        self._output = output
         self._loop = asyncio.get_running_loop()
         self._execution: Execution | None = None
         self._running: asyncio.Task[Outcome] | None = None
@@ -76,7 +78,7 @@ class Attempt:
         :return: the item that was claimed in this way
         """
         item = self.item
-        log.info(
+        self.log.info(
             "Work %s (%s) starts: attempt %d of %d.", item.work_id, item.work_type, item.attempts, item.max_attempts
         )
         began = time.monotonic()
@@ -91,6 +93,7 @@ class Attempt:
                 timer.cancel()
             ended()
         took = time.monotonic() - began
+        await self._output.finish(hurry=self.work.stopping)
         if self._started is not None:
             await self._started
         if self.work.over is not None:
@@ -140,7 +143,7 @@ class Attempt:
 
     def _end_lost(self) -> None:
         if not self.ended:
-            log.warning("Work %s is over (%s): stopping %s.", self.item.work_id, self.work.over, self.handler.name)
+            self.log.warning("Work %s is over (%s): stopping %s.", self.item.work_id, self.work.over, self.handler.name)
             self._tell_children()
             self.end(self._grace)
 
@@ -158,7 +161,7 @@ class Attempt:
             return INTERRUPTED
         try:
             self._execution = self.handler.prepare(self.work, self._grace)
-            return await self._execution.run()
+            return await self._execution.run(self._output.sink)
         except Exception as error:  # noqa: BLE001 (for example, no thread could be started)
             return Outcome.of_error(error, self.work.stopping)
 
@@ -172,7 +175,7 @@ class Attempt:
 
     def _warn_of_delay(self) -> None:
         left = max(0.0, self.must_end_by - time.monotonic())
-        log.warning(
+        self.log.warning(
             "Work %s: %s has not ended yet, and has %.0f s left.%s",
             self.item.work_id,
             self.handler.name,
@@ -183,7 +186,9 @@ class Attempt:
     def _mark_stuck(self) -> None:
         if not self.stuck:
             self.stuck = True
-            log.error("Work %s: %s hangs and cannot be stopped.%s", self.item.work_id, self.handler.name, self._at())
+            self.log.error(
+                "Work %s: %s hangs and cannot be stopped.%s", self.item.work_id, self.handler.name, self._at()
+            )
             self._on_stuck()
 
     def _at(self) -> str:
@@ -201,7 +206,7 @@ class Attempt:
             self.revoked = True
             self.lose(str(over))
         except RingRiftError as error:
-            log.warning("Work %s could not be marked as running: %s", self.item.work_id, error)
+            self.log.warning("Work %s could not be marked as running: %s", self.item.work_id, error)
 
     async def _flush_progress(self) -> None:
         if (progress := self.work._latest_progress()) is not self.sent_progress:
@@ -215,13 +220,13 @@ class Attempt:
             await self.claim.fail(CANCELLED, retry=False)
         elif self.claim.fenced and self.claim.beats and not self.revoked:
             await self.claim.fail("it has stopped")
-        log.warning("Work %s stopped after %.1f s: %s", self.item.work_id, took, self.work.over)
+        self.log.warning("Work %s stopped after %.1f s: %s", self.item.work_id, took, self.work.over)
 
     async def _give_back(self, outcome: Outcome) -> None:
         if self._started is None:
             await self._start()
         free = await self.claim.release(WORKER_ENDED)
-        log.info(
+        self.log.info(
             "Work %s was given back, %s: %s",
             self.item.work_id,
             "which costs no attempt" if free else "which costs an attempt with agents of this version",
@@ -230,36 +235,37 @@ class Attempt:
 
     async def _postpone(self, outcome: Outcome, took: float) -> None:
         if await self.claim.postpone(outcome.error, outcome.pause or 0):
-            log.info("Work %s is postponed for %d s: %s", self.item.work_id, outcome.pause, outcome.error)
+            self.log.info("Work %s is postponed for %d s: %s", self.item.work_id, outcome.pause, outcome.error)
         else:
             error = f"{outcome.error} (Postpone costs an attempt, because some agents are older than 0.3.0)"
             await self._fail(Outcome("failed", error=error, pause=outcome.pause), took)
 
     async def _fail(self, outcome: Outcome, took: float) -> None:
         self._record(self.item, outcome)  # The report may bring the item's next attempt here at once.
-        log.warning("Work %s failed after %.1f s: %s", self.item.work_id, took, outcome.error)
-        after = await self.claim.fail(outcome.error, retry=outcome.kind != "fatal", pause=outcome.pause)
+        self.log.warning("Work %s failed after %.1f s: %s", self.item.work_id, took, outcome.error)
+        error = self._output.appended_to(outcome.error)
+        after = await self.claim.fail(error, retry=outcome.kind != "fatal", pause=outcome.pause)
         if after is not None and after.status == "failed":
-            log.warning("Work %s has failed for good. `ringrift work retry` runs it again.", self.item.work_id)
+            self.log.warning("Work %s has failed for good. `ringrift work retry` runs it again.", self.item.work_id)
 
     async def _complete(self, outcome: Outcome, next_types: Sequence[str], took: float) -> Mapping[str, Any] | None:
         claimed = None
         try:
             if not self.claim.fenced and (why := await self.claim.lost()) is not None:
-                log.warning("The result of work %s came too late: %s", self.item.work_id, why)
+                self.log.warning("The result of work %s came too late: %s", self.item.work_id, why)
                 return None
             claimed = await self._report(outcome.result, next_types)
         except OVER as over:
             if not await self.claim.is_completed():
                 self.revoked = self.revoked or self._started is None
-                log.warning("The result of work %s came too late: %s", self.item.work_id, over)
+                self.log.warning("The result of work %s came too late: %s", self.item.work_id, over)
                 return None
         except ApiError as refused:
             error = f"The result was not taken: {refused}"
             await self._fail(Outcome("fatal" if isinstance(refused, InvalidRequest) else "failed", error=error), took)
             return None
         self._record(self.item, outcome)
-        log.info("Work %s completed in %.1f s.", self.item.work_id, took)
+        self.log.info("Work %s completed in %.1f s.", self.item.work_id, took)
         return claimed
 
     async def _report(self, result: Any, next_types: Sequence[str]) -> Mapping[str, Any] | None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -17,11 +16,10 @@ from ..errors import (
     WrongState,
 )
 from ..model import WorkItem, read
+from ..output.fields import work_log
 from ..transport import ANSWER_SECONDS, segment, warn_once
 from ..values import cut
 from ..work import WITHOUT_HEARTBEATS, Request, is_unknown, newer_route
-
-log = logging.getLogger("ringrift")
 
 # An agent refuses a request with one of these if the attempt is over.
 OVER = (NotClaimant, NotFound, StaleAttempt, WrongState)
@@ -120,6 +118,7 @@ class Claim:
             if pause is None or pause <= _OLD_MAX_PAUSE_SECONDS:
                 raise
         shortened = f"agents before 0.3.0 wait for {_OLD_MAX_PAUSE_SECONDS} s at most, not for {pause} s"
+        log = work_log(self.item.work_id, self.item.work_type, self.item.last_attempt)
         log.warning("Work %s is tried again early: %s.", self.item.work_id, shortened)
         return await self.fail(f"{error} ({shortened})", retry, _OLD_MAX_PAUSE_SECONDS)
 

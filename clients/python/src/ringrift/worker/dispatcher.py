@@ -14,6 +14,7 @@ from functools import partial
 from typing import Any
 
 from ..errors import WorkerStuck
+from ..output.sender import OutputSender
 from ..transport import Transport
 from .attempt import KILL_SECONDS, Attempt
 from .claim import Claim
@@ -72,6 +73,7 @@ class Worker:
         self._request = transport.request
         self._node_id = node_id
         self._handlers = handlers
+        self._output = OutputSender(transport, node_id)
         self._at_once = at_once
         self._grace = grace
         self._items_left = max_items
@@ -116,6 +118,7 @@ class Worker:
         claimer = Claimer(self._request, self._node_id, list(self._handlers), self._running, self._halted)
         async with (
             self._transport.kept_open(),
+            self._output,
             Monitor(self._transport, self._node_id, self._attempts, lambda: self._shutdown_deadline),
         ):
             recovery = asyncio.create_task(fail_abandoned(self._request, self._node_id))
@@ -186,7 +189,8 @@ class Worker:
 
     def _attempt(self, claim: Claim, claimer: Claimer) -> Attempt:
         handler = self._handlers[claim.item.work_type]
-        return Attempt(claim, handler, self._grace, lambda: self._stopping, self._changed.set, claimer.record)
+        output = self._output.capture(claim.item)
+        return Attempt(claim, handler, self._grace, lambda: self._stopping, self._changed.set, claimer.record, output)
 
     async def _work(self, claimer: Claimer) -> None:
         """Does one item after the other, as long as each report brings the next."""
@@ -237,7 +241,7 @@ class Worker:
         self._idle_since = time.monotonic()
         self._changed.set()
         if not task.cancelled() and (error := task.exception()) is not None:
-            log.error("The outcome of work %s could not be reported.", attempt.item.work_id, exc_info=error)
+            attempt.log.error("The outcome of work %s could not be reported.", attempt.item.work_id, exc_info=error)
 
     def _attempts(self) -> list[Attempt]:
         return list(self._under_way.copy().values())
@@ -280,7 +284,7 @@ class Worker:
         abandoned = [attempt for attempt in self._attempts() if attempt.abandon()]
         await asyncio.wait([all_ended], timeout=_REPORT_SECONDS)
         for task, attempt in self._under_way.items():
-            log.warning("Work %s could not be reported. It returns when its lease ends.", attempt.item.work_id)
+            attempt.log.warning("Work %s could not be reported. It returns when its lease ends.", attempt.item.work_id)
             task.cancel()
         return bool(abandoned)
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, Protocol
 
+from ..output.pipes import Sink
 from .handle import Work
 from .outcome import Outcome
 
@@ -12,8 +13,8 @@ from .outcome import Outcome
 class Execution(Protocol):
     """One run of a function or command. It belongs to the worker's event loop."""
 
-    async def run(self) -> Outcome:
-        """Returns when the run has ended and its memory is free."""
+    async def run(self, output: Sink | None) -> Outcome:
+        """Returns when the run has ended and its memory is free. `output` gets a copy of what the run prints."""
 
     def announce_shutdown(self) -> None:
         """The worker is shutting down, and the grace period begins."""

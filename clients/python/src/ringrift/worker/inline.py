@@ -14,6 +14,8 @@ from types import FrameType
 from typing import Any
 
 from ..errors import Interrupted
+from ..output.pipes import Sink
+from ..output.streams import copy_streams_to
 from ..process.awaited import awaited_process
 from ..process.owned import Processes, owned_processes
 from ..running import Running
@@ -62,7 +64,8 @@ class InlineExecution:
         self._sigterm: SigtermWatch | None = None
         self._interrupted = False
 
-    async def run(self) -> Outcome:
+    async def run(self, output: Sink | None) -> Outcome:
+        copy_streams_to(output)
         body = self._as_task if inspect.iscoroutinefunction(self._function) else self._in_thread
         collections = _older_collections()
         with marking_children():

@@ -8,7 +8,6 @@ from __future__ import annotations
 import asyncio
 import base64
 import json
-import logging
 import os
 import re
 import socket
@@ -20,6 +19,8 @@ from typing import Any
 
 import cloudpickle
 
+from ..output.fields import work_log
+from ..output.pipes import OutputPipes
 from ..process.exits import oom_kills
 from ..process.tree import ProcessTree
 from ..values import describe, encode
@@ -29,8 +30,6 @@ from .handle import Work
 from .outcome import MAX_RESULT_BYTES, SIGNALLED, Outcome
 from .sources import SourceWatch
 from .supervised import SupervisedExecution
-
-log = logging.getLogger("ringrift")
 
 # It defines no name that a user's function could have, because that is looked up in `__main__` too.
 _BOOTSTRAP = (
@@ -47,6 +46,7 @@ class _Process:
     tree: ProcessTree
     reader: asyncio.StreamReader
     writer: asyncio.StreamWriter
+    pipes: OutputPipes | None
 
     async def end(self, grace: float) -> None:
         """Lets an idle process exit by itself, so that it runs its exit handlers."""
@@ -134,6 +134,9 @@ class IsolatedExecution(SupervisedExecution):
             await process.end(0)
             return None
         self._tree, self._writer, self._oom_kills = process.tree, process.writer, oom_kills()
+        self._pipes = process.pipes
+        if self._pipes is not None:
+            self._pipes.redirect(self._output)
         self._send(self._assignment())
         return process
 
@@ -142,7 +145,8 @@ class IsolatedExecution(SupervisedExecution):
         with theirs:
             reader, self._writer = await asyncio.open_unix_connection(sock=ours, limit=2 * MAX_RESULT_BYTES)
             self._send(self._assignment())
-            return _Process(await self._start(_command(theirs.fileno()), {}, [theirs.fileno()]), reader, self._writer)
+            tree = await self._start(_command(theirs.fileno()), {}, [theirs.fileno()])
+            return _Process(tree, reader, self._writer, self._pipes)
 
     def _may_keep(self, tree: ProcessTree) -> bool:
         """After a failure its state, such as CUDA's, cannot be trusted."""
@@ -156,6 +160,7 @@ class IsolatedExecution(SupervisedExecution):
         # Exit handlers get their time, but a thread or process that was left running does not hold up the worker.
         await asyncio.wait([tree.exited], timeout=self._grace)
         if not tree.exited.done():
+            log = work_log(self._work.id, self._work.type, self._work.attempt)
             log.warning("Work %s: its function has ended, but left threads or processes running.", self._work.id)
         await tree.stop(self._grace)
 

@@ -111,7 +111,7 @@ class Monitor:
                 attempt.lose(await _reason(claim, over))
                 return
             except RingRiftError as error:
-                log.warning("Work %s: no heartbeat: %s", attempt.item.work_id, error)
+                attempt.log.warning("Work %s: no heartbeat: %s", attempt.item.work_id, error)
             sent_at = time.monotonic()
 
     async def _renew(self, attempt: Attempt, claim: Claim, interval: float) -> float:

@@ -12,6 +12,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from typing import NoReturn
 
+from ..output.fields import FieldFormatter
+
 WORK_ID_VARIABLE = "RINGRIFT_WORK_ID"
 _WORKER_VARIABLE = "RINGRIFT_WORKER_PID"
 _EXIT_SECONDS = 5.0
@@ -80,7 +82,7 @@ def log_by_default() -> None:
     if log.hasHandlers():
         return
     handler = _StderrHandler()
-    handler.setFormatter(logging.Formatter("%(asctime)s %(levelname)s ringrift: %(message)s"))
+    handler.setFormatter(FieldFormatter("%(asctime)s %(levelname)s ringrift: %(message)s"))
     # If the program configures logging later, its handlers take over.
     handler.addFilter(lambda _: not logging.getLogger().handlers)
     log.addHandler(handler)

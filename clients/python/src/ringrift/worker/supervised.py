@@ -6,6 +6,7 @@ import asyncio
 from abc import ABC, abstractmethod
 from collections.abc import Mapping, Sequence
 
+from ..output.pipes import OutputPipes, Sink, unbuffered_python
 from ..process.exits import describe_exit, oom_kills
 from ..process.tree import ProcessTree
 from .handle import Work
@@ -18,16 +19,21 @@ class SupervisedExecution(ABC):
         self._work = work
         self._grace = grace
         self._tree: ProcessTree | None = None
+        self._output: Sink | None = None
+        self._pipes: OutputPipes | None = None
         self._oom_kills: int | None = None
         self._must_end = False
 
-    async def run(self) -> Outcome:
+    async def run(self, output: Sink | None) -> Outcome:
+        self._output = output
         try:
             return await self._run()
         except (OSError, ValueError) as error:
             return Outcome("failed", error=f"Its process could not be run: {error}")
         finally:
             self.kill()
+            if self._pipes is not None:
+                self._pipes.redirect(None)
 
     @abstractmethod
     async def _run(self) -> Outcome: ...
@@ -55,7 +61,14 @@ class SupervisedExecution(ABC):
         self, command: Sequence[str], environment: Mapping[str, str], pass_fds: Sequence[int] = ()
     ) -> ProcessTree:
         self._oom_kills = oom_kills()
-        self._tree = await ProcessTree.start(command, {**self._variables(), **environment}, pass_fds=pass_fds)
+        variables = {**self._variables(), **environment}
+        if self._output is None:
+            self._tree = await ProcessTree.start(command, variables, pass_fds=pass_fds)
+        else:
+            self._pipes = OutputPipes(self._output)
+            with self._pipes.opened() as streams:
+                variables |= unbuffered_python()
+                self._tree = await ProcessTree.start(command, variables, pass_fds=pass_fds, streams=streams)
         if self._must_end:
             self._tree.terminate()
         return self._tree

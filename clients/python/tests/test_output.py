@@ -1,0 +1,188 @@
+"""Why a job failed: the end of its error, and its stored output."""
+
+import asyncio
+import logging
+import os
+import pty
+import signal
+import subprocess
+import sys
+import threading
+from pathlib import Path
+
+import pytest
+
+import ringrift
+
+from .agents import until
+from .programs import RINGRIFT, working
+
+
+def stored(client, work_id, **query):
+    return client._portal.call(lambda it: it.request("GET", f"/work/{work_id}/output", query=query))
+
+
+def text(client, work_id):
+    return "".join(part.get("text", "<gap>") for part in stored(client, work_id)["parts"])
+
+
+def run_once(client, work_type, *command, **streams):
+    """Starts a worker for one new item."""
+    item = client.work.submit(work_type, max_attempts=1)
+    worker = subprocess.Popen([*RINGRIFT, "run", work_type, "--max-items", "1", "--", *command], **streams)
+    return item.work_id, worker
+
+
+def test_a_failing_command_says_why_and_the_pods_log_gets_everything(client, work_type):
+    script = r"printf 'out \377\000<b>\r50%%\r100%%\n'; setsid sleep 600 & echo the cause >&2; exit 3"
+    work_id, worker = run_once(client, work_type, "sh", "-c", script, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+    out, err = worker.communicate(timeout=60)
+
+    assert out == b"out \xff\x00<b>\r50%\r100%\n"
+    assert err.count(b"the cause\n") == 1
+    assert f"status 3. work_id={work_id} work_type={work_type} attempt=1\n".encode() in err
+    assert client.work.get(work_id).error == "The command exited with status 3.\n--- last output ---\n100%\nthe cause"
+    assert text(client, work_id).endswith("100%\nthe cause\n")
+    assert not stored(client, work_id)["cut_off"]
+
+
+def test_a_crash_in_c_keeps_what_python_and_c_had_buffered(client, work_type):
+    code = "import ctypes; print('from Python', end=' '); ctypes.CDLL(None).printf(b'from C'); ctypes.string_at(0)"
+    work_id, worker = run_once(client, work_type, sys.executable, "-c", code, stdout=subprocess.DEVNULL)
+    worker.wait(60)
+
+    error = client.work.get(work_id).error
+    assert "SIGSEGV" in error and error.endswith("\nfrom Python from C")
+
+
+def test_a_kept_process_gives_each_item_its_own_output(client, programs, work_type):
+    programs.worker(
+        f"""
+        @client.worker("{work_type}-kept", isolate=True, keep_process=True)
+        def job(work):
+            os.system(f"echo {{work.config['name']}}")
+            if work.config["name"] == "second":
+                sys.exit(1)
+            return os.getpid()
+        """
+    )
+    first, second = (
+        client.work.wait(client.work.submit(f"{work_type}-kept", {"name": name}, max_attempts=1).work_id, 60)
+        for name in ("first", "second")
+    )
+
+    assert (text(client, first.work_id), text(client, second.work_id)) == ("first\n", "second\n")
+    assert second.error.startswith("SystemExit: 1") and second.error.endswith("--- last output ---\nsecond")
+
+
+def test_threads_and_tasks_get_their_own_prints_and_log_lines(client, work_type, caplog):
+    logger = logging.Logger("job")
+    logger.addHandler(logging.StreamHandler())
+    both_run = threading.Barrier(2)
+
+    @client.worker(work_type)
+    def in_thread(work):
+        both_run.wait(30)
+        print("thread \udcff\0")
+        logger.warning("logged")
+        raise ringrift.GiveUp("no")
+
+    @client.worker(f"{work_type}-task")
+    async def as_task(work):
+        await asyncio.to_thread(both_run.wait, 30)
+        print("task", file=sys.stderr)
+
+    ids = [client.work.submit(name).work_id for name in (work_type, f"{work_type}-task")]
+    with working(client, at_once=2):
+        failed, _ = [client.work.wait(work_id, 60) for work_id in ids]
+
+    assert [text(client, work_id) for work_id in ids] == ["thread \\udcff\0\nlogged\n", "task\n"]
+    assert failed.error.startswith("no\n") and failed.error.endswith("\nlogged")
+    record = next(record for record in caplog.records if "failed after" in record.getMessage())
+    assert (record.work_id, record.work_type, record.attempt) == (ids[0], work_type, 1)
+
+
+def test_output_is_there_while_the_job_runs_and_after_sigkill(client, programs, work_type):
+    work_id = client.work.submit(work_type, max_attempts=1, heartbeat_seconds=2).work_id
+    worker = programs.run("echo last words; sleep 600")
+    until("the output", lambda: text(client, work_id) == "last words\n")
+    assert not stored(client, work_id)["ended"]
+
+    worker.send_signal(signal.SIGKILL)
+
+    assert client.work.wait(work_id, 60).status == "failed"
+    assert text(client, work_id) == "last words\n" and stored(client, work_id)["cut_off"]
+
+
+def test_the_switch_keeps_output_in_the_pod(client, work_type, monkeypatch):
+    monkeypatch.setenv("RINGRIFT_WORK_OUTPUT", "off")
+    work_id, worker = run_once(client, work_type, "sh", "-c", "echo secret; exit 1", stdout=subprocess.PIPE)
+
+    assert worker.communicate(timeout=60)[0] == b"secret\n"
+    assert "secret" not in client.work.get(work_id).error and text(client, work_id) == ""
+
+
+def test_a_job_on_a_terminal_has_a_terminal(client, work_type):
+    ours, theirs = pty.openpty()
+    with os.fdopen(ours, "rb", buffering=0) as terminal, os.fdopen(theirs, "wb") as stream:
+        work_id, worker = run_once(client, work_type, "sh", "-c", "test -t 1 && echo yes", stdout=stream)
+        worker.wait(60)
+        assert text(client, work_id) == "yes\n"
+        assert terminal.read(100) == b"yes\r\n"
+
+
+def test_a_pod_log_that_nobody_reads_holds_up_no_report_and_loses_nothing(client, work_type):
+    script = "head -c 200000 /dev/zero | tr '\\0' x; echo end; exit 1"
+    work_id, worker = run_once(client, work_type, "sh", "-c", script, stdout=subprocess.PIPE)
+    item = client.work.wait(work_id, 60)
+    out, _ = worker.communicate(timeout=60)
+
+    assert item.error.endswith("xxxend")
+    assert out.decode() == text(client, work_id) == "x" * 200_000 + "end\n"
+
+
+def test_only_the_claimant_writes_and_a_reused_id_starts_afresh(client, work_type):
+    def post(path, **body):
+        return client._portal.call(lambda it: it.request("POST", path, body=body))
+
+    def write(node, attempt):
+        post(f"/work/{work_type}/output", node_id=node, attempt=attempt, offset=0, text="old")
+
+    client.work.submit(work_type, work_id=work_type, max_attempts=1)
+    post("/work/claim", node_id="holder", work_types=[work_type])
+    with pytest.raises(ringrift.NotClaimant):
+        write("other", 1)
+    with pytest.raises(ringrift.StaleAttempt):
+        write("holder", 2)
+    write("holder", 1)
+    post(f"/work/{work_type}/fail", node_id="holder")
+    assert text(client, work_type) == "old"
+    with pytest.raises(ringrift.NotFound, match="its latest is 1"):
+        stored(client, work_type, attempt=2)
+
+    client.work.delete(work_type)
+    with pytest.raises(ringrift.NotFound):
+        stored(client, work_type)
+    client.work.submit(work_type, work_id=work_type)
+    post("/work/claim", node_id="holder", work_types=[work_type])
+    assert text(client, work_type) == ""
+
+
+def test_a_gigabyte_passes_in_bounded_memory(client, work_type, request):
+    if not request.config.getoption("--long"):
+        pytest.skip("needs --long")
+    script = "echo first; yes a line of a job that talks too much | head -c 1073741824; echo; echo last; exit 1"
+    work_id, worker = run_once(client, work_type, "sh", "-c", script, stdout=subprocess.PIPE)
+    copied = 0
+    while copied < 1 << 30:
+        copied += len(worker.stdout.read(1 << 20)) or pytest.fail("the pod's log lost output")
+        if copied == 1000 << 20:
+            peak_kib = int(Path(f"/proc/{worker.pid}/status").read_text().partition("VmHWM:")[2].split()[0])
+    with worker:
+        copied += len(worker.stdout.read())
+
+    assert copied == (1 << 30) + len("first\n\nlast\n") and peak_kib < 100 << 10
+    assert client.work.get(work_id).error.endswith("\nlast")
+    head, gap, tail = stored(client, work_id)["parts"]
+    assert head["text"].startswith("first\n") and tail["text"].endswith("\nlast\n")
+    assert len(head["text"]) + gap["missing"] + len(tail["text"]) == copied
