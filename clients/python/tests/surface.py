@@ -38,11 +38,11 @@ def surface() -> set[str]:
 
 
 def _members(path: str, kind: type, outer: tuple[type, ...] = ()) -> Iterator[str]:
-    """A class that is not exported is named by the way to it, such as `Client.kv`."""
+    """A class is also named by each way to it, such as `Client.kv`."""
 
     def follow(to: str, module: str, annotation: object) -> Iterator[str]:
         for found in _classes(module, annotation):
-            if found.__name__ not in ringrift.__all__ and found not in (kind, *outer):
+            if found not in (kind, *outer):
                 yield from _members(to, found, (kind, *outer))
 
     if dataclasses.is_dataclass(kind):
@@ -92,7 +92,8 @@ def _function(path: str, function: Callable[..., Any]) -> Iterator[str]:
 def _command(path: str, parser: argparse.ArgumentParser) -> Iterator[str]:
     arguments = [action for action in parser._actions if not isinstance(action, argparse._SubParsersAction)]
     needed = [action for action in arguments if action.required and action.nargs not in ("?", "*")]
-    yield f"{path} runs with {len(needed)} arguments"
+    most = max(len(needed), sum(not action.option_strings for action in arguments))
+    yield from (f"{path} runs with {count} arguments" for count in range(len(needed), most + 1))
     for position, _ in enumerate((action for action in arguments if not action.option_strings), 1):
         yield f"{path} takes argument {position}"
     for action in arguments:

@@ -12,11 +12,15 @@ import pytest
 
 import ringrift
 from ringrift.cli import main, tables
-from ringrift.cli.inputs import read_configs
+from ringrift.cli.inputs import parse_configs, read_text, source_of
 
 from .programs import RINGRIFT, working
 
 Command = Callable[..., str]
+
+
+def read_configs(argument: str) -> list[dict[str, object]]:
+    return parse_configs(read_text(argument), source_of(argument))
 
 
 @pytest.fixture

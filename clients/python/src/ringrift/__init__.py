@@ -4,7 +4,7 @@
 """
 
 from .aio import AsyncClient
-from .client import Client
+from .client import Client, Lock
 from .errors import (
     AgentUnreachable,
     AlreadyExists,
@@ -42,17 +42,27 @@ from .errors import (
     UriTooLong,
     VersionConflict,
     WorkerStuck,
+    WorkFailed,
     WrongState,
 )
-from .model import KeyValue, Leader, Member, WorkItem, WorkType
-from .work import new_work
+from .keys import AsyncKeys, Keys
+from .locks import AsyncLock
+from .model import BulkResult, KeyValue, Leader, Member, PastAttempt, WorkItem, WorkStatus, WorkType
+from .work import AsyncWork, new_work
+from .work_queue import WorkQueue
 from .worker import Work
+
+__version__ = "0.3.0"
 
 __all__ = [
     "AgentUnreachable",
     "AlreadyExists",
     "ApiError",
     "AsyncClient",
+    "AsyncKeys",
+    "AsyncLock",
+    "AsyncWork",
+    "BulkResult",
     "Client",
     "ConfigRefused",
     "ConfigurationError",
@@ -64,8 +74,10 @@ __all__ = [
     "InvalidRequest",
     "KeyReused",
     "KeyValue",
+    "Keys",
     "Leader",
     "LimitExceeded",
+    "Lock",
     "LockLost",
     "Locked",
     "Member",
@@ -77,6 +89,7 @@ __all__ = [
     "NotReady",
     "OutcomeUnknown",
     "Overloaded",
+    "PastAttempt",
     "PermissionDenied",
     "Postpone",
     "RaftDisabled",
@@ -90,7 +103,10 @@ __all__ = [
     "UriTooLong",
     "VersionConflict",
     "Work",
+    "WorkFailed",
     "WorkItem",
+    "WorkQueue",
+    "WorkStatus",
     "WorkType",
     "WorkerStuck",
     "WrongState",

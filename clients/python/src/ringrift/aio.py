@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import ssl
 from collections.abc import AsyncIterator, Callable, Mapping
 from datetime import timedelta
@@ -9,16 +10,14 @@ from typing import Any, TypeVar
 
 from . import changes
 from .durations import to_seconds
-from .errors import NotFound
-from .key_changes import KeyFollower
+from .keys import AsyncKeys
 from .leadership import Lead
 from .locks import AsyncLock
-from .model import KeyValue, Leader, Member, read
+from .model import Leader, Member, read
 from .names import check_node
 from .settings import Settings, host_name
 from .signals import on_signals
-from .transport import Transport, path_of_key, segment
-from .values import as_stored
+from .transport import Transport, segment
 from .work import AsyncWork, Seconds, newer_route
 from .worker import Work, Worker
 from .worker.execution import Handler
@@ -31,62 +30,6 @@ F = TypeVar("F", bound=Callable[[Work], Any])
 
 # Kubernetes gives a pod 30 s to end, unless its template says otherwise.
 GRACE_SECONDS = 25.0
-
-
-class AsyncKeys:
-    """Keys and their values, which are any JSON."""
-
-    def __init__(self, request: Callable[..., Any]) -> None:
-        self._request = request
-
-    async def get(self, key: str, default: Any = None) -> Any:
-        """The value of a key; `default` where there is none."""
-        try:
-            return (await self.read(key)).value
-        except NotFound:
-            return default
-
-    async def read(self, key: str) -> KeyValue:
-        """A key with its version. :raises NotFound: there is none"""
-        return read(KeyValue, await self._request("GET", path_of_key(key)))
-
-    async def put(self, key: str, value: Any, if_version: int | None = None) -> int:
-        """Writes a value, and answers its version.
-
-        :param if_version: only if the key has this version; 0: only if there is none
-        :raises VersionConflict: it has another
-        """
-        value = as_stored(value)
-        body = {"value": value} if if_version is None else {"value": value, "if_version": if_version}
-        answer = await self._request("PUT", path_of_key(key), body=body)
-        return int(answer["version"])
-
-    async def delete(self, key: str, if_version: int | None = None) -> None:
-        """:raises NotFound: there is none"""
-        await self._request("DELETE", path_of_key(key), query={"if_version": if_version})
-
-    async def list(self, prefix: str = "", stale: bool = False) -> AsyncIterator[KeyValue]:
-        """Keys in their order, with values.
-
-        :param stale: as the agent at hand has them: maybe old, but it works without a leader
-        """
-        query: dict[str, Any] = {"prefix": prefix or None, "limit": 1000, "consistency": "stale" if stale else None}
-        while True:
-            page = await self._request("GET", "/kv", query=query)
-            for item in page["items"]:
-                yield read(KeyValue, item)
-            if page.get("next") is None:
-                return
-            query["after"] = page["next"]
-
-    def changes(self, prefix: str = "", every: float = 1.0) -> AsyncIterator[KeyValue]:
-        """Every key, and then each that is written or deleted (its version is None then), without end.
-
-        A key that changes twice in quick succession may be seen once.
-
-        :param every: seconds between two lists, with agents that are too old for long polls
-        """
-        return KeyFollower(self._request, lambda stale: self.list(prefix, stale), prefix, every).changes()
 
 
 class AsyncClient:
@@ -143,7 +86,7 @@ class AsyncClient:
         body: Any = None,
         query: Mapping[str, Any] | None = None,
         key: str | None = None,
-        timeout: float | None = 30.0,
+        timeout: Seconds | None = 30.0,
     ) -> Any:
         """Any request of the API (`/openapi.json`): the answer's JSON, after as many attempts as it takes.
 
@@ -152,8 +95,9 @@ class AsyncClient:
         :raises ApiError: the agent refuses, and to ask again would not help
         :raises AgentUnreachable: nobody answered in that time
         """
+        seconds = None if timeout is None else to_seconds("timeout", timeout)
         return await self.transport.request(
-            method, path, body=body, query=query, key=key, epoch=self.epoch, timeout=timeout
+            method, path, body=body, query=query, key=key, epoch=self.epoch, timeout=seconds
         )
 
     def with_epoch(self, epoch: int) -> AsyncClient:
@@ -180,9 +124,11 @@ class AsyncClient:
         return status
 
     async def members(self) -> list[Member]:
+        """The members of the cluster, as the agent sees them."""
         return [read(Member, member) for member in (await self.request("GET", "/members"))["members"]]
 
     async def leader(self) -> Leader:
+        """Who leads, as the agent sees it."""
         return read(Leader, await self.request("GET", "/leader"))
 
     def changes(self) -> AsyncIterator[Leader | Member]:
@@ -205,24 +151,25 @@ class AsyncClient:
         on_start: Callable[[AsyncClient], Any],
         on_stop: Callable[[], Any] | None = None,
         *,
-        grace: float = 5.0,
+        grace: Seconds = 5.0,
     ) -> None:
         """Calls `on_start` when this node begins to lead and `on_stop` when it ends, over and over, until it is cancelled.
 
         :param on_start: is given a client whose requests are refused once another leads; what still runs of it when the lead is lost is interrupted
         :param grace: seconds that ending takes at most; the next leader waits for that long, so let it be the same everywhere
         """
-        await Lead(self.transport, self.with_epoch, on_start, on_stop, grace).run()
+        await Lead(self.transport, self.with_epoch, on_start, on_stop, to_seconds("grace", grace)).run()
 
     async def cordon(
-        self, node_id: str, *, reason: str | None = None, ttl: int | None = None, if_idle: bool = False
+        self, node_id: str, *, reason: str | None = None, ttl: Seconds | None = None, if_idle: bool = False
     ) -> dict[str, Any]:
         """Gives a node no more work, and returns what it still holds.
 
         :param ttl: seconds after which the cordon ends by itself; None: when the node leaves, or with `uncordon`
         :param if_idle: raise `WrongState` and change nothing if the node holds work
         """
-        body = {"reason": reason, "ttl_seconds": ttl, "if_idle": if_idle}
+        seconds = None if ttl is None else math.ceil(to_seconds("ttl", ttl))
+        body = {"reason": reason, "ttl_seconds": seconds, "if_idle": if_idle}
         return await self._change_cordon("POST", node_id, body={k: v for k, v in body.items() if v is not None})
 
     async def uncordon(self, node_id: str) -> dict[str, Any]:

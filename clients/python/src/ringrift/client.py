@@ -5,30 +5,28 @@ from __future__ import annotations
 import asyncio
 import ssl
 import threading
-from collections.abc import AsyncIterator, Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping
 from datetime import timedelta
 from functools import partial
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, TypeVar
 
 from .aio import GRACE_SECONDS, AsyncClient, registering
 from .errors import Interrupted
-from .model import KeyValue, Leader, Member, WorkItem, WorkType
-from .portal import Portal
+from .keys import Keys
+from .model import Leader, Member
+from .portal import Blocking, Portal
 from .running import Interruptible
 from .settings import Settings
 from .signals import on_signals
-from .work import Seconds, WorkOptions
+from .work import Seconds
+from .work_queue import WorkQueue
 from .worker import Work, Worker
 from .worker.execution import Handler
 from .worker.startup import log_by_default, refuse_green_threads
 from .worker.stopping import Runs
 
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
-
 F = TypeVar("F", bound=Callable[[Work], Any])
-T = TypeVar("T")
 
 _Portal = Portal[AsyncClient]
 _Choose = Callable[[AsyncClient], AsyncClient]
@@ -38,8 +36,16 @@ def _itself(client: AsyncClient) -> AsyncClient:
     return client
 
 
+def _part(choose: _Choose, name: str, client: AsyncClient) -> Any:
+    return getattr(choose(client), name)
+
+
 class Client:
-    """A cluster, by way of its agents. Any thread may use it, and so may a forked or spawned process."""
+    """A cluster, by way of its agents. Any thread may use it, and so may a forked or spawned process.
+
+    :ivar kv: the cluster's `Keys`
+    :ivar work: its `WorkQueue`
+    """
 
     def __init__(
         self,
@@ -49,8 +55,15 @@ class Client:
         node_id: str | None = None,
         tls: ssl.SSLContext | None = None,
     ) -> None:
-        """Where an argument is left out, the environment decides: see `AsyncClient`.
+        """Connects when it is first used. If an argument is left out, the environment decides.
 
+        :param url: an agent's address, several with commas between them, or kube://NAMESPACE/NAME; by default
+            RINGRIFT_URL, or else http://127.0.0.1:8770
+        :param token: by default from RINGRIFT_CLUSTER_AUTH_TOKEN_FILE or RINGRIFT_CLUSTER_AUTH_TOKEN, or with
+            kube:// from the cluster's Secret
+        :param node_id: the node for which this process works; by default RINGRIFT_NODE_ID, the local agent's node,
+            or the host name
+        :param tls: for https addresses; by default the system's CAs, or those in SSL_CERT_FILE, are trusted
         :raises ConfigurationError: an argument or a variable cannot be used
         """
         Settings.of(url, token, node_id)
@@ -61,8 +74,8 @@ class Client:
         self._portal = portal
         self._choose = choose
         self._runs = Runs()
-        self.kv = Keys(portal, choose)
-        self.work = WorkQueue(portal, choose)
+        self.kv = Keys(Blocking(portal, partial(_part, choose, "kv")))
+        self.work = WorkQueue(Blocking(portal, partial(_part, choose, "work")))
 
     def __getstate__(self) -> dict[str, Any]:
         """A copy for another process does not take the workers' functions along."""
@@ -88,9 +101,15 @@ class Client:
         body: Any = None,
         query: Mapping[str, Any] | None = None,
         key: str | None = None,
-        timeout: float | None = 30.0,
+        timeout: Seconds | None = 30.0,
     ) -> Any:
-        """Any request of the API; see `AsyncClient.request`."""
+        """Sends any request of the REST API until it is answered, and returns the answer's JSON.
+
+        :param key: the Idempotency-Key; by default a new one, and "" sends none
+        :param timeout: how long to go on trying; None: for ever
+        :raises ApiError: the agent refuses, and to ask again would not help
+        :raises AgentUnreachable: nobody answered in that time
+        """
         return self._portal.call(
             lambda it: self._choose(it).request(method, path, body=body, query=query, key=key, timeout=timeout)
         )
@@ -111,14 +130,16 @@ class Client:
         return self._portal.call(lambda it: it.status())
 
     def members(self) -> list[Member]:
+        """The members of the cluster, as the agent sees them."""
         return self._portal.call(lambda it: it.members())
 
     def leader(self) -> Leader:
+        """Who leads, as the agent sees it."""
         return self._portal.call(lambda it: it.leader())
 
     def changes(self) -> Iterator[Leader | Member]:
         """The present leader and members, and then every change, without end."""
-        return _each(self._portal, lambda it: it.changes())
+        return Blocking(self._portal, _itself).each(lambda it: it.changes())
 
     def lock(self, name: str, *, ttl: int | timedelta = 30, wait: Seconds | None = None) -> Lock:
         """A lock, for a `with`. When it is lost, `Interrupted` is raised inside, and `LockLost` comes out.
@@ -129,11 +150,12 @@ class Client:
         return Lock(self._portal, name, ttl, wait)
 
     def lead(
-        self, on_start: Callable[[Client], Any], on_stop: Callable[[], Any] | None = None, *, grace: float = 5.0
+        self, on_start: Callable[[Client], Any], on_stop: Callable[[], Any] | None = None, *, grace: Seconds = 5.0
     ) -> None:
         """Calls `on_start`, in a thread, when this node begins to lead, and `on_stop` when it ends, until SIGTERM or SIGINT comes.
 
-        See `AsyncClient.lead`.
+        :param on_start: gets a client whose requests are refused once another node leads; it is interrupted then
+        :param grace: the time that ending takes at most. The next leader waits that long, so use one value everywhere
         """
 
         def start(fenced: AsyncClient) -> Any:
@@ -153,9 +175,13 @@ class Client:
             self._portal.call(ended)
 
     def cordon(
-        self, node_id: str, *, reason: str | None = None, ttl: int | None = None, if_idle: bool = False
+        self, node_id: str, *, reason: str | None = None, ttl: Seconds | None = None, if_idle: bool = False
     ) -> dict[str, Any]:
-        """Gives a node no more work; see `AsyncClient.cordon`."""
+        """Gives a node no more work, and returns what it still holds.
+
+        :param ttl: the time after which the cordon ends by itself; None: when the node leaves, or with `uncordon`
+        :param if_idle: raise `WrongState` and change nothing if the node holds work
+        """
         return self._portal.call(lambda it: self._choose(it).cordon(node_id, reason=reason, ttl=ttl, if_idle=if_idle))
 
     def uncordon(self, node_id: str) -> dict[str, Any]:
@@ -203,81 +229,6 @@ class Client:
         self._runs.stop()
 
 
-class Keys:
-    """Keys and their values, which are any JSON. What the methods do stands with `AsyncKeys`."""
-
-    def __init__(self, portal: _Portal, choose: _Choose) -> None:
-        self._portal = portal
-        self._choose = choose
-
-    def get(self, key: str, default: Any = None) -> Any:
-        return self._portal.call(lambda it: self._choose(it).kv.get(key, default))
-
-    def read(self, key: str) -> KeyValue:
-        return self._portal.call(lambda it: self._choose(it).kv.read(key))
-
-    def put(self, key: str, value: Any, if_version: int | None = None) -> int:
-        return self._portal.call(lambda it: self._choose(it).kv.put(key, value, if_version))
-
-    def delete(self, key: str, if_version: int | None = None) -> None:
-        self._portal.call(lambda it: self._choose(it).kv.delete(key, if_version))
-
-    def list(self, prefix: str = "", stale: bool = False) -> Iterator[KeyValue]:
-        return _each(self._portal, lambda it: self._choose(it).kv.list(prefix, stale))
-
-    def changes(self, prefix: str = "", every: float = 1.0) -> Iterator[KeyValue]:
-        return _each(self._portal, lambda it: self._choose(it).kv.changes(prefix, every))
-
-
-class WorkQueue:
-    """The cluster's queue of work. What the methods do stands with `AsyncWork`."""
-
-    def __init__(self, portal: _Portal, choose: _Choose) -> None:
-        self._portal = portal
-        self._choose = choose
-
-    def submit(self, work_type: str, config: Any = None, **options: Unpack[WorkOptions]) -> WorkItem:
-        return self._portal.call(lambda it: self._choose(it).work.submit(work_type, config, **options))
-
-    def submit_many(self, items: Sequence[dict[str, Any]]) -> list[WorkItem]:
-        return self._portal.call(lambda it: self._choose(it).work.submit_many(items))
-
-    def get(self, work_id: str) -> WorkItem:
-        return self._portal.call(lambda it: it.work.get(work_id))
-
-    def wait(self, work_id: str, timeout: float | None = None) -> WorkItem:
-        return self._portal.call(lambda it: it.work.wait(work_id, timeout))
-
-    def list(
-        self, status: str | None = None, node: str | None = None, work_type: str | None = None
-    ) -> Iterator[WorkItem]:
-        return _each(self._portal, lambda it: it.work.list(status, node, work_type))
-
-    def stats(self) -> dict[str, int]:
-        return self._portal.call(lambda it: it.work.stats())
-
-    def cancel(self, work_id: str) -> WorkItem:
-        return self._portal.call(lambda it: self._choose(it).work.cancel(work_id))
-
-    def delete(self, work_id: str) -> None:
-        self._portal.call(lambda it: self._choose(it).work.delete(work_id))
-
-    def retry(self, work_id: str) -> Sequence[str]:
-        return self._portal.call(lambda it: self._choose(it).work.retry(work_id))
-
-    def types(self) -> Sequence[WorkType]:
-        return self._portal.call(lambda it: it.work.types())
-
-    def limit(self, work_type: str, limit: int | None) -> WorkType:
-        return self._portal.call(lambda it: self._choose(it).work.limit(work_type, limit))
-
-    def pause(self, work_type: str) -> WorkType:
-        return self._portal.call(lambda it: self._choose(it).work.pause(work_type))
-
-    def resume(self, work_type: str) -> WorkType:
-        return self._portal.call(lambda it: self._choose(it).work.resume(work_type))
-
-
 class Lock:
     """A lock of the cluster, held inside a `with`.
 
@@ -315,16 +266,3 @@ class Lock:
         self._portal.call(lambda it: self._lock.release())
         if self.lost and (error is None or isinstance(error, Interrupted)):
             raise self._lock.loss() from None
-
-
-def _each(portal: _Portal, items: Callable[[AsyncClient], AsyncIterator[T]]) -> Iterator[T]:
-    iterator = items(portal.inside)
-
-    async def following() -> T:
-        return await iterator.__anext__()
-
-    while True:
-        try:
-            yield portal.call(lambda it: following())
-        except StopAsyncIteration:
-            return

@@ -6,6 +6,8 @@ from collections.abc import Mapping
 from datetime import datetime, timedelta
 from typing import Any, ClassVar
 
+from .model import WorkItem
+
 
 class RingRiftError(Exception):
     """Everything that this package raises, but for `Interrupted`."""
@@ -25,6 +27,23 @@ class AgentUnreachable(RingRiftError):
 
 class LockLost(RingRiftError):
     """A lock ran out or went to somebody else while it guarded something."""
+
+
+class WorkFailed(RingRiftError):
+    """An item of `map` has failed or was cancelled. The message has the worker's error and traceback.
+
+    :ivar item: the `WorkItem`, with its `config`, `error` and `history`
+    """
+
+    def __init__(self, item: WorkItem) -> None:
+        super().__init__(item)
+        self.item = item
+
+    def __str__(self) -> str:
+        item = self.item
+        ending = "was cancelled" if item.status == "cancelled" else "failed"
+        where = f" on {item.claimed_by}, in attempt {item.attempts} of {item.max_attempts}" if item.claimed_by else ""
+        return f"The work item {item.work_id} {ending}{where}" + ("." if item.error is None else f":\n{item.error}")
 
 
 class WorkerStuck(RingRiftError):
@@ -110,7 +129,7 @@ class Unauthorized(ApiError, code="UNAUTHORIZED"):
 
 
 class NotFound(ApiError, code="NOT_FOUND"):
-    """There is no such thing."""
+    """There is no such thing. For a work item that may have been forgotten, `details["reason"]` is "forgotten"."""
 
 
 class MethodNotAllowed(ApiError, code="METHOD_NOT_ALLOWED"):

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from datetime import timedelta
+from typing import Any, Literal, TypeVar
 
 T = TypeVar("T")
+
+Seconds = float | timedelta
+WorkStatus = Literal["pending", "claimed", "running", "completed", "failed", "cancelled"]
 
 
 def read(kind: type[T], document: Mapping[str, Any]) -> T:
@@ -52,7 +56,10 @@ class Leader:
 
 @dataclass(frozen=True)
 class KeyValue:
-    """A key. :ivar version: rises with every write; None: the key is gone"""
+    """A key with its value.
+
+    :ivar version: rises with every write; None: the key is gone
+    """
 
     key: str
     value: Any
@@ -60,8 +67,25 @@ class KeyValue:
 
 
 @dataclass(frozen=True)
+class PastAttempt:
+    """An attempt that has ended. Times are RFC 3339.
+
+    :ivar outcome: completed, failed, timed_out, no_heartbeat, node_lost, evicted, interrupted, postponed, restored or
+        cancelled
+    :ivar error: the first 256 bytes of the error, or the reason
+    """
+
+    attempt: int
+    outcome: str
+    node_id: str | None = None
+    started_at: str | None = None
+    ended_at: str | None = None
+    error: str | None = None
+
+
+@dataclass(frozen=True)
 class WorkItem:
-    """A piece of work as the cluster sees it. Times are RFC 3339.
+    """A work item as the cluster sees it. Times are RFC 3339.
 
     :ivar status: pending, claimed, running, completed, failed or cancelled
     :ivar attempts: how many of its claims count
@@ -70,15 +94,18 @@ class WorkItem:
     :ivar result: of what is completed
     :ivar error: the last one, of everything else
     :ivar interruptions: how often it was given back because its worker shut down; these are no attempts
-    :ivar pending_reason: why it is pending: dependencies, retry_pause, not_before, paused, limit, busy or no_worker
+    :ivar pending_reason: why it is pending: dependencies, retry_pause, not_before, postponed, paused, limit,
+        uncollected, resting, busy or no_worker
     :ivar pending_message: the same for people
     :ivar inputs: the ids that it was submitted to depend on
+    :ivar started_at: when its latest attempt began
+    :ivar history: its first and its latest attempts, eight at most; empty with agents before 0.3.0
     """
 
     work_id: str
     work_type: str
     config: Any
-    status: str
+    status: WorkStatus
     priority: int = 50
     attempts: int = 0
     attempt: int | None = None
@@ -96,6 +123,13 @@ class WorkItem:
     pending_reason: str | None = None
     pending_message: str | None = None
     inputs: list[str] | None = None
+    started_at: str | None = None
+    history: Sequence[PastAttempt] = ()
+
+    def __post_init__(self) -> None:
+        if self.history != ():
+            attempts = (read(PastAttempt, one) if isinstance(one, dict) else one for one in self.history or ())
+            object.__setattr__(self, "history", tuple(attempts))
 
     @property
     def last_attempt(self) -> int:
@@ -104,7 +138,32 @@ class WorkItem:
 
     @property
     def is_over(self) -> bool:
+        """Whether it is completed, has failed for good or was cancelled."""
         return self.status in ("completed", "failed", "cancelled")
+
+
+WorkId = str | WorkItem
+
+
+def id_of(item: WorkId) -> str:
+    if isinstance(item, WorkItem):
+        return item.work_id
+    if not isinstance(item, str):
+        raise TypeError(f"work_id={item!r}: allowed is an id as text, or a WorkItem")
+    return item
+
+
+@dataclass(frozen=True)
+class BulkResult:
+    """What a change of many items did.
+
+    :ivar refused: how many of the given ids it could not be applied to
+    :ivar reasons: why, by id, for the first 100 of each 1,000
+    """
+
+    changed: int
+    refused: int
+    reasons: Mapping[str, str]
 
 
 @dataclass(frozen=True)

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import difflib
 import logging
-from collections.abc import Awaitable, Callable, Collection
+from collections.abc import Collection
 from contextlib import suppress
-from typing import Any
 
 from .errors import RingRiftError
-
-Request = Callable[..., Awaitable[Any]]
+from .transport import Request
 
 # A warning is not worth a long wait. The request that follows reports what is wrong.
 _SECONDS = 3.0
@@ -21,17 +19,17 @@ log = logging.getLogger("ringrift")
 
 async def check_type(request: Request, work_type: str | None) -> None:
     """Warns if the cluster has no work item of this type."""
-    if work_type is not None and (problem := await unknown_type(request, work_type)):
-        log.warning("%s", problem)
+    if work_type is not None and (suggestion := await unknown_type(request, work_type)) is not None:
+        log.warning("The cluster knows no work of the type %r.%s", work_type, suggestion)
 
 
 async def unknown_type(request: Request, work_type: str) -> str | None:
-    """The warning for a type without work items. None if it has some, or if the agent cannot tell."""
+    """None if a type has work items, or if the agent cannot tell. Otherwise a suggestion, which may be empty."""
     with suppress(RingRiftError):
         stats = await request("GET", "/work/stats", query={"by": "type"}, timeout=_SECONDS)
         known = [name for name, counts in stats["types"].items() if any(map(counts.get, _STATUSES))]
         if work_type not in known and not stats.get("more_types"):
-            return f"The cluster knows no work of the type {work_type!r}.{_suggestion(work_type, known)}"
+            return _suggestion(work_type, known)
     return None
 
 

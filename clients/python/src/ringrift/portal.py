@@ -7,9 +7,10 @@ import atexit
 import concurrent.futures
 import ctypes
 import os
+import sys
 import threading
 import weakref
-from collections.abc import Callable, Coroutine
+from collections.abc import AsyncIterator, Callable, Coroutine, Generator
 from contextlib import suppress
 from typing import Any, Generic, TypeVar
 
@@ -90,6 +91,10 @@ class Portal(Generic[C]):
     def inside_if_started(self) -> C | None:
         return self._inside
 
+    @property
+    def is_running(self) -> bool:
+        return self._loop is not None
+
     def close(self) -> None:
         with self._mutex:
             loop, inside, self._loop = self._loop, self._inside, None
@@ -130,6 +135,39 @@ class Portal(Generic[C]):
                 ctypes.pythonapi.Py_IncRef(ctypes.py_object(inherited))  # Never collected, so never closed.
         self._mutex = threading.Lock()
         self._loop = self._inside = self._thread = None
+
+
+class Blocking(Generic[C]):
+    """A part of what lives in a portal, such as its keys, for code that waits for each call."""
+
+    def __init__(self, portal: Portal[Any], part: Callable[[Any], C]) -> None:
+        self._portal = portal
+        self._part = part
+
+    @property
+    def inside(self) -> C:
+        return self._part(self._portal.inside)
+
+    def call(self, work: Callable[[C], Coroutine[Any, Any, T]]) -> T:
+        return self._portal.call(lambda whole: work(self._part(whole)))
+
+    def each(self, items: Callable[[C], AsyncIterator[T]]) -> Generator[T, None, None]:
+        iterator = items(self.inside)
+
+        async def following() -> T:
+            return await anext(iterator)
+
+        while True:
+            try:
+                yield self._portal.call(lambda _: following())
+            except StopAsyncIteration:
+                return
+
+    def clean_up(self, work: Callable[[C], Coroutine[Any, Any, None]]) -> None:
+        """Like `call`, for finalizers. These may run after the portal has closed, or in the loop's own thread."""
+        if self._portal.is_running and not sys.is_finalizing():
+            with suppress(RuntimeError):
+                self.call(work)
 
 
 _portals: weakref.WeakSet[Portal[Any]] = weakref.WeakSet()

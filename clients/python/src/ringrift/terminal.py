@@ -63,6 +63,17 @@ def shortened(text: str, columns: int) -> str:
     return text
 
 
+def duration(seconds: float) -> str:
+    """The two largest units: 3d 4h."""
+    left = int(seconds)
+    parts: list[str] = []
+    for name, size in (("d", 86_400), ("h", 3_600), ("m", 60), ("s", 1)):
+        if left >= size or (name == "s" and not parts):
+            parts.append(f"{left // size}{name}")
+            left %= size
+    return " ".join(parts[:2])
+
+
 def _character_width(character: str) -> int:
     if unicodedata.category(character) in ("Mn", "Me", "Cf"):
         return 0

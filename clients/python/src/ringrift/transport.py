@@ -13,7 +13,7 @@ import socket
 import ssl
 import uuid
 import weakref
-from collections.abc import AsyncIterator, Callable, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from contextlib import asynccontextmanager
 from typing import Any
 from urllib.parse import quote, urlencode
@@ -36,6 +36,8 @@ from .errors import (
 )
 from .settings import Settings
 from .values import encode
+
+Request = Callable[..., Awaitable[Any]]
 
 log = logging.getLogger("ringrift")
 
@@ -144,7 +146,8 @@ class Transport:
         data = body if isinstance(body, bytes) or body is None else encode(body)
         wait = float(body.get("wait_seconds", 0)) if isinstance(body, dict) else 0.0
         wait = wait or float((query or {}).get("wait_seconds", 0))
-        target = path + ("?" + urlencode({k: v for k, v in query.items() if v is not None}) if query else "")
+        parameters = query and urlencode({name: value for name, value in query.items() if value is not None})
+        target = f"{path}?{parameters}" if parameters else path
 
         clock = asyncio.get_running_loop().time
         until = None if timeout is None else clock() + timeout

@@ -1,44 +1,44 @@
-"""Pieces of work: handing them in, and following them."""
+"""The work queue for asyncio, and the options of a work item."""
 
 from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
+from collections.abc import AsyncGenerator, AsyncIterator, Iterable, Mapping, Sequence
+from contextlib import aclosing
 from datetime import datetime, timedelta, timezone
-from typing import TYPE_CHECKING, Any, TypedDict
+from typing import TYPE_CHECKING, Any, TypedDict, overload
 
-from .errors import InvalidRequest, NotFound, UpgradePending
-from .model import WorkItem, WorkType, read
+from .durations import to_seconds
+from .errors import InvalidRequest, RingRiftError, UpgradePending
+from .model import BulkResult, WorkId, WorkItem, WorkStatus, WorkType, id_of, read
+from .model import Seconds as Seconds
 from .names import check_node, check_type
-from .transport import segment, warn_once
+from .older_agents import WITHOUT_HEARTBEATS as WITHOUT_HEARTBEATS
+from .older_agents import is_unknown as is_unknown
+from .older_agents import newer_route as newer_route
+from .sweep.bulk import change_many, ids_of
+from .sweep.feed import follow
+from .sweep.mapping import Configs, Sweep, result_of
+from .sweep.submitter import Submitter
+from .sweep.window import DEFAULT_WINDOW
+from .transport import Request as Request
+from .transport import segment
 from .values import as_config
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
 
-Request = Callable[..., Awaitable[Any]]
-Seconds = float | timedelta
-Dependencies = str | WorkItem | Sequence[str | WorkItem]
+Dependencies = WorkId | Sequence[WorkId]
 
 RETRY_SECONDS = 5
 _POLL_EVERY = 1.0
 _LONGEST_WAIT = 20
-_NO_SUCH_ROUTE = "There is nothing at this path"
-# Without these an agent of an earlier version does the same work, only later where a worker has died.
-_OPTIONAL = ("heartbeat_seconds", "retry_seconds")
 
 
-WITHOUT_HEARTBEATS = (
-    "Some agents are of a version that takes no heartbeats of work: what a dead worker held is given to another when its node is gone, "
-    "or after timeout_seconds."
-)
+class SweepOptions(TypedDict, total=False):
+    """The options of `new_work` that the items of a sweep can share."""
 
-
-class WorkOptions(TypedDict, total=False):
-    """The options of `new_work`, which explains them."""
-
-    work_id: str | None
     priority: int | None
     max_attempts: int | None
     timeout_seconds: Seconds | None
@@ -46,6 +46,12 @@ class WorkOptions(TypedDict, total=False):
     not_before: datetime | timedelta | None
     retry_seconds: Seconds | None
     depends_on: Dependencies | None
+
+
+class WorkOptions(SweepOptions, total=False):
+    """The options of `new_work`, which explains them."""
+
+    work_id: str | None
 
 
 def new_work(
@@ -86,9 +92,21 @@ def new_work(
         "heartbeat_seconds": _whole_seconds("heartbeat_seconds", heartbeat_seconds),
         "not_before": _moment(not_before),
         "retry_seconds": _whole_seconds("retry_seconds", retry_seconds),
-        "depends_on": [one.work_id if isinstance(one, WorkItem) else one for one in depends_on or ()] or None,
+        "depends_on": [id_of(one) for one in depends_on or ()] or None,
     }
     return {name: value for name, value in wanted.items() if value is not None}
+
+
+def new_sweep(
+    work_type: str, configs: Configs, name: str | None, window: int, progress: bool | None, options: Mapping[str, Any]
+) -> Sweep:
+    if "work_id" in options:
+        raise TypeError("work_id: the items of a sweep are numbered; give their prefix as name=")
+
+    def make(config: Any, work_id: str) -> dict[str, Any]:
+        return new_work(work_type, config, work_id=work_id, **options)
+
+    return Sweep(work_type, configs, make, name, window, progress)
 
 
 def _whole_seconds(name: str, duration: Seconds | None) -> int | None:
@@ -116,62 +134,125 @@ def _moment(not_before: datetime | timedelta | None) -> str | None:
 
 
 class AsyncWork:
-    """The cluster's queue of work."""
+    """`AsyncClient.work`: the methods of `WorkQueue`, which explains them, for asyncio."""
 
     def __init__(self, request: Request) -> None:
         self._request = request
 
     async def submit(self, work_type: str, config: Any = None, **options: Unpack[WorkOptions]) -> WorkItem:
-        """Hands in one piece of work; `options` are those of `new_work`."""
+        """Submits one work item; `options` are those of `new_work`."""
         return (await self.submit_many([new_work(work_type, config, **options)]))[0]
 
-    async def submit_many(self, items: Sequence[dict[str, Any]]) -> list[WorkItem]:
-        """Hands in up to 1,000 pieces, made by `new_work`: all or none."""
-        items = [{**item, "config": as_config(item["config"])} if "config" in item else item for item in items]
+    async def submit_many(self, items: Iterable[dict[str, Any]]) -> list[WorkItem]:
+        """Submits any number of items that `new_work` has made."""
+        submitter = Submitter(self._request)
+        for item in items:
+            submitter.add({**item, "config": as_config(item["config"])} if "config" in item else item)
+        total = len(submitter)
+        if total == 1 or (total > 1 and submitter.fits_one_request):
+            return [read(WorkItem, answer) for answer in await submitter.send(total)]
+        added: list[WorkItem] = []
         try:
-            answer = await self._request("POST", "/work", body=list(items))
-        except (InvalidRequest, UpgradePending) as refused:
-            plain = [{name: value for name, value in item.items() if name not in _OPTIONAL} for item in items]
-            if plain == list(items) or not is_unknown(refused):
-                raise
-            answer = await self._request("POST", "/work", body=plain)
-            warn_once(WITHOUT_HEARTBEATS)
-        return [read(WorkItem, item) for item in answer["items"]]
+            async for answers in submitter.send_all():
+                added += (read(WorkItem, answer) for answer in answers)
+        except RingRiftError as error:
+            error.args = (f"{error} The first {len(added):,} of {total:,} items were added.",)
+            raise
+        return added
 
-    async def get(self, work_id: str) -> WorkItem:
-        return read(WorkItem, await self._request("GET", f"/work/{segment(work_id)}"))
+    def map(
+        self,
+        work_type: str,
+        configs: Configs,
+        *,
+        name: str | None = None,
+        window: int = DEFAULT_WINDOW,
+        progress: bool | None = None,
+        return_exceptions: bool = False,
+        **options: Unpack[SweepOptions],
+    ) -> AsyncGenerator[Any, None]:
+        """Runs one work item for each config, and yields the results in order. `configs` may be asynchronous.
 
-    async def wait(self, work_id: str, timeout: float | None = None) -> WorkItem:
-        """Waits until it is completed, has failed for good or was cancelled.
-
-        :param timeout: seconds; None: as long as it takes
-        :return: the piece of work as it is then, or when the time is over
+        Wrap it in `contextlib.aclosing` if you may leave the loop early, so that it cleans up before the client closes.
         """
+        sweep = new_sweep(work_type, configs, name, window, progress, options)
+        return _results(sweep.window(self._request, ordered=True).run(sweep.any_items()), return_exceptions)
+
+    @overload
+    def as_completed(self, work_type: Iterable[WorkId], /) -> AsyncGenerator[WorkItem, None]: ...
+
+    @overload
+    def as_completed(
+        self,
+        work_type: str,
+        configs: Configs,
+        *,
+        name: str | None = None,
+        window: int = DEFAULT_WINDOW,
+        progress: bool | None = None,
+        **options: Unpack[SweepOptions],
+    ) -> AsyncGenerator[WorkItem, None]: ...
+
+    def as_completed(
+        self,
+        work_type: str | Iterable[WorkId],
+        configs: Any = None,
+        *,
+        name: str | None = None,
+        window: int = DEFAULT_WINDOW,
+        progress: bool | None = None,
+        **options: Unpack[SweepOptions],
+    ) -> AsyncGenerator[WorkItem, None]:
+        """Like `map`, but yields each `WorkItem` as it ends. `as_completed(items)` waits for existing items."""
+        if not isinstance(work_type, str):
+            return self._ended(ids_of(work_type))
+        sweep = new_sweep(work_type, configs, name, window, progress, options)
+        return sweep.window(self._request, ordered=False).run(sweep.any_items())
+
+    async def _ended(self, ids: Sequence[str]) -> AsyncGenerator[WorkItem, None]:
+        async for news in follow(self._request, ids):
+            for item in news.ended:
+                yield item
+            for missing in news.gone.values():
+                raise missing
+
+    async def get(self, work_id: WorkId) -> WorkItem:
+        """Returns an item as it is now, or raises `NotFound`."""
+        return read(WorkItem, await self._request("GET", _path(work_id)))
+
+    async def wait(self, work_id: WorkId, timeout: Seconds | None = None) -> WorkItem:
+        """Waits until an item has ended or the time is over, and returns it as it is then."""
         clock = asyncio.get_running_loop().time
-        until = None if timeout is None else clock() + timeout
+        until = math.inf if timeout is None else clock() + to_seconds("timeout", timeout)
         waits = True
-        while True:
-            left = _LONGEST_WAIT if until is None else min(_LONGEST_WAIT, until - clock())
-            query = {"wait_seconds": int(left)} if waits and left >= 1 else None
+        # Once an agent has answered, the address is right, and an outage is waited out.
+        item = await self.get(work_id)
+        while not item.is_over and (left := until - clock()) > 0:
+            query = {"wait_seconds": int(min(_LONGEST_WAIT, left))} if waits and left >= 1 else None
+            if query is None:
+                await asyncio.sleep(min(_POLL_EVERY, left))
+            patience = None if left == math.inf else left + 30
             try:
-                item = read(WorkItem, await self._request("GET", f"/work/{segment(work_id)}", query=query))
+                item = read(WorkItem, await self._request("GET", _path(work_id), query=query, timeout=patience))
             except (InvalidRequest, UpgradePending) as refused:
                 if query is None or not is_unknown(refused):
                     raise
                 waits = False  # An agent of an earlier version.
-                continue
-            if item.is_over or (until is not None and clock() >= until):
-                return item
-            if query is None:
-                await asyncio.sleep(_POLL_EVERY if until is None else max(0.0, min(_POLL_EVERY, until - clock())))
+        return item
 
     async def list(
-        self, status: str | None = None, node: str | None = None, work_type: str | None = None
+        self,
+        status: str | None = None,
+        node: str | None = None,
+        work_type: str | None = None,
+        *,
+        prefix: str | None = None,
     ) -> AsyncIterator[WorkItem]:
-        """All pieces of work, or those of one status, node or type."""
+        """Yields the items that match all given filters."""
         query: dict[str, Any] = {"status": status, "node": node, "type": work_type, "limit": 1000}
         while True:
-            page = await self._request("GET", "/work", query=query)
+            listing = self._request("GET", "/work", query={**query, "prefix": prefix or None})
+            page = await newer_route(listing, "list work by prefix, which needs 0.3.0")
             if not page["items"] and "after" not in query:
                 await check_type(self._request, work_type)
                 await check_node(self._request, node)
@@ -181,26 +262,59 @@ class AsyncWork:
                 return
             query["after"] = page["next"]
 
-    async def stats(self) -> dict[str, int]:
-        """How many there are, by status."""
-        counts: dict[str, int] = await self._request("GET", "/work/stats")
+    async def stats(self, *, prefix: str | None = None, work_type: str | None = None) -> dict[str, int]:
+        """Counts items by status."""
+        counting = self._request("GET", "/work/stats", query={"prefix": prefix or None, "type": work_type})
+        counts: dict[str, int] = await newer_route(counting, "count work by prefix or type, which needs 0.3.0")
+        if not counts["total"]:
+            await check_type(self._request, work_type)
         return counts
 
-    async def cancel(self, work_id: str) -> WorkItem:
-        """Ends it for good; whoever works on it is told."""
-        return read(WorkItem, await self._request("POST", f"/work/{segment(work_id)}/cancel", body={}))
+    async def cancel(self, work_id: WorkId) -> WorkItem:
+        """Ends an item for good. If it is running, its job is interrupted."""
+        return read(WorkItem, await self._request("POST", f"{_path(work_id)}/cancel", body={}))
 
-    async def delete(self, work_id: str) -> None:
-        await self._request("DELETE", f"/work/{segment(work_id)}")
+    async def delete(self, work_id: WorkId) -> None:
+        """Deletes a pending or finished item."""
+        await self._request("DELETE", _path(work_id))
 
-    async def retry(self, work_id: str) -> Sequence[str]:
-        """Runs failed or cancelled work again, with fresh attempts, and also the work that failed because of it.
-
-        :return: the ids that are pending again, at most 1,000
-        :raises WrongState: it has not failed, or work that it depends on has to be retried first
-        """
-        answer = await newer_route(self._request("POST", f"/work/{segment(work_id)}/retry"), "run work again")
+    async def retry(self, work_id: WorkId) -> Sequence[str]:
+        """Runs a failed or cancelled item again, and returns the ids that are pending again."""
+        answer = await newer_route(self._request("POST", f"{_path(work_id)}/retry"), "run work again")
         return tuple(answer["retried"])
+
+    async def cancel_many(
+        self,
+        items: Iterable[WorkId] | None = None,
+        *,
+        prefix: str | None = None,
+        work_type: str | None = None,
+        status: WorkStatus | None = None,
+    ) -> BulkResult:
+        """Cancels the given items, or the unfinished ones that match all given filters."""
+        return await change_many(self._request, "cancel", items, prefix=prefix, type=work_type, status=status)
+
+    async def retry_many(
+        self,
+        items: Iterable[WorkId] | None = None,
+        *,
+        prefix: str | None = None,
+        work_type: str | None = None,
+        status: WorkStatus | None = None,
+    ) -> BulkResult:
+        """Runs the given items again, or the failed and cancelled ones that match all given filters."""
+        return await change_many(self._request, "retry", items, prefix=prefix, type=work_type, status=status)
+
+    async def delete_many(
+        self,
+        items: Iterable[WorkId] | None = None,
+        *,
+        prefix: str | None = None,
+        work_type: str | None = None,
+        status: WorkStatus | None = None,
+    ) -> BulkResult:
+        """Deletes the given items, or those that match all given filters."""
+        return await change_many(self._request, "delete", items, prefix=prefix, type=work_type, status=status)
 
     async def types(self) -> Sequence[WorkType]:
         """The counts of each type, with its limit and whether it is paused."""
@@ -218,6 +332,7 @@ class AsyncWork:
         return await self._change_type("POST", work_type, "pause")
 
     async def resume(self, work_type: str) -> WorkType:
+        """Ends the pause of a type."""
         return await self._change_type("DELETE", work_type, "pause")
 
     async def _change_type(self, method: str, work_type: str, what: str, body: Any = None) -> WorkType:
@@ -226,18 +341,11 @@ class AsyncWork:
         return read(WorkType, await newer_route(change, f"{what} a type"))
 
 
-async def newer_route(request: Awaitable[Any], purpose: str) -> Any:
-    """Awaits a request that older agents do not know, and says so if that is why it is refused."""
-    try:
-        return await request
-    except (NotFound, InvalidRequest) as refused:
-        if not (is_unknown(refused) if isinstance(refused, InvalidRequest) else _NO_SUCH_ROUTE in str(refused)):
-            raise
-        raise UpgradePending(
-            f"This agent is too old to {purpose}: upgrade the cluster's agents.", status=refused.status
-        ) from refused
+def _path(work_id: WorkId) -> str:
+    return f"/work/{segment(id_of(work_id))}"
 
 
-def is_unknown(refused: InvalidRequest | UpgradePending) -> bool:
-    """Whether an agent does not know a field or parameter, rather than refusing its value."""
-    return isinstance(refused, UpgradePending) or "is not known" in str(refused.details)
+async def _results(items: AsyncGenerator[WorkItem, None], return_exceptions: bool) -> AsyncGenerator[Any, None]:
+    async with aclosing(items):
+        async for item in items:
+            yield result_of(item, return_exceptions)

@@ -13,6 +13,7 @@ import signal
 import sys
 from collections.abc import Sequence
 
+from .. import __version__
 from ..aio import AsyncClient
 from ..errors import (
     AgentUnreachable,
@@ -41,7 +42,7 @@ from .tables import ExactNumber
 
 STATUSES = f"""exit status:
   0   done
-  {REFUSED}   refused: there is no such thing, another version, nobody leads
+  {REFUSED}   refused: there is no such thing, another version, nobody leads; or work was not completed
   {USAGE}   wrong usage or configuration
   {UNAVAILABLE}  no agent, no quorum, or no replicated state at this stage
   {NOT_NOW}  the lock is held by somebody else, or was lost
@@ -62,7 +63,7 @@ def main(arguments: Sequence[str] | None = None) -> None:
     handler = logging.StreamHandler()
     handler.setFormatter(FieldFormatter("ringrift: %(message)s"))
     logging.basicConfig(handlers=[handler], level=logging.INFO if parsed.verbose else logging.WARNING)
-    status = 0
+    status = getattr(parsed, "status_if_cut_short", 0)
     try:
         status = asyncio.run(_run(parsed))
         if sys.stdout is not None:
@@ -133,18 +134,10 @@ def _parser() -> argparse.ArgumentParser:
         formatter_class=argparse.RawDescriptionHelpFormatter,
         parents=[common_options()],
     )
-    parser.add_argument("--version", action=_Version, nargs=0, help="print the version and exit")
+    parser.add_argument(
+        "--version", action="version", version=f"ringrift {__version__}", help="print the version and exit"
+    )
     commands = parser.add_subparsers(metavar="COMMAND", required=True)
     for group in (cluster, keys, queue, jobs, page):
         group.add_to(commands)
     return parser
-
-
-class _Version(argparse.Action):
-    """Looks the version up only if it is asked for, because that is slow."""
-
-    def __call__(self, parser: argparse.ArgumentParser, *arguments: object, **options: object) -> None:
-        from importlib.metadata import version
-
-        print(f"ringrift {version('ringrift')}")
-        parser.exit()

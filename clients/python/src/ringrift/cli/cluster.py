@@ -5,9 +5,10 @@ from __future__ import annotations
 from typing import Any
 
 from ..aio import AsyncClient
+from ..terminal import duration
 from ..transport import segment
 from .commands import REFUSED, Arguments, add_command, asks, print_answer, shows
-from .tables import duration, fields, table
+from .tables import fields, table
 
 
 def add_to(commands: Any) -> None:

@@ -58,4 +58,9 @@ def shows(call: Callable[[AsyncClient, Arguments], Awaitable[Any]], show: Show) 
 
 def print_answer(answer: Any, parsed: Arguments, show: Show) -> None:
     if text := as_json(answer, indent=2) if parsed.json else show(answer):
-        print(escaped(text, lines=True) if is_terminal(sys.stdout) else text)
+        print_line(text)
+
+
+def print_line(text: str) -> None:
+    """Prints at once, for whoever reads through a pipe. A terminal gets no control characters."""
+    print(escaped(text, lines=True) if is_terminal(sys.stdout) else text, flush=True)

@@ -7,13 +7,15 @@ import logging
 import math
 import re
 import sys
+from collections.abc import Callable
+from contextlib import suppress
 from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
 from ..values import describe
 
-_MAX_BYTES = 64 * 1024 * 1024
+_MAX_BYTES = 2**30
 _BLANKS = re.compile(r"[\s\ufeff]*")
 
 log = logging.getLogger("ringrift")
@@ -26,29 +28,50 @@ def source_of(argument: str) -> str:
     return argument[1:] if argument.startswith("@") else "the argument"
 
 
-def read_text(argument: str) -> str:
-    """The text that an argument stands for, without a byte-order mark."""
+def read_text(argument: str, encoding: str | None = None, may_be_csv: Callable[[str], bool] | None = None) -> str:
+    """The text that an argument stands for, without a byte-order mark.
+
+    :param may_be_csv: whether a text is CSV, which Excel saves in the encoding of Windows
+    """
     if argument != "-" and not argument.startswith("@"):
         return argument.removeprefix("\ufeff")
-    source = source_of(argument)
+    source, content = source_of(argument), _read_bytes(argument)
+    if content.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
+        raise ValueError(f"{source} is a workbook or an archive; save it as CSV")
+    try:
+        return content.decode(encoding or json.detect_encoding(content)).removeprefix("\ufeff")
+    except LookupError:
+        raise ValueError(f"--encoding {encoding}: allowed are names such as utf-8, cp1250 and shift_jis") from None
+    except UnicodeDecodeError as error:
+        with suppress(UnicodeDecodeError):
+            is_undeclared = not encoding and json.detect_encoding(content) == "utf-8"
+            if may_be_csv and is_undeclared and may_be_csv(text := content.decode("cp1252")):
+                log.warning("%s is not UTF-8, and is read as Windows-1252. If that is wrong, give --encoding.", source)
+                return text
+        way_out = "Save it as UTF-8" + (", or give --encoding" if may_be_csv else "")
+        raise ValueError(
+            f"{source} is not {encoding or 'UTF-8 or UTF-16'} text: {error.reason} at byte {error.start}. {way_out}"
+        ) from None
+
+
+def _read_bytes(argument: str) -> bytearray:
+    source, content = source_of(argument), bytearray()
     try:
         with sys.stdin.buffer if argument == "-" else Path(source).expanduser().open("rb") as stream:
-            content = stream.read(_MAX_BYTES + 1)
-        if len(content) > _MAX_BYTES:
-            raise ValueError(f"{source} has more than {_MAX_BYTES // 2**20} MiB: split it")
-        return content.decode(json.detect_encoding(content))
+            while part := stream.read(2**20):
+                content += part
+                if len(content) > _MAX_BYTES:
+                    raise ValueError(f"{source} has more than {_MAX_BYTES // 2**30} GiB: split it")
     except OSError as error:
         raise ValueError(
             f"{source} cannot be read: {error.strerror}. A text that begins with @ needs JSON's quotes: '\"{argument}\"'"
         ) from None
-    except UnicodeDecodeError as error:
-        raise ValueError(f"{source} is not UTF-8 or UTF-16 text: {error.reason} at byte {error.start}") from None
+    return content
 
 
-def read_configs(argument: str) -> list[dict[str, Any]]:
+def parse_configs(text: str, source: str) -> list[dict[str, Any]]:
     """The configs in one JSON object, in a list of objects, or in JSON Lines."""
-    text, source = read_text(argument), source_of(argument)
-    allowed = """allowed is a JSON object such as '{"epochs": 3}', a list of them, or one on each line"""
+    allowed = """allowed is a JSON object such as '{"epochs": 3}', a list of them, one on each line, or CSV"""
     decoder = json.JSONDecoder(object_pairs_hook=_object, parse_float=_Written, parse_constant=_Written)
     configs: list[dict[str, Any]] = []
     end = 0
@@ -101,14 +124,14 @@ def _object(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
 def _numbers(field: str, value: Any) -> Any:
     if isinstance(value, list):
         return [_numbers(field, entry) for entry in value]
-    return read_float(field, value.text) if isinstance(value, _Written) else value
+    return read_float(repr(field), value.text) if isinstance(value, _Written) else value
 
 
 def read_float(field: str, text: str) -> float:
     """Refuses a number that would reach the worker as something else."""
     number = float(text)
     if not math.isfinite(number) or (number == 0 and Decimal(text) != 0):
-        raise ValueError(f"{field!r} is {text}; allowed is a finite number that fits 64 bits, null or a text")
+        raise ValueError(f"{field} is {text}; allowed is a finite number that fits 64 bits, null or a text")
     return number
 
 

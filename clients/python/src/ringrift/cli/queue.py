@@ -3,82 +3,90 @@
 from __future__ import annotations
 
 import argparse
-import sys
-from collections.abc import Iterator, Sequence
-from contextlib import suppress
-from datetime import datetime, timedelta
-from typing import Any
+import logging
+import re
+from collections.abc import Sequence
+from typing import Any, get_args
 
 from ..aio import AsyncClient
-from ..errors import RingRiftError
-from ..model import WorkItem
+from ..errors import NotFound
+from ..model import WorkItem, WorkStatus
+from ..sweep.bulk import change_many
+from ..terminal import escaped
 from ..transport import segment
-from ..values import cut, encode
-from ..work import RETRY_SECONDS, new_work
-from .commands import REFUSED, Arguments, add_command, asks, print_answer, shows
-from .inputs import read_configs
-from .tables import WIDEST, fields, table
+from . import adding, waiting
+from .commands import REFUSED, Arguments, Run, add_command, asks, print_answer, shows
+from .items import item_fields, item_table
+from .selection import Selection, add_selection
+from .tables import as_json, fields, table
 
-_BATCH_ITEMS = 1000
-_BATCH_BYTES = 1_000_000
-_ITEM_COLUMNS = "work_id work_type status claimed_by attempts interruptions changed_at progress why error".split()  # noqa: SIM905
 _TYPE_COLUMNS = "work_type pending claimable claimed running completed failed cancelled limit paused".split()  # noqa: SIM905
+_PAST_TENSE = {"cancel": "cancelled", "retry": "retried", "delete": "deleted"}
+
+log = logging.getLogger("ringrift")
 
 
 def add_to(commands: Any) -> None:
     work = add_command(commands, "work", "the work queue", asks("GET", lambda _: "/work/stats", fields))
     actions = work.add_subparsers(metavar="ACTION")
-    _add_submitting(add_command(actions, "add", "submits work, and prints its ids", _submit))
-    listed = add_command(actions, "list", "work items, and why they are pending", shows(_list, _item_table))
-    listed.add_argument("--status", choices=["pending", "claimed", "running", "completed", "failed", "cancelled"])
+    adding.add_to(actions)
+    listed = add_command(actions, "list", "work items, and why they are pending", shows(_list, item_table))
     listed.add_argument("--node", help="held by this one")
     listed.add_argument("--type")
-    _add_item_actions(actions)
+    listed.add_argument("--prefix", help="of their ids")
+    getting = asks("GET", lambda it: f"/work/{segment(it.id)}", item_fields)
+    add_command(actions, "get", "one work item, with the history of its attempts", getting).add_argument("id")
+    waiting.add_to(actions)
+    selecting = [add_command(actions, "results", "prints the items that have ended as JSON Lines", _results)]
+    selecting += _add_changes(actions)
+    for action in selecting:
+        add_selection(action)
+    for action in (listed, *selecting):
+        action.add_argument("--status", choices=get_args(WorkStatus), help="only the items with this status")
     _add_type_actions(actions)
 
 
-def _add_submitting(add: argparse.ArgumentParser) -> None:
-    add.add_argument("type")
-    add.add_argument(
-        "config",
-        nargs="?",
-        help="a JSON object for the worker; - reads standard input, and @FILE a file; JSON Lines add an item a line",
-    )
-    add.add_argument("--id", help="a unique name of your own; several items get ID-1, ID-2 and so on")
-    add.add_argument("--priority", type=int, help="0 to 1000, the highest first (50)")
-    add.add_argument("--max-attempts", type=int, help="how often it may fail (3)")
-    add.add_argument("--timeout-seconds", type=int, help="how long an attempt may take (30 days)")
-    add.add_argument("--heartbeat-seconds", type=int, default=60, help="how long its worker may be silent (60)")
-    add.add_argument(
-        "--retry-seconds",
-        type=int,
-        default=RETRY_SECONDS,
-        help="the pause after its first failure, which doubles with each further one (%(default)s)",
-    )
-    add.add_argument(
-        "--not-before", type=_moment, metavar="WHEN", help="seconds from now, or a time such as 2030-01-02T03:04:05Z"
-    )
-    add.add_argument(
-        "--after", action="append", metavar="ID", help="work that has to be completed first; may be repeated"
-    )
-
-
-def _add_item_actions(actions: Any) -> None:
+def _add_changes(actions: Any) -> list[argparse.ArgumentParser]:
     def path(parsed: Arguments) -> str:
-        return f"/work/{segment(parsed.id)}"
+        return f"/work/{segment(parsed.id[0])}"
 
     cancel = asks("POST", lambda it: path(it) + "/cancel", lambda it: str(it["status"]), body=lambda _: {})
-    retry = shows(lambda client, it: client.work.retry(it.id), "\n".join)
-    wait = add_command(actions, "wait", "waits until it has ended; status 1 unless it is completed", _wait)
-    wait.add_argument("--seconds", type=float, help="at most; by default without limit")
-    for action in (
-        wait,
-        add_command(actions, "get", "one work item", asks("GET", path, _item_fields)),
-        add_command(actions, "cancel", "ends it, and stops its worker's function", cancel),
-        add_command(actions, "retry", "runs failed or cancelled work again, with what depends on it", retry),
-        add_command(actions, "delete", "forgets it", asks("DELETE", path, lambda _: "")),
-    ):
-        action.add_argument("id")
+    retry = shows(lambda client, it: client.work.retry(it.id[0]), "\n".join)
+    return [
+        add_command(actions, name, description, _changing(name, one))
+        for name, description, one in (
+            ("cancel", "ends items, and stops their jobs", cancel),
+            ("retry", "runs failed or cancelled items again, with what depends on them", retry),
+            ("delete", "forgets items that no worker holds", asks("DELETE", path, lambda _: "")),
+        )
+    ]
+
+
+def _changing(action: str, one: Run) -> Run:
+    async def run(client: AsyncClient, parsed: Arguments) -> int:
+        chosen = Selection.of(parsed)
+        if chosen.ids and parsed.status:
+            raise ValueError("--status goes with --prefix or --type, and not with ids")
+        if chosen.single is not None:
+            return await one(client, parsed)
+        filters = {"prefix": chosen.prefix, "type": chosen.work_type}
+        result = await change_many(
+            client.request, action, chosen.ids, prefix=chosen.prefix, type=chosen.work_type, status=parsed.status
+        )
+        print_answer(result, parsed, lambda it: f"{it.changed} {_PAST_TENSE[action]}")
+        for work_id, reason in result.reasons.items():
+            log.warning("%s", escaped(f"{work_id}: {reason}"))
+        if chosen.ids is not None:
+            return REFUSED if result.refused else 0
+        left = (await client.request("GET", "/work/stats", query=filters))["total"]
+        if not left and not result.changed and chosen.prefix:
+            log.warning("No work item has %s.", chosen)
+        if left and action == "delete" and not parsed.status:
+            log.warning("%d items stay, because workers hold them. Cancel them first.", left)
+            return REFUSED
+        return 0
+
+    return run
 
 
 def _add_type_actions(actions: Any) -> None:
@@ -103,83 +111,31 @@ def _limit(text: str) -> int | None:
     return None if text == "none" else int(text)
 
 
-def _moment(text: str) -> datetime | timedelta:
-    with suppress(ValueError, OverflowError):
-        if ":" not in text:
-            return timedelta(seconds=float(text))
-        if (moment := datetime.fromisoformat(text.replace("Z", "+00:00"))).tzinfo is not None:
-            return moment
-    raise argparse.ArgumentTypeError(f"{text}: allowed are seconds, or a time with a zone, like 2030-01-02T03:04:05Z")
+async def _list(client: AsyncClient, parsed: Arguments) -> list[WorkItem]:
+    items = [item async for item in client.work.list(parsed.status, parsed.node, parsed.type, prefix=parsed.prefix)]
+    return sorted(items, key=_by_number) if parsed.prefix else items
 
 
-async def _submit(client: AsyncClient, parsed: Arguments) -> int:
-    configs: Sequence[Any] = [None] if parsed.config is None else read_configs(parsed.config)
-    several = len(configs) > 1
-    wanted = [
-        new_work(
-            parsed.type,
-            config,
-            work_id=f"{parsed.id}-{number}" if several and parsed.id else parsed.id,
-            priority=parsed.priority,
-            max_attempts=parsed.max_attempts,
-            timeout_seconds=parsed.timeout_seconds,
-            heartbeat_seconds=parsed.heartbeat_seconds,
-            retry_seconds=parsed.retry_seconds,
-            not_before=parsed.not_before,
-            depends_on=parsed.after,
-        )
-        for number, config in enumerate(configs, 1)
-    ]
-    added: list[WorkItem] = []
-    try:
-        for batch in _batches(wanted):
-            added += await client.work.submit_many(batch)
-    except RingRiftError:
-        if added:
-            print(f"ringrift: only the first {len(added)} of {len(wanted)} items were added.", file=sys.stderr)
-        raise
-    finally:
-        if added:
-            print_answer(added if several else added[0], parsed, lambda _: "\n".join(item.work_id for item in added))
+async def _results(client: AsyncClient, parsed: Arguments) -> int:
+    chosen = Selection.of(parsed)
+    if chosen.ids is None:
+        found = client.work.list(parsed.status, None, chosen.work_type, prefix=chosen.prefix)
+        items = sorted([item async for item in found], key=_by_number)
+        if not items and not parsed.status:
+            raise NotFound(f"No work item has {chosen}.", status=404)
+    else:
+        items = [item for one in chosen.ids if parsed.status in (None, (item := await client.work.get(one)).status)]
+    for item in items:
+        if item.is_over:
+            print(as_json(item))
+    if unfinished := sum(not item.is_over for item in items):
+        log.warning("%d items have not ended yet, and are left out.", unfinished)
     return 0
 
 
-def _batches(items: Sequence[dict[str, Any]]) -> Iterator[list[dict[str, Any]]]:
-    """Splits items into the largest requests that an agent takes."""
-    batch: list[dict[str, Any]] = []
-    used = 0
-    for item in items:
-        size = len(encode(item)) + 1
-        if batch and (len(batch) == _BATCH_ITEMS or used + size > _BATCH_BYTES):
-            yield batch
-            batch, used = [], 0
-        batch.append(item)
-        used += size
-    yield batch
-
-
-async def _list(client: AsyncClient, parsed: Arguments) -> list[WorkItem]:
-    return [item async for item in client.work.list(parsed.status, parsed.node, parsed.type)]
-
-
-async def _wait(client: AsyncClient, parsed: Arguments) -> int:
-    item = await client.work.wait(parsed.id, parsed.seconds)
-    print_answer(vars(item), parsed, _item_fields)
-    return 0 if item.status == "completed" else REFUSED
-
-
-def _item_fields(item: dict[str, Any]) -> str:
-    """Leaves out the number of the last claim if it is just the count of attempts."""
-    return fields({**item, "attempt": None} if item.get("attempt") == item["attempts"] else item)
-
-
-def _item_table(items: Sequence[WorkItem]) -> str:
-    rows = [
-        # A reason ends with its point, so a long one is shortened in the middle.
-        {**vars(item), "interruptions": item.interruptions or None, "why": cut(item.pending_message or "", WIDEST)}
-        for item in items
-    ]
-    return table(rows, _ITEM_COLUMNS)
+def _by_number(item: WorkItem) -> list[Any]:
+    """Sorts sweep-2 before sweep-10."""
+    return [int(part) if index % 2 else part for index, part in enumerate(re.split("([0-9]+)", item.work_id))]
 
 
 def _type_table(types: Sequence[Any]) -> str:

@@ -53,20 +53,20 @@ def as_json(value: Any, indent: int | None = None) -> str:
     return first + "".join(piece.replace('"', "", 1) for piece in rest)
 
 
-def table(rows: Sequence[Mapping[str, Any]], columns: Sequence[str]) -> str:
+def table(rows: Sequence[Mapping[str, Any]], columns: Sequence[str], widest: int = WIDEST) -> str:
     """Rows under headings, without empty columns. On a terminal, the widest columns shrink until the lines fit."""
     used = [name for name in columns if any(row.get(name) not in (None, "") for row in rows)]
     cells = [[name.upper() for name in used], *([_cell(row.get(name)) for name in used] for row in rows)]
     widths = [max(width(row[i]) for row in cells) for i in range(len(used))]
     flexible = [i for i, name in enumerate(used) if name not in _NAMES]
     for i in flexible:
-        widths[i] = min(widths[i], WIDEST)
+        widths[i] = min(widths[i], widest)
     available = columns_of(sys.stdout)
     while available and flexible and sum(widths) + 2 * (len(used) - 1) > available:
-        widest = max(flexible, key=widths.__getitem__)
-        if widths[widest] <= _NARROWEST:
+        shrinking = max(flexible, key=widths.__getitem__)
+        if widths[shrinking] <= _NARROWEST:
             break
-        widths[widest] -= 1
+        widths[shrinking] -= 1
     lines = ["  ".join(map(_padded, row, widths)).rstrip() for row in cells]
     return "\n".join(lines) if rows else ""
 
@@ -80,17 +80,6 @@ def fields(document: Mapping[str, Any]) -> str:
         f"{name.ljust(longest)}  {escaped(shown(value), lines=True).rstrip().replace(chr(10), indent)}"
         for name, value in present.items()
     )
-
-
-def duration(seconds: float) -> str:
-    """The two largest units: 3d 4h."""
-    left = int(seconds)
-    parts: list[str] = []
-    for name, size in (("d", 86_400), ("h", 3_600), ("m", 60), ("s", 1)):
-        if left >= size or (name == "s" and not parts):
-            parts.append(f"{left // size}{name}")
-            left %= size
-    return " ".join(parts[:2])
 
 
 def _cell(value: Any) -> str:

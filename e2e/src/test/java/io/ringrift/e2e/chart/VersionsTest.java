@@ -17,6 +17,7 @@ class VersionsTest {
         "helm/ringrift/Chart.yaml, '^appVersion: (.*)$'",
         "helm/ringrift/Chart.yaml, 'image: ringrift/\\w+:(.*)$'",
         "clients/python/pyproject.toml, '^version = \\\"(.*)\\\"$'",
+        "clients/python/src/ringrift/__init__.py, '^__version__ = \\\"(.*)\\\"$'",
         "clients/python/Dockerfile, '/worker:(\\S+)'",
         "samples/pools.yaml, '/worker:(\\S+)'",
         "samples/worker.yaml, '/worker:(\\S+)'",

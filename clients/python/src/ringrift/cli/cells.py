@@ -1,0 +1,90 @@
+"""Gives the cells of a spreadsheet their types. A whole column is numbers, truth values or text."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections.abc import Iterable, Sequence
+from typing import Any
+
+from ..values import describe
+from .inputs import read_float
+
+Column = Sequence[tuple[int, str]]
+
+# Spreadsheets save truth values in the language of their user.
+_TRUE = {"true", "wahr", "vrai", "verdadero", "verdadeiro", "vero", "waar"}
+_FALSE = {"false", "falsch", "faux", "falso", "onwaar"}
+_NOT_FINITE = re.compile(r"[-+]?(nan|inf|infinity)|#(n/a|div/0!|value!|num!|ref!|name\?)", re.IGNORECASE)
+_INTEGER = re.compile(r"[-+]?[0-9]+")
+_LEADING_ZERO = re.compile(r"0[0-9]+")
+_FORMULA_TEXT = re.compile(r'="([^"]*)"')
+_OTHER_MARK = {".": ",", ",": "."}
+# Each of these is by decimal mark.
+_DECIMAL = {mark: re.compile(rf"[-+]?([0-9]+[{mark}]?[0-9]*|[{mark}][0-9]+)([eE][-+]?[0-9]+)?") for mark in ".,"}
+_GROUPED = {
+    mark: re.compile(rf"[-+]?[1-9][0-9]{{0,2}}([{other}'\u2019 \u00a0\u202f][0-9]{{3}})+([{mark}][0-9]+)?")
+    for mark, other in _OTHER_MARK.items()
+}
+
+
+class CellReader:
+    """Reads the columns of one file, which has one decimal mark.
+
+    :param decimal: the mark, if the user has given it. Only then may numbers have separators of thousands, because
+        64,128 may also be a list
+    """
+
+    def __init__(self, columns: Iterable[Column], delimiter: str, decimal: str | None) -> None:
+        marks = {mark for column in columns for _, cell in column for mark in ".," if _proves(mark, _trimmed(cell))}
+        self._mark = decimal or ("," if marks == {","} and delimiter != "," else ".")
+        self._is_given = decimal is not None
+        # Spreadsheets save with semicolons where 1.000 is a thousand.
+        self._is_sure = self._is_given or bool(marks) or delimiter != ";"
+
+    def read(self, name: str, column: Column) -> list[Any]:
+        """An empty cell is None."""
+        filled = [(line, text) for line, cell in column if (text := _trimmed(cell))]
+        if all(text.lower() in _TRUE or text.lower() in _FALSE for _, text in filled):
+            return [_trimmed(cell).lower() in _TRUE if _trimmed(cell) else None for _, cell in column]
+        is_code = any(_LEADING_ZERO.fullmatch(text) or _FORMULA_TEXT.fullmatch(text) for _, text in filled)
+        if is_code or 2 * sum(_is_numeric(text) for _, text in filled) < len(filled):
+            return [_text(cell) for _, cell in column]
+        numbers = {line: self._number(name, line, text) for line, text in filled}
+        return [numbers.get(line) for line, _ in column]
+
+    def _number(self, name: str, line: int, text: str) -> int | float:
+        if self._is_given and _GROUPED[self._mark].fullmatch(text):
+            text = re.sub(rf"[^-+0-9{self._mark}]", "", text)
+        if _INTEGER.fullmatch(text):
+            return int(text)
+        if _DECIMAL[self._mark].fullmatch(text) and (self._is_sure or not _GROUPED[","].fullmatch(text)):
+            return read_float(f"{name} in line {line}", text.replace(",", "."))
+        is_ambiguous = _is_numeric(text) and not _NOT_FINITE.fullmatch(text) and not self._is_given
+        problem = "which can be read in two ways" if is_ambiguous else "which is not a finite number"
+        way_out = (
+            "Give the decimal mark with --decimal . or --decimal ," if is_ambiguous else "Correct or empty the cell,"
+        )
+        raise ValueError(
+            f"line {line} has {describe(text, 40)} in the column {name!r}, {problem}. "
+            f"{way_out} or keep the column as text with --text {shlex.quote(name)}"
+        )
+
+
+def _trimmed(cell: str) -> str:
+    return cell.strip().replace("\u2212", "-")
+
+
+def _text(cell: str) -> str | None:
+    """Exports write ="007" to keep a spreadsheet from dropping the zeros."""
+    formula = _FORMULA_TEXT.fullmatch(cell)
+    return (formula[1] if formula else cell) or None
+
+
+def _is_numeric(text: str) -> bool:
+    return any(pattern.fullmatch(text) for pattern in (*_DECIMAL.values(), *_GROUPED.values(), _NOT_FINITE))
+
+
+def _proves(mark: str, text: str) -> bool:
+    """Whether a cell is a number only if this is the decimal mark."""
+    return mark in text and bool(_DECIMAL[mark].fullmatch(text)) and not _GROUPED[_OTHER_MARK[mark]].fullmatch(text)

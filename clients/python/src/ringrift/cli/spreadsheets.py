@@ -1,0 +1,135 @@
+"""Reads CSV as spreadsheets save it. What could be read in two ways is refused, with the option that decides it."""
+
+from __future__ import annotations
+
+import csv
+import io
+import itertools
+import logging
+import re
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from ..values import describe
+from .cells import CellReader
+
+Row = tuple[int, list[str]]
+
+_DELIMITERS = "\t;,|"
+_SAMPLE_ROWS = 100
+_DECLARED = re.compile(r'"?sep=(.)"?[,;\t]*(?:\n|$)', re.IGNORECASE)
+_YAML = re.compile(r"---|- |[\w-]+:\s")
+
+log = logging.getLogger("ringrift")
+
+
+def looks_like_csv(text: str) -> bool:
+    """For input whose name does not tell."""
+    start = text[:100_000].lstrip("\ufeff \t\r\n")
+    lines = start.splitlines()
+    return (
+        len(lines) > 1 and start[0] not in "{[" and not _YAML.match(start) and _delimiter("\n".join(lines)) is not None
+    )
+
+
+def read_csv(
+    text: str, source: str, delimiter: str | None = None, decimal: str | None = None, as_text: Sequence[str] = ()
+) -> list[dict[str, Any]]:
+    """One config for each row. The header names its fields.
+
+    :param as_text: columns whose cells stay text
+    """
+    text = re.sub(r"\r+\n|\r", "\n", text.lstrip("\ufeff").rstrip("\x1a"))
+    if declared := _DECLARED.match(text):
+        text, delimiter = "\n" + text[declared.end() :], delimiter or declared[1]
+    delimiter = delimiter or _delimiter(text) or ","
+    try:
+        (line, header), *rows = _without_title(list(_rows(text, delimiter, strict=True)), source)
+        columns = _columns(line, header, rows, source)
+        if unknown := [name for name in as_text if name not in columns]:
+            raise ValueError(f"--text {unknown[0]} names no column; the columns are {', '.join(columns)}")
+        # Files that were joined repeat their header.
+        rows = [(line, cells) for line, cells in rows if cells != header]
+        if not rows:
+            raise ValueError("it has a header, but no rows")
+        cells = {name: [(line, _cell(row, index)) for line, row in rows] for name, index in columns.items()}
+        reader = CellReader([column for name, column in cells.items() if name not in as_text], delimiter, decimal)
+        values = [
+            [cell or None for _, cell in column] if name in as_text else reader.read(name, column)
+            for name, column in cells.items()
+        ]
+    except ValueError as error:
+        raise ValueError(f"{source}: {error}") from None
+    return [dict(zip(columns, row, strict=True)) for row in zip(*values, strict=True)]
+
+
+def _rows(text: str, delimiter: str, strict: bool) -> Iterator[Row]:
+    """The rows that are not blank, each with the line on which it begins."""
+    csv.field_size_limit(max(csv.field_size_limit(), len(text)))
+    reader = csv.reader(io.StringIO(text), delimiter=delimiter, skipinitialspace=delimiter != " ", strict=strict)
+    line = 1
+    try:
+        for cells in reader:
+            if any(map(str.strip, cells)):
+                yield line, cells
+            line = reader.line_num + 1
+    except csv.Error as error:
+        if strict:
+            raise ValueError(f"line {line} is not CSV ({error}); check its quotes") from None
+
+
+def _delimiter(text: str) -> str | None:
+    """The delimiter that gives most rows the same number of cells. None if there seems to be only one column."""
+    shares: dict[str, float] = {}
+    for delimiter in _DELIMITERS:
+        sample = itertools.islice(_rows(text[:1_000_000], delimiter, strict=False), _SAMPLE_ROWS)
+        lengths = [len(cells) for _, cells in sample]
+        for length, count in Counter(length for length in lengths if length > 1).most_common(1):
+            # The header counts for more, because it has no decimal commas and is never cut short.
+            share = count / len(lengths) + (0.5 if lengths[0] >= length else 0)
+            if share >= 0.5:
+                shares[delimiter] = share
+    return max(shares, key=shares.__getitem__, default=None)
+
+
+def _without_title(rows: list[Row], source: str) -> list[Row]:
+    """A title fills only the first cell of its row. The row is padded like the others, or a blank one follows."""
+    if not rows:
+        raise ValueError("it is empty; allowed is a header, and a row for each work item")
+    first = next((index for index, (_, cells) in enumerate(rows) if any(map(str.strip, cells[1:]))), 0)
+    if first == 0:
+        return rows
+    line, cells = rows[first - 1]
+    if len(cells) == 1 and rows[first][0] == line + 1 and not cells[0].startswith("#"):
+        raise ValueError(
+            f"line {line} has one cell, and line {line + 1} has {len(rows[first][1])}. "
+            "Delete what stands above the header, quote cells that hold a delimiter, or give --delimiter"
+        )
+    log.warning("%s: line %d is taken as the header, and what stands above it as a title.", source, rows[first][0])
+    return rows[first:]
+
+
+def _columns(line: int, header: list[str], rows: list[Row], source: str) -> dict[str, int]:
+    """The position of each named column."""
+    columns: dict[str, int] = {}
+    for index in range(max([len(header), *(len(cells) for _, cells in rows)])):
+        name = _cell(header, index).strip()
+        if name in columns:
+            raise ValueError(f"line {line} names the column {name!r} twice; rename one")
+        if re.fullmatch(r"[-+]?\d[\d.,]*([eE][-+]?\d+)?", name):
+            raise ValueError(f"line {line} has the number {name}; the first row has to name the columns")
+        if name:
+            columns[name] = index
+        elif filled := next(((at, cells[index]) for at, cells in rows if _cell(cells, index).strip()), None):
+            if index > 0 or not all(cells[0].isdecimal() for _, cells in rows):
+                raise ValueError(
+                    f"line {filled[0]} has {describe(filled[1], 40)} in column {index + 1}, which line {line} does not name. "
+                    "Name the column, or quote cells that hold a delimiter"
+                )
+            log.warning("%s: the first column has no name, and is left out as row numbers.", source)
+    return columns
+
+
+def _cell(cells: list[str], index: int) -> str:
+    return cells[index] if index < len(cells) else ""

@@ -1,0 +1,132 @@
+"""Replicated keys, for both clients."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import AsyncIterator, Iterator
+from contextlib import suppress
+from typing import Any
+
+from .durations import to_seconds
+from .errors import NotFound
+from .key_changes import KeyFollower
+from .model import KeyValue, Seconds, read
+from .portal import Blocking
+from .transport import Request, path_of_key
+from .values import as_stored
+
+
+class AsyncKeys:
+    """`AsyncClient.kv`: the methods of `Keys`, which explains them, for asyncio."""
+
+    def __init__(self, request: Request) -> None:
+        self._request = request
+
+    async def get(self, key: str, default: Any = None) -> Any:
+        """Returns a key's value, or `default` if there is no such key."""
+        try:
+            return (await self.read(key)).value
+        except NotFound:
+            return default
+
+    async def read(self, key: str) -> KeyValue:
+        """Returns a key with its value and version, or raises `NotFound`."""
+        return read(KeyValue, await self._request("GET", path_of_key(key)))
+
+    async def wait(self, key: str, timeout: Seconds | None = None) -> Any:
+        """Waits until a key exists and returns its value, or raises `TimeoutError`."""
+        seconds = None if timeout is None else to_seconds("timeout", timeout)
+        # Following outlasts every error, so this read is what reports a wrong address or token.
+        with suppress(NotFound):
+            return (await self.read(key)).value
+        written = (change.value async for change in self.changes(key) if change.key == key and change.version)
+        try:
+            return await asyncio.wait_for(anext(written), seconds)
+        except asyncio.TimeoutError:
+            raise TimeoutError(f"Nobody wrote the key {key!r} within {seconds:g} s.") from None
+
+    async def put(self, key: str, value: Any, if_version: int | None = None) -> int:
+        """Writes a value, and returns its version."""
+        value = as_stored(value)
+        body = {"value": value} if if_version is None else {"value": value, "if_version": if_version}
+        answer = await self._request("PUT", path_of_key(key), body=body)
+        return int(answer["version"])
+
+    async def delete(self, key: str, if_version: int | None = None) -> None:
+        """Deletes a key, or raises `NotFound`."""
+        await self._request("DELETE", path_of_key(key), query={"if_version": if_version})
+
+    async def list(self, prefix: str = "", stale: bool = False) -> AsyncIterator[KeyValue]:
+        """Yields the keys with a prefix, in alphabetical order."""
+        query: dict[str, Any] = {"prefix": prefix or None, "limit": 1000, "consistency": "stale" if stale else None}
+        while True:
+            page = await self._request("GET", "/kv", query=query)
+            for item in page["items"]:
+                yield read(KeyValue, item)
+            if page.get("next") is None:
+                return
+            query["after"] = page["next"]
+
+    def changes(self, prefix: str = "", every: Seconds = 1.0) -> AsyncIterator[KeyValue]:
+        """Yields every key with a prefix, and then each change, without end."""
+        seconds = to_seconds("every", every)
+        return KeyFollower(self._request, lambda stale: self.list(prefix, stale), prefix, seconds).changes()
+
+
+class Keys:
+    """`Client.kv`: keys of up to 512 characters, whose values are up to 1 MB of JSON."""
+
+    def __init__(self, keys: Blocking[AsyncKeys]) -> None:
+        self._keys = keys
+
+    def get(self, key: str, default: Any = None) -> Any:
+        """Returns a key's value, or `default` if there is no such key."""
+        return self._keys.call(lambda it: it.get(key, default))
+
+    def read(self, key: str) -> KeyValue:
+        """Returns a key with its value and version.
+
+        :raises NotFound: there is no such key
+        """
+        return self._keys.call(lambda it: it.read(key))
+
+    def wait(self, key: str, timeout: Seconds | None = None) -> Any:
+        """Waits until a key exists, and returns its value.
+
+        :param timeout: None waits as long as it takes
+        :raises TimeoutError: nobody wrote it in that time
+        """
+        return self._keys.call(lambda it: it.wait(key, timeout))
+
+    def put(self, key: str, value: Any, if_version: int | None = None) -> int:
+        """Writes a value, and returns its version. A part that is read back as another type gets a warning.
+
+        :param if_version: write only if the key has this version; 0 means that it must not exist
+        :raises VersionConflict: the key has another version
+        """
+        return self._keys.call(lambda it: it.put(key, value, if_version))
+
+    def delete(self, key: str, if_version: int | None = None) -> None:
+        """Deletes a key.
+
+        :param if_version: delete only if the key has this version
+        :raises NotFound: there is no such key
+        :raises VersionConflict: the key has another version
+        """
+        self._keys.call(lambda it: it.delete(key, if_version))
+
+    def list(self, prefix: str = "", stale: bool = False) -> Iterator[KeyValue]:
+        """Yields the keys with a prefix, in alphabetical order.
+
+        :param stale: read the agent's own copy, which may be old but needs no leader
+        """
+        return self._keys.each(lambda it: it.list(prefix, stale))
+
+    def changes(self, prefix: str = "", every: Seconds = 1.0) -> Iterator[KeyValue]:
+        """Yields every key with a prefix, and then each one that is written or deleted, without end.
+
+        A deleted key has the version None. A key that changes twice in quick succession may be seen once.
+
+        :param every: the time between two lists, with agents that are too old for long polls
+        """
+        return self._keys.each(lambda it: it.changes(prefix, every))

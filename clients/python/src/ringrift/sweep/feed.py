@@ -1,0 +1,140 @@
+"""Follows work items until they end."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import time
+from collections.abc import AsyncIterator, Collection, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Any
+
+from ..errors import CursorExpired, NotFound, UpgradePending
+from ..model import WorkItem, read
+from ..older_agents import newer_route
+from ..transport import Request, segment
+
+IDLE_SECONDS = 5
+_READS_AT_ONCE = 16
+_POLL_SECONDS = 1.0
+
+
+@dataclass
+class News:
+    """What became known in one step.
+
+    :ivar gone: ids that do not exist, each with the agent's explanation
+    :ivar missed: items may have ended unseen, or a backup was restored
+    :ivar more: further news is ready
+    """
+
+    ended: list[WorkItem] = field(default_factory=list)
+    gone: dict[str, NotFound] = field(default_factory=dict)
+    missed: bool = False
+    more: bool = False
+
+
+class Feed:
+    """The items with a prefix or type, in the order in which they end. It begins with the oldest that is kept."""
+
+    def __init__(self, request: Request, prefix: str | None, work_type: str | None = None, brief: bool = False) -> None:
+        self._request = request
+        self._query = {"prefix": prefix or None, "type": work_type, "limit": 1000, "brief": "true" if brief else None}
+        self._cursor: str | None = None
+
+    async def skip_to_now(self) -> None:
+        self._cursor = (await self._get("now", 0, timeout=30.0 if self._cursor is None else None))["cursor"]
+
+    async def poll(self, wait: int) -> News:
+        """Once an agent has answered, this outlasts any outage."""
+        try:
+            page = await self._get(self._cursor, wait, timeout=30.0 if self._cursor is None else None)
+        except CursorExpired:
+            await self.skip_to_now()
+            return News(missed=True)
+        self._cursor = page["cursor"]
+        return News([read(WorkItem, item) for item in page["items"]], missed=page["missed"], more=page["more"])
+
+    async def _get(self, cursor: str | None, wait: int, timeout: float | None) -> Any:
+        query = {**self._query, "cursor": cursor, "wait_seconds": wait}
+        return await newer_route(
+            self._request("GET", "/work-ended", query=query, timeout=timeout), "follow a sweep, which needs 0.3.0"
+        )
+
+
+class Follower:
+    """Reports each of a set of ids once, when its item has ended.
+
+    :ivar open: the ids that are not reported yet, the oldest first
+    :ivar oldest: its item, as it was when nothing had ended for a while; None while items end
+    """
+
+    def __init__(self, request: Request, prefix: str) -> None:
+        self._request = request
+        self.feed = Feed(request, prefix)
+        self.open: dict[str, None] = {}
+        self.oldest: WorkItem | None = None
+        self._last_news = time.monotonic()
+
+    async def poll(self, wait: int) -> News:
+        news = await self.feed.poll(wait)
+        news.ended = [item for item in news.ended if self._close(item.work_id)]
+        if news.ended or news.missed:
+            self._last_news, self.oldest = time.monotonic(), None
+        elif self.open and not news.more and time.monotonic() - self._last_news >= IDLE_SECONDS:
+            # The feed does not report deletions, and the item says why it waits.
+            self._last_news = time.monotonic()
+            news = await self.read([next(iter(self.open))])
+            if news.gone:
+                rest = await self.read(list(self.open))
+                return News(rest.ended, news.gone | rest.gone)
+        return news
+
+    async def read(self, ids: Sequence[str], timeout: float | None = None) -> News:
+        """Asks for each item, for those that may have ended before the feed began."""
+        news = News()
+
+        async def one(work_id: str) -> None:
+            try:
+                item = read(WorkItem, await self._request("GET", f"/work/{segment(work_id)}", timeout=timeout))
+            except NotFound as missing:
+                self._close(work_id)
+                news.gone[work_id] = missing
+                return
+            if not item.is_over:
+                self.oldest = item
+            elif self._close(work_id):
+                news.ended.append(item)
+
+        for start in range(0, len(ids), _READS_AT_ONCE):
+            for outcome in await asyncio.gather(*map(one, ids[start : start + _READS_AT_ONCE]), return_exceptions=True):
+                if outcome is not None:
+                    raise outcome
+        return news
+
+    def _close(self, work_id: str) -> bool:
+        was_open = work_id in self.open
+        self.open.pop(work_id, None)
+        return was_open
+
+
+async def follow(request: Request, ids: Collection[str], wait: int = IDLE_SECONDS) -> AsyncIterator[News]:
+    """Yields news until each of these items has ended or is gone. Agents without a feed are asked every second."""
+    if not ids:
+        return
+    follower = Follower(request, os.path.commonprefix(list(ids)))  # noqa: RUF071 (these are no paths)
+    follower.open = dict.fromkeys(ids)
+    has_feed = False
+    with suppress(UpgradePending):
+        await follower.feed.skip_to_now()
+        has_feed = True
+    news = News(missed=True)
+    while follower.open:
+        if news.missed:
+            news = await follower.read(list(follower.open))
+        elif has_feed:
+            news = await follower.poll(wait)
+        else:
+            news = await asyncio.sleep(_POLL_SECONDS, News(missed=True))
+        yield news

@@ -1,0 +1,243 @@
+"""The work queue for code without an event loop."""
+
+from __future__ import annotations
+
+import atexit
+import os
+from collections.abc import Generator, Iterable, Iterator, Sequence
+from contextlib import closing
+from typing import TYPE_CHECKING, Any, overload
+
+from .model import BulkResult, Seconds, WorkId, WorkItem, WorkStatus, WorkType
+from .portal import Blocking
+from .sweep.bulk import ids_of
+from .sweep.mapping import Sweep, result_of
+from .sweep.window import DEFAULT_WINDOW
+from .work import AsyncWork, SweepOptions, WorkOptions, new_sweep
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+
+class WorkQueue:
+    """`Client.work`: submits work items, follows them and changes them. A `WorkItem` may stand wherever an id does."""
+
+    def __init__(self, work: Blocking[AsyncWork]) -> None:
+        self._work = work
+
+    def submit(self, work_type: str, config: Any = None, **options: Unpack[WorkOptions]) -> WorkItem:
+        """Submits one work item.
+
+        :param config: a dict for the worker
+        :param options: those of `new_work`, such as `work_id` and `priority`
+        :raises AlreadyExists: an item has this `work_id`
+        :raises LimitExceeded: the queue is full
+        """
+        return self._work.call(lambda it: it.submit(work_type, config, **options))
+
+    def submit_many(self, items: Iterable[dict[str, Any]]) -> list[WorkItem]:
+        """Submits any number of items that `new_work` has made.
+
+        Up to 1,000 items of 1 MiB together are added all or none. More are added in order, and wait for room if the
+        queue is full. To collect the results of many items, use `map`.
+        """
+        wanted = [*items]
+        return self._work.call(lambda it: it.submit_many(wanted))
+
+    def map(
+        self,
+        work_type: str,
+        configs: Iterable[Any],
+        *,
+        name: str | None = None,
+        window: int = DEFAULT_WINDOW,
+        progress: bool | None = None,
+        return_exceptions: bool = False,
+        **options: Unpack[SweepOptions],
+    ) -> Generator[Any, None, None]:
+        """Runs one work item for each config, and yields the results in the order of the configs.
+
+        Items are submitted while you iterate. The cluster keeps each result for up to three days until your loop has
+        taken it, and holds the sweep back if such results fill their share of its memory. The loop outlasts outages.
+
+        :param configs: dicts, from an iterator of any length
+        :param name: the items get the ids NAME-1, NAME-2 and so on. Another call with this name and the same configs
+            yields the results that are still kept, and runs the rest. Without a name, leaving the loop early cancels
+            the items that have not started
+        :param window: how many items may be submitted and not yet yielded
+        :param progress: show a progress bar on standard error; by default only on a terminal
+        :param return_exceptions: yield a `WorkFailed` instead of raising it
+        :param options: those of `new_work`, such as `priority` and `max_attempts`
+        :raises WorkFailed: an item has failed or was cancelled; the message has the worker's traceback
+        :raises AlreadyExists: the name was used for other configs
+        :raises UpgradePending: the agents are older than 0.3.0
+        """
+        sweep = new_sweep(work_type, configs, name, window, progress, options)
+        return _results(self._run(sweep, ordered=True), return_exceptions)
+
+    @overload
+    def as_completed(self, work_type: Iterable[WorkId], /) -> Generator[WorkItem, None, None]: ...
+
+    @overload
+    def as_completed(
+        self,
+        work_type: str,
+        configs: Iterable[Any],
+        *,
+        name: str | None = None,
+        window: int = DEFAULT_WINDOW,
+        progress: bool | None = None,
+        **options: Unpack[SweepOptions],
+    ) -> Generator[WorkItem, None, None]: ...
+
+    def as_completed(
+        self,
+        work_type: str | Iterable[WorkId],
+        configs: Any = None,
+        *,
+        name: str | None = None,
+        window: int = DEFAULT_WINDOW,
+        progress: bool | None = None,
+        **options: Unpack[SweepOptions],
+    ) -> Generator[WorkItem, None, None]:
+        """Like `map`, but yields each `WorkItem` as it ends, with its `config`, `status`, and `result` or `error`.
+
+        `as_completed(items)` waits for items or ids that were submitted before. Their results are not held for you,
+        so it raises `NotFound` if one was forgotten.
+        """
+        if isinstance(work_type, str):
+            return self._run(new_sweep(work_type, configs, name, window, progress, options), ordered=False)
+        ids = ids_of(work_type)
+        return self._work.each(lambda it: it.as_completed(ids))
+
+    def _run(self, sweep: Sweep, *, ordered: bool) -> Generator[WorkItem, None, None]:
+        window, items = sweep.window(self._work.inside._request, ordered=ordered), sweep.items()
+        process = os.getpid()
+
+        def leave() -> None:
+            atexit.unregister(leave)
+            if process == os.getpid():  # The sweep does not belong to a forked child.
+                self._work.clean_up(lambda _: window.leave())
+
+        # When Python finalizes an unfinished generator, the client's event loop has already ended.
+        atexit.register(leave)
+        try:
+            while not window.is_done:
+                window.take(items)
+                for item in self._work.call(lambda _: window.step()):
+                    yield item
+                    window.delivered(item)
+        finally:
+            leave()
+
+    def get(self, work_id: WorkId) -> WorkItem:
+        """Returns an item as it is now, with the `history` of its attempts.
+
+        :raises NotFound: there is none. If it may have been forgotten, the message says so, and `details["reason"]` is
+            "forgotten"
+        """
+        return self._work.call(lambda it: it.get(work_id))
+
+    def wait(self, work_id: WorkId, timeout: Seconds | None = None) -> WorkItem:
+        """Waits until an item is completed, has failed for good or was cancelled. It outlasts outages.
+
+        :param timeout: None waits as long as it takes
+        :return: the item as it is then, or when the time is over; `is_over` tells which
+        """
+        return self._work.call(lambda it: it.wait(work_id, timeout))
+
+    def list(
+        self,
+        status: str | None = None,
+        node: str | None = None,
+        work_type: str | None = None,
+        *,
+        prefix: str | None = None,
+    ) -> Iterator[WorkItem]:
+        """Yields the items that match all given filters, in the alphabetical order of their ids.
+
+        :param node: the node that holds them
+        :param prefix: the beginning of their ids
+        """
+        return self._work.each(lambda it: it.list(status, node, work_type, prefix=prefix))
+
+    def stats(self, *, prefix: str | None = None, work_type: str | None = None) -> dict[str, int]:
+        """Counts all items, or those with a prefix or type: one entry for each status, and `total`."""
+        return self._work.call(lambda it: it.stats(prefix=prefix, work_type=work_type))
+
+    def cancel(self, work_id: WorkId) -> WorkItem:
+        """Ends an item for good. If it is running, its job is interrupted."""
+        return self._work.call(lambda it: it.cancel(work_id))
+
+    def delete(self, work_id: WorkId) -> None:
+        """Deletes a pending or finished item.
+
+        :raises WrongState: a worker holds it; cancel it first
+        """
+        self._work.call(lambda it: it.delete(work_id))
+
+    def retry(self, work_id: WorkId) -> Sequence[str]:
+        """Runs a failed or cancelled item again with all its attempts, and also the items that failed because of it.
+
+        :return: the ids that are pending again, at most 1,000
+        :raises WrongState: it has not failed, or an item that it depends on has to be retried first
+        """
+        return self._work.call(lambda it: it.retry(work_id))
+
+    def cancel_many(
+        self,
+        items: Iterable[WorkId] | None = None,
+        *,
+        prefix: str | None = None,
+        work_type: str | None = None,
+        status: WorkStatus | None = None,
+    ) -> BulkResult:
+        """Cancels the given items, or the unfinished ones that match all given filters."""
+        ids = None if items is None else ids_of(items)
+        return self._work.call(lambda it: it.cancel_many(ids, prefix=prefix, work_type=work_type, status=status))
+
+    def retry_many(
+        self,
+        items: Iterable[WorkId] | None = None,
+        *,
+        prefix: str | None = None,
+        work_type: str | None = None,
+        status: WorkStatus | None = None,
+    ) -> BulkResult:
+        """Runs the given items again, or the failed and cancelled ones that match all given filters."""
+        ids = None if items is None else ids_of(items)
+        return self._work.call(lambda it: it.retry_many(ids, prefix=prefix, work_type=work_type, status=status))
+
+    def delete_many(
+        self,
+        items: Iterable[WorkId] | None = None,
+        *,
+        prefix: str | None = None,
+        work_type: str | None = None,
+        status: WorkStatus | None = None,
+    ) -> BulkResult:
+        """Deletes the given items, or those that match all given filters. Items that a worker holds stay."""
+        ids = None if items is None else ids_of(items)
+        return self._work.call(lambda it: it.delete_many(ids, prefix=prefix, work_type=work_type, status=status))
+
+    def types(self) -> Sequence[WorkType]:
+        """Returns the counts of each type, with its limit and whether it is paused."""
+        return self._work.call(lambda it: it.types())
+
+    def limit(self, work_type: str, limit: int | None) -> WorkType:
+        """Sets how many items of a type may run at once in the whole cluster. None removes the limit."""
+        return self._work.call(lambda it: it.limit(work_type, limit))
+
+    def pause(self, work_type: str) -> WorkType:
+        """Lets no item of a type start until `resume`. Running items go on."""
+        return self._work.call(lambda it: it.pause(work_type))
+
+    def resume(self, work_type: str) -> WorkType:
+        """Ends the pause of a type."""
+        return self._work.call(lambda it: it.resume(work_type))
+
+
+def _results(items: Generator[WorkItem, None, None], return_exceptions: bool) -> Generator[Any, None, None]:
+    with closing(items):
+        for item in items:
+            yield result_of(item, return_exceptions)

@@ -1,0 +1,74 @@
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+from ringrift.cli import main
+from ringrift.cli.spreadsheets import looks_like_csv, read_csv
+
+ROWS = [
+    {"name": "Zoë, 1", "lr": 0.001, "batch": 32, "warm": True, "shard": "007"},
+    {"name": "b\nc", "lr": 1e-05, "batch": None, "warm": False, "shard": "12"},
+]
+COMMAS = 'name,lr,batch,warm,shard\r\n"Zoë, 1",0.001,32,TRUE,007\r\n"b\r\nc",1.00E-05,,FALSE,12\r\n'
+SEMICOLONS = 'name;lr;batch;warm;shard\r\nZoë, 1;0,001;32;WAHR;="007"\r\n"b\nc";1,00E-05;;FALSCH;12\r\n;;;;\r\n'
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        COMMAS.encode("utf-8-sig"),
+        COMMAS.replace("\r\n", "\r").encode(),
+        ("Sweep of March,,,,\n\n" + COMMAS).encode(),
+        SEMICOLONS.encode("cp1252"),
+        ("sep=;\r\n" + SEMICOLONS).encode(),
+        SEMICOLONS.replace(";", "\t").encode("utf-16"),
+        ',name,lr,batch,warm,shard\n0,"Zoë, 1",0.001,32,True,007\n1,"b\nc",1e-05,,False,12'.encode(),
+    ],
+    ids=["Excel UTF-8", "old Mac", "title", "German Excel", "sep line", "Unicode text", "pandas"],
+)
+@pytest.mark.parametrize("name", ["sweep.csv", "sweep.txt"])
+def test_a_sheet_is_read_however_it_was_saved(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str], name: str, content: bytes
+) -> None:
+    (tmp_path / name).write_bytes(content)
+
+    with pytest.raises(SystemExit, match="0"):
+        main(["work", "add", "train", f"@{tmp_path / name}", "--dry-run"])
+
+    assert capsys.readouterr().out.splitlines() == [json.dumps(row, ensure_ascii=False) for row in ROWS]
+
+
+@pytest.mark.parametrize(
+    ("text", "problem"),
+    [
+        ("a,b\n1,2\ninf,3", "line 3 has 'inf' in the column 'a', which is not a finite number.*--text a"),
+        ("a,b\n1,2\nauto,3", "line 3 has 'auto'"),
+        ("a,b\n1,1e999", "b in line 2 is 1e999"),
+        ('a,b\n"64,128",0.5', "'64,128'.*two ways.*--decimal"),
+        ("a;b\n1.000;2", "'1.000'.*two ways"),
+        ("a;b\n0.5;0,5", "'0,5'.*two ways"),
+        ("a,a\n1,2", "names the column 'a' twice"),
+        ("1,2\n3,4", "has to name the columns"),
+        ("a,b\n1,2\n3,4,5\n6,7", "line 3 has '5' in column 3"),
+        ('a,b\n1,"2\n3,4', "line 2 is not CSV"),
+        ("prompt\none; two\nthree; four", "line 1 has one cell.*--delimiter"),
+        ("a,b\n", "no rows"),
+        ("", "empty"),
+    ],
+)
+def test_what_could_be_misread_is_refused(text: str, problem: str) -> None:
+    with pytest.raises(ValueError, match=f"^sweep.csv: .*{problem}"):
+        read_csv(text, "sweep.csv")
+
+
+def test_options_decide_what_is_ambiguous() -> None:
+    assert read_csv("a;b\n1.000;1.10", "", decimal=",", as_text=["b"]) == [{"a": 1000, "b": "1.10"}]
+    assert read_csv("prompt\none; two", "", delimiter=",") == [{"prompt": "one; two"}]
+
+
+@pytest.mark.parametrize("text", ['{"a": 1, "b": 2}\n{"a": 1, "b": 2}', "a: [1, 2]\nb: [3, 4]", "a,b"])
+def test_other_formats_are_not_taken_for_csv(text: str) -> None:
+    assert not looks_like_csv(text)
