@@ -35,6 +35,7 @@ final class Attempt {
     private final Thread function;
     private final long startNanos = System.nanoTime();
     private volatile boolean hung;
+    private volatile boolean interrupted;
     private Optional<JsonNode> sentProgress = Optional.empty();
 
     private sealed interface Outcome {}
@@ -46,10 +47,10 @@ final class Attempt {
 
     private record Stopped(String why) implements Outcome {}
 
-    Attempt(Api api, WorkItem item, WorkFunction function, Worker worker) {
+    Attempt(Api api, WorkItem item, WorkFunction function, Worker worker, int slot) {
         this.api = api;
         this.item = item;
-        this.work = new Work(item, worker);
+        this.work = new Work(item, worker, slot);
         this.worker = worker;
         this.reporter = new Reporter(api, item, worker);
         this.function = new Thread(() -> apply(function), "ringrift-" + item.id());
@@ -65,8 +66,13 @@ final class Attempt {
         return hung;
     }
 
+    boolean isRunning() {
+        return !outcome.isDone();
+    }
+
     /** Interrupts the function and tells its processes to end. */
     void interrupt() {
+        interrupted = true;
         function.interrupt();
         work.subprocesses().terminate();
     }
@@ -82,7 +88,10 @@ final class Attempt {
     private void apply(WorkFunction what) {
         Outcome how;
         try {
-            how = returned(what.apply(work));
+            Object result = what.apply(work);
+            // A function that catches its interrupt, or whose process was terminated, returns without having done the
+            // work.
+            how = interrupted && !work.isFinished() ? new Stopped(Reporter.WORKER_ENDED) : returned(result);
         } catch (Throwable thrown) { // Errors are reported too.
             how = threw(thrown);
         }
@@ -102,7 +111,7 @@ final class Attempt {
 
     private Outcome threw(Throwable thrown) {
         if (thrown instanceof WorkFailure failure) {
-            boolean givesBack = worker.isStopping() && !failure.isForGood();
+            boolean givesBack = worker.isStopping() && !failure.isForGood() && !failure.isPostponement();
             return givesBack ? new Stopped(failure.getMessage()) : new Failed(failure, false);
         }
         return worker.isStopping()
@@ -118,6 +127,7 @@ final class Attempt {
         try {
             Optional<Outcome> soon = within(worker.startsAfter());
             if (soon.isEmpty()) {
+                worker.journal().add(item);
                 reporter.start().ifPresent(this::lose);
             }
             Outcome how = soon.isPresent() ? soon.get() : awaitOutcome();
@@ -130,6 +140,8 @@ final class Attempt {
             Log.write(Level.WARNING, item.label() + " could not be reported before its worker ended.");
         } catch (RingRiftException refused) {
             Log.write(Level.ERROR, item.label() + " could not be reported: " + refused.getMessage());
+        } finally {
+            worker.journal().remove(item);
         }
         return Optional.empty();
     }
@@ -140,19 +152,23 @@ final class Attempt {
             Log.write(
                     Level.WARNING,
                     item.label() + " was ended" + took + ": " + work.over().get());
-            // Cancelled work stays claimed until its worker has stopped; any other belongs to somebody else by now.
-            if (work.over().get().equals(CANCELLED)) {
+            // A cancelled or timed-out attempt counts towards the limit of its type until we say that it has stopped.
+            if (isCancelled()) {
                 reporter.fail(WorkFailure.forGood(CANCELLED));
+            } else if (item.attempt() > 0) {
+                reporter.fail(WorkFailure.retry("it has stopped"));
             }
         } else if (how instanceof Returned returned) {
             Log.write(Level.INFO, item.label() + " returned its result" + took + ".");
             return reporter.complete(returned.result());
         } else if (how instanceof Failed failed) {
+            boolean waits = failed.failure().isPostponement();
             Log.write(
-                    Level.WARNING,
-                    item.label() + " failed" + took + ": " + failed.failure().text());
+                    waits ? Level.INFO : Level.WARNING,
+                    item.label() + (waits ? " is postponed" : " failed") + took + ": "
+                            + failed.failure().text());
             if (failed.unexpected()) {
-                worker.backOff(item);
+                worker.claimer().failed(item);
             }
             reporter.fail(failed.failure());
         } else if (how instanceof Stopped stopped) {
@@ -188,18 +204,37 @@ final class Attempt {
     }
 
     private Outcome awaitInterruptedFunction() throws InterruptedException {
-        Optional<Outcome> how = within(worker.hangsAfter());
+        Optional<Outcome> how = whileStopping(worker.hangsAfter());
         if (how.isEmpty()) {
             logHang(Level.WARNING, work.over().orElseThrow());
-            how = within(worker.grace());
+            how = whileStopping(worker.grace());
         }
         while (how.isEmpty()) {
             hung = true;
             logHang(Level.ERROR, work.over().orElseThrow());
             worker.noteHang();
-            how = within(HANG_REMINDER);
+            how = whileStopping(HANG_REMINDER);
         }
         return how.get();
+    }
+
+    /** Cancelled work stays ours for as long as its function runs, and counts towards the limit of its type. */
+    private Optional<Outcome> whileStopping(Duration time) throws InterruptedException {
+        Duration interval = interval(Json.seconds(item.json(), "heartbeat_seconds"));
+        long endNanos = System.nanoTime() + time.toNanos();
+        while (true) {
+            Optional<Outcome> how = within(Patience.shorter(interval, Duration.ofNanos(endNanos - System.nanoTime())));
+            if (how.isEmpty() && isCancelled()) {
+                heartbeat(interval);
+            }
+            if (how.isPresent() || endNanos - System.nanoTime() <= 0) {
+                return how;
+            }
+        }
+    }
+
+    private boolean isCancelled() {
+        return work.over().filter(CANCELLED::equals).isPresent();
     }
 
     private void logHang(Level level, String why) {
@@ -270,7 +305,9 @@ final class Attempt {
     }
 
     private void lose(String why) {
-        work.end(why);
-        interrupt();
+        if (work.over().isEmpty()) {
+            work.end(why);
+            interrupt();
+        }
     }
 }

@@ -1,59 +1,80 @@
 package io.ringrift.client;
 
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import java.util.OptionalLong;
 
-/** One worker's failures since its last success, for each type of work. Times are {@code nanoTime}. Thread-safe. */
+/**
+ * One worker's failures in a row with one type of work. Times are {@code nanoTime}. Thread-safe.
+ *
+ * <p>Failures alone do not tell a broken worker from bad items, so a failing worker holds back only in favour of others:
+ * it rests whenever they have completed something, and leaves last attempts to them while they work.
+ */
 final class Backoff {
-    private static final Duration FIRST = Duration.ofMillis(500);
-    private static final Duration LONGEST = Duration.ofSeconds(10);
-    private static final int MAX_REMEMBERED = 100;
+    private static final int FAILURES_IN_A_ROW = 2;
+    private static final Duration FIRST_REST = Duration.ofMillis(500);
+    private static final Duration LONGEST_REST = Duration.ofSeconds(60);
+    /** A worker that is between two items holds none, but it has just completed one. */
+    private static final Duration BETWEEN_ITEMS = Duration.ofSeconds(5);
 
-    private final Map<String, Streak> streaks = new HashMap<>();
+    private Streak streak = new Streak();
 
     private static final class Streak {
-        private final Set<String> ids = new LinkedHashSet<>();
-        private Duration nextPause = Duration.ZERO;
-        private long untilNanos;
+        private long failures;
+        private OptionalLong completed = OptionalLong.empty();
+        private OptionalLong othersWorkUntil = OptionalLong.empty();
+        private OptionalLong restsUntil = OptionalLong.empty();
+        private boolean othersHold;
+        private boolean othersSucceed;
+        private boolean restIsDue;
+        private Duration nextRest = FIRST_REST;
     }
 
-    /** Returns how long no work of this type is to be claimed: not at all after one failure, then ever longer. */
-    synchronized Duration failed(String type, String id, long nowNanos) {
-        Streak streak = streaks.getOrDefault(type, new Streak());
-        streaks.put(type, streak);
-        streak.ids.remove(id);
-        streak.ids.add(id);
-        if (streak.ids.size() > MAX_REMEMBERED) {
-            streak.ids.remove(streak.ids.iterator().next());
+    synchronized void failed() {
+        streak.failures++;
+        streak.restIsDue = true;
+    }
+
+    synchronized void succeeded() {
+        streak = new Streak();
+    }
+
+    synchronized boolean isFailing() {
+        return streak.failures >= FAILURES_IN_A_ROW;
+    }
+
+    /**
+     * Takes in the state of the type, and returns whether a rest begins.
+     *
+     * @param completed its number of completed items, which also falls when results are collected and deleted
+     * @param othersHold another worker holds one of its items
+     */
+    synchronized boolean observe(long completed, boolean othersHold, long nowNanos) {
+        if (!isFailing()) {
+            return false;
         }
-        Duration pause = streak.nextPause;
-        streak.nextPause = Patience.shorter(LONGEST, Patience.longer(FIRST, pause.multipliedBy(2)));
-        streak.untilNanos = nowNanos + pause.toNanos();
-        return pause;
+        if (streak.completed.orElse(completed) != completed) {
+            streak.othersSucceed = true;
+            streak.othersWorkUntil = OptionalLong.of(nowNanos + BETWEEN_ITEMS.toNanos());
+        }
+        streak.completed = OptionalLong.of(completed);
+        streak.othersHold = othersHold;
+        if (!streak.restIsDue || !streak.othersSucceed) {
+            return false;
+        }
+        // Each rest needs a new failure here, and a new success elsewhere.
+        streak.restIsDue = false;
+        streak.othersSucceed = false;
+        streak.restsUntil = OptionalLong.of(nowNanos + streak.nextRest.toNanos());
+        streak.nextRest = Patience.shorter(LONGEST_REST, streak.nextRest.multipliedBy(2));
+        return true;
     }
 
-    synchronized void succeeded(String type) {
-        streaks.remove(type);
+    /** How long work of this type is still not to be claimed. */
+    synchronized Duration rest(long nowNanos) {
+        return Duration.ofNanos(Math.max(0, streak.restsUntil.orElse(nowNanos) - nowNanos));
     }
 
-    synchronized boolean isFailing(String type) {
-        return streaks.containsKey(type);
-    }
-
-    /** How long work of this type is still not to be claimed; empty if it may be. */
-    synchronized Optional<Duration> pauseLeft(String type, long nowNanos) {
-        return Optional.ofNullable(streaks.get(type))
-                .filter(streak -> streak.untilNanos - nowNanos > 0)
-                .map(streak -> Duration.ofNanos(streak.untilNanos - nowNanos));
-    }
-
-    /** Whether this item failed here and others did too, so that the fault may be the worker's and not the item's. */
-    synchronized boolean failedAmongOthers(String type, String id) {
-        Streak streak = streaks.get(type);
-        return streak != null && streak.ids.size() > 1 && streak.ids.contains(id);
+    synchronized boolean sparesLastAttempts(long nowNanos) {
+        return streak.othersHold || streak.othersWorkUntil.orElse(nowNanos) - nowNanos > 0;
     }
 }

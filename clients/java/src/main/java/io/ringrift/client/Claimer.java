@@ -1,70 +1,75 @@
 package io.ringrift.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/**
- * Claims work for one worker. If that worker keeps failing, it pauses between claims and leaves an item's last attempt
- * to other workers. Pauses alone would not do: it would still fail the oldest item for good while the others are busy.
- */
+/** Claims work for one worker, and holds back while that worker keeps failing and others do not. */
 final class Claimer {
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
-    private static final Duration SHORT_PAUSE = Duration.ofSeconds(1);
-    private static final Duration PAUSE_AFTER_DECLINING = Duration.ofSeconds(5);
+    private static final Duration FAILING_WAIT = Duration.ofSeconds(2);
+    private static final Duration OBSERVE_EVERY = Duration.ofMillis(500);
     private static final Duration ANSWER_TIME = Duration.ofSeconds(1);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
+    /** Not endless, because an endless request would wait out {@code UPGRADE_PENDING} instead of falling back. */
+    private static final Patience WITH_FALLBACK = Patience.of(Duration.ofSeconds(30));
+
     private static final int MAX_CLAIM = 1_000;
-    private static final int MAX_OFFERED = 1_000;
 
     private final Api api;
-    private final WorkQueue queue;
-    private final Set<String> types;
-    private final Backoff backoff;
-    private final Predicate<String> inProgress;
-    /** Items that were released once already, so that a waiting worker could take them. */
-    private final Set<String> offered = new HashSet<>();
+    private final Map<String, Backoff> backoffs;
+    private final ToLongFunction<String> running;
 
     private volatile boolean stopped;
     private volatile long lastRequestNanos = System.nanoTime();
+    private volatile Duration pause = Duration.ZERO;
+    private long observedNanos = System.nanoTime() - OBSERVE_EVERY.toNanos();
+    private boolean foundWork;
+    private boolean warnedOfOldAgents;
 
-    /** @param inProgress whether this worker is doing the item with that id */
-    Claimer(Api api, Set<String> types, Backoff backoff, Predicate<String> inProgress) {
+    /** @param running counts the items of a type whose function runs in this worker */
+    Claimer(Api api, Set<String> types, ToLongFunction<String> running) {
         this.api = api;
-        this.queue = new WorkQueue(api);
-        this.types = types;
-        this.backoff = backoff;
-        this.inProgress = inProgress;
+        this.backoffs = types.stream().collect(Collectors.toUnmodifiableMap(type -> type, type -> new Backoff()));
+        this.running = running;
+    }
+
+    void failed(WorkItem item) {
+        backoffs.get(item.type()).failed();
+    }
+
+    void succeeded(WorkItem item) {
+        backoffs.get(item.type()).succeeded();
+    }
+
+    /** Every claim is taken back while the worker's node counts as dead, and each uses up an attempt. */
+    void noteClaim(boolean revoked) {
+        pause = revoked
+                ? Patience.shorter(LONGEST_PAUSE, Patience.longer(ANSWER_TIME, pause.multipliedBy(2)))
+                : Duration.ZERO;
+    }
+
+    Set<String> healthyTypes() {
+        return types(backoff -> !backoff.isFailing());
     }
 
     /** Waits for a while, and returns up to so many items. For use by one thread. */
-    List<WorkItem> claim(int most) throws InterruptedException {
-        if (types.stream().noneMatch(backoff::isFailing)) {
-            return request(types, Math.min(MAX_CLAIM, most), LONGEST_WAIT);
-        }
-        long now = System.nanoTime();
-        Set<String> ready = types.stream()
-                .filter(type -> backoff.pauseLeft(type, now).isEmpty())
-                .collect(Collectors.toSet());
-        Duration wait = types.stream()
-                .flatMap(type -> backoff.pauseLeft(type, now).stream())
-                .min(Comparator.naturalOrder())
-                .orElse(LONGEST_WAIT);
-        if (ready.isEmpty()) {
-            // A success of work in progress ends the pause early.
-            Thread.sleep(Patience.shorter(wait, SHORT_PAUSE).toMillis() + 1);
-            return List.of();
-        }
-        return claimOne(ready, Patience.shorter(wait, LONGEST_WAIT));
+    List<WorkItem> claim(int places) throws InterruptedException {
+        Thread.sleep(pause.toMillis());
+        int most = Math.min(MAX_CLAIM, places);
+        return withoutSpared(
+                types(Backoff::isFailing).isEmpty()
+                        ? request(api, backoffs.keySet(), most, LONGEST_WAIT, Map.of())
+                        : claimWhileFailing(most));
     }
 
     /**
@@ -76,53 +81,126 @@ final class Claimer {
         return ANSWER_TIME.minusNanos(System.nanoTime() - lastRequestNanos);
     }
 
-    private List<WorkItem> request(Set<String> wanted, int most, Duration wait) {
-        if (stopped) {
+    /** Last attempts come after all other work, and are never waited for, so that an idle worker gets them first. */
+    private List<WorkItem> claimWhileFailing(int most) throws InterruptedException {
+        if (System.nanoTime() - observedNanos >= OBSERVE_EVERY.toNanos()) {
+            observe(List.of());
+        }
+        Set<String> resting = types(Claimer::rests);
+        Set<String> awake = types(backoff -> backoff.isFailing() && !rests(backoff));
+        boolean allRest = resting.size() == backoffs.size();
+        List<WorkItem> claimed = holdBack(awake, resting, most, foundWork || allRest ? Duration.ZERO : FAILING_WAIT);
+        if (claimed.isEmpty() && !awake.isEmpty()) {
+            observe(List.of());
+            Set<String> alone = types(backoff -> backoff.isFailing() && !rests(backoff) && !spares(backoff));
+            claimed = request(api, alone, most, Duration.ZERO, Map.of());
+        } else if (allRest) {
+            // A success of work in progress ends the rest early.
+            Thread.sleep(OBSERVE_EVERY.toMillis());
+        }
+        foundWork = !claimed.isEmpty();
+        return claimed;
+    }
+
+    private List<WorkItem> holdBack(Set<String> spare, Set<String> resting, int most, Duration wait) {
+        Map<String, Set<String>> fields = new HashMap<>(Map.of("spare_types", spare, "resting_types", resting));
+        fields.values().removeIf(Set::isEmpty);
+        try {
+            return request(api.with(WITH_FALLBACK), backoffs.keySet(), most, wait, fields);
+        } catch (RingRiftException failure) {
+            if (failure instanceof ApiException refused && Reporter.isTooOld(refused) && !warnedOfOldAgents) {
+                warnedOfOldAgents = true;
+                Log.write(
+                        Level.WARNING,
+                        "Some agents are older than 0.3.0: a worker that keeps failing cannot pass over an item's last"
+                                + " attempt, so it may wait behind that item while other workers are busy.");
+            }
+            return request(api, types(backoff -> !rests(backoff)), most, wait, Map.of());
+        }
+    }
+
+    /** Releases last attempts that came from an older agent, or from a request that was sent before the failures. */
+    private List<WorkItem> withoutSpared(List<WorkItem> claimed) throws InterruptedException {
+        if (claimed.stream().noneMatch(this::isAtRisk)) {
+            return claimed;
+        }
+        Interrupts.deferred(() -> observe(claimed));
+        Map<Boolean, List<WorkItem>> spared = claimed.stream()
+                .collect(Collectors.partitioningBy(item -> isAtRisk(item) && spares(backoffs.get(item.type()))));
+        spared.get(true).forEach(this::release);
+        if (spared.get(false).isEmpty() && !stopped) {
+            Thread.sleep(FAILING_WAIT.toMillis());
+        }
+        return spared.get(false);
+    }
+
+    /** Agents that do not number attempts count an item that is given back as failed. */
+    private boolean isAtRisk(WorkItem item) {
+        return item.attempt() > 1
+                && item.isLastAttempt()
+                && item.json().path("max_attempts").asInt() > 1
+                && backoffs.get(item.type()).isFailing();
+    }
+
+    /** Looks whether other workers hold or complete items of the types that fail here. */
+    private void observe(List<WorkItem> claimed) {
+        observedNanos = System.nanoTime();
+        JsonNode stats;
+        try {
+            stats = stats();
+        } catch (RingRiftException | CancellationException unknown) {
+            Log.write(Level.DEBUG, "What other workers do is not known: " + unknown.getMessage());
+            return;
+        }
+        for (String type : types(Backoff::isFailing)) {
+            WorkType counts =
+                    new WorkType(stats.has("types") ? stats.path("types").path(type) : stats);
+            // An item that is being reported counts as another's. That only delays a last attempt.
+            long ours = running.applyAsLong(type)
+                    + claimed.stream().filter(item -> item.type().equals(type)).count();
+            boolean othersHold = counts.count("claimed") + counts.count("running") > ours;
+            long now = System.nanoTime();
+            if (backoffs.get(type).observe(counts.count("completed"), othersHold, now)) {
+                Log.write(
+                        Level.WARNING,
+                        "Work of type " + type
+                                + " keeps failing here, while other workers succeed: none is claimed for "
+                                + backoffs.get(type).rest(now).toMillis() / 1e3 + " s.");
+            }
+        }
+    }
+
+    /** Agents before 0.2.0 only count all types together. */
+    private JsonNode stats() {
+        Api quick = api.with(Patience.of(FAILING_WAIT));
+        try {
+            return quick.get("/work/stats?by=type");
+        } catch (ApiException refused) {
+            return quick.get("/work/stats");
+        }
+    }
+
+    private List<WorkItem> request(
+            Api through, Collection<String> wanted, int most, Duration wait, Map<String, Set<String>> fields) {
+        if (stopped || wanted.isEmpty()) {
             return List.of();
         }
         lastRequestNanos = System.nanoTime();
-        return queue.claim(wanted, most, wait);
+        return new WorkQueue(through).claim(wanted, most, wait, fields);
     }
 
-    /** Declined items are held until the end, or they would hide the work behind them. */
-    private List<WorkItem> claimOne(Set<String> ready, Duration wait) throws InterruptedException {
-        List<WorkItem> declined = new ArrayList<>();
-        Optional<WorkItem> next = request(ready, 1, wait).stream().findFirst();
-        try {
-            while (next.isPresent() && isAtRisk(next.get())) {
-                declined.add(next.get());
-                if (!othersMayDoIt(next.get(), declined)) {
-                    declined.remove(next.get());
-                    break;
-                }
-                next = request(ready, 1, Duration.ZERO).stream().findFirst();
-            }
-        } finally {
-            declined.forEach(this::release);
-        }
-        if (next.isEmpty() && !declined.isEmpty() && !stopped) {
-            Thread.sleep(PAUSE_AFTER_DECLINING.toMillis());
-        }
-        return next.stream().toList();
+    private Set<String> types(Predicate<Backoff> wanted) {
+        return backoffs.keySet().stream()
+                .filter(type -> wanted.test(backoffs.get(type)))
+                .collect(Collectors.toSet());
     }
 
-    private boolean isAtRisk(WorkItem item) {
-        return item.attempt() > 0 && item.isLastAttempt() && backoff.failedAmongOthers(item.type(), item.id());
+    private static boolean rests(Backoff backoff) {
+        return !backoff.rest(System.nanoTime()).isZero();
     }
 
-    /** An idle worker takes the item as soon as it is released; a busy one shows by the work that it holds. */
-    private boolean othersMayDoIt(WorkItem item, List<WorkItem> declined) {
-        if (offered.size() >= MAX_OFFERED) {
-            offered.clear();
-        }
-        if (offered.add(item.id())) {
-            Log.write(Level.INFO, item.label() + " has failed here before; its last attempt is left to other workers.");
-            return true;
-        }
-        Set<String> own = declined.stream().map(WorkItem::id).collect(Collectors.toSet());
-        return Stream.of("running", "claimed")
-                .flatMap(status -> queue.list(Map.of("type", item.type(), "status", status)))
-                .anyMatch(held -> !own.contains(held.id()) && !inProgress.test(held.id()));
+    private static boolean spares(Backoff backoff) {
+        return backoff.sparesLastAttempts(System.nanoTime());
     }
 
     /** It is released even if the worker is being closed, which interrupts this thread. */

@@ -3,9 +3,11 @@ package io.ringrift.client;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -22,6 +24,8 @@ public final class Lock implements AutoCloseable {
     private static final Duration LAST_WORDS = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final String[] GONE = {"NOT_OWNER", "NOT_FOUND"};
+    /** The locks of this process that are being renewed. */
+    private static final Set<Lock> HELD = ConcurrentHashMap.newKeySet();
 
     private final Api api;
     private final Lease lease;
@@ -29,6 +33,7 @@ public final class Lock implements AutoCloseable {
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final Thread keeper;
+    private final Thread acquirer = Thread.currentThread();
     /** When the last successful acquisition or renewal was sent: the time to live began no earlier. */
     private volatile long since;
 
@@ -43,6 +48,10 @@ public final class Lock implements AutoCloseable {
 
     /** @param wait how long to wait for it; empty: as long as it takes */
     static Optional<Lock> acquire(Api api, String name, Duration ttl, Optional<Duration> wait) {
+        if (wait.isEmpty() && HELD.stream().anyMatch(held -> held.blocks(api, name))) {
+            throw new IllegalStateException("The lock " + name + " is already held by this thread, and locks are not"
+                    + " reentrant. Take it once, or use tryLock if another thread closes it.");
+        }
         // Another owner for every lock that is taken: nobody shares it, not even within this process.
         String owner = api.nodeId() + "/" + UUID.randomUUID();
         Locks locks = new Locks(wait.isEmpty() ? api.with(Patience.FOREVER) : api);
@@ -56,6 +65,7 @@ public final class Lock implements AutoCloseable {
                 Lock lock = new Lock(api, lease, ttl, asked);
                 // It was granted at some time since then; only what is asked for now says until when it is held.
                 if (lock.age().compareTo(ttl.dividedBy(10)) <= 0 || lock.renew(ttl)) {
+                    HELD.add(lock);
                     lock.keeper.start();
                     return Optional.of(lock);
                 }
@@ -75,6 +85,14 @@ public final class Lock implements AutoCloseable {
                 throw interrupted;
             }
         }
+    }
+
+    private boolean blocks(Api other, String wanted) {
+        return acquirer.equals(Thread.currentThread())
+                && api.transport().equals(other.transport())
+                && name().equals(wanted)
+                && !closed.get()
+                && !isLost();
     }
 
     public String name() {
@@ -171,6 +189,8 @@ public final class Lock implements AutoCloseable {
             lost.complete(null);
         } catch (InterruptedException | CancellationException closed) {
             LOG.log(Level.DEBUG, "The lock " + name() + " is kept no more.");
+        } finally {
+            HELD.remove(this);
         }
     }
 

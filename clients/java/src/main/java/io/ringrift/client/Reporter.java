@@ -13,6 +13,8 @@ final class Reporter {
     /** Not endless, because an endless request would wait out {@code UPGRADE_PENDING} instead of falling back. */
     private static final Patience RELEASE = Patience.of(Duration.ofDays(1));
 
+    private static final Duration OLD_LONGEST_PAUSE = Duration.ofHours(1);
+
     private final Api api;
     private final WorkQueue queue;
     private final WorkItem item;
@@ -36,15 +38,23 @@ final class Reporter {
         return refused.is("INVALID_REQUEST", "TOO_LARGE", "LIMIT_EXCEEDED");
     }
 
+    /** Whether the agent, or a voter, does not know a route or a field yet. */
+    static boolean isTooOld(ApiException refused) {
+        return refused.is("UPGRADE_PENDING")
+                || (refused.is("NOT_FOUND") && refused.getMessage().contains("There is nothing at this path"))
+                || (refused.is("INVALID_REQUEST")
+                        && refused.details().toString().contains("is not known"));
+    }
+
     /** Marks the work as running. Returns why not, if it was taken back. */
     Optional<String> start() {
         try {
             queue.start(item);
             started = true;
+            worker.claimer().noteClaim(false);
         } catch (RingRiftException failure) {
             if (failure instanceof ApiException refused && isLost(refused)) {
-                // This happens to every claim while the worker's node counts as dead, and each uses up an attempt.
-                worker.backOff(item);
+                worker.claimer().noteClaim(true);
                 return Optional.of(refused.getMessage());
             }
             Log.write(Level.WARNING, item.label() + " could not be marked as running: " + failure.getMessage());
@@ -56,13 +66,14 @@ final class Reporter {
     Optional<WorkItem> complete(JsonNode result) {
         try {
             Optional<WorkItem> next = sendResult(result);
-            worker.noteSuccess(item);
+            worker.claimer().succeeded(item);
+            worker.claimer().noteClaim(false);
             return next;
         } catch (ApiException refused) {
             if (isLost(refused)) {
                 Log.write(Level.WARNING, "The result of work " + item.id() + " came too late: " + refused.getMessage());
                 if (!started) {
-                    worker.backOff(item);
+                    worker.claimer().noteClaim(true);
                 }
             } else if (refusesContent(refused)) {
                 String why = "The result was not taken: " + refused.getMessage();
@@ -95,16 +106,32 @@ final class Reporter {
         return Optional.empty();
     }
 
+    /** With older agents a postponement becomes a failure, and a long pause is shortened. The error says so. */
     void fail(WorkFailure failure) {
+        Duration pause = failure.pause().orElse(Duration.ZERO);
+        boolean isLong = pause.compareTo(OLD_LONGEST_PAUSE) > 0;
         try {
             // Agents that do not number attempts take nothing but the text.
-            queue.fail(item, item.attempt() > 0 ? failure.acceptable() : WorkFailure.retry(failure.text()));
+            new WorkQueue(isLong || failure.isPostponement() ? api.with(RELEASE) : api)
+                    .fail(item, item.attempt() > 0 ? failure.acceptable() : WorkFailure.retry(failure.text()));
         } catch (ApiException refused) {
-            if (!isLost(refused)) {
+            if (failure.isPostponement() && isTooOld(refused)) {
+                failInstead(
+                        failure, "a postponement costs an attempt, because some agents are older than 0.3.0", pause);
+            } else if (isLong && refused.is("INVALID_REQUEST", "UPGRADE_PENDING")) {
+                failInstead(
+                        failure, "agents before 0.3.0 wait for an hour at most, not for " + pause, OLD_LONGEST_PAUSE);
+            } else if (isLost(refused)) {
+                Log.write(Level.DEBUG, item.label() + " was no longer held when it failed.");
+            } else {
                 throw refused;
             }
-            Log.write(Level.INFO, item.label() + " was no longer held when it failed.");
         }
+    }
+
+    private void failInstead(WorkFailure wanted, String why, Duration pause) {
+        Log.write(Level.WARNING, item.label() + ": " + why + ".");
+        fail(WorkFailure.retry(wanted.text() + " (" + why + ")", pause));
     }
 
     /** Counts as an interruption. With agents that cannot release running work it costs an attempt. */

@@ -9,24 +9,31 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A piece of work in progress, as a worker's function gets it. Safe for use by several threads. */
 public final class Work {
+    static final String ID_VARIABLE = "RINGRIFT_WORK_ID";
+
     private static final int MOST_PROGRESS = 4_096;
 
     private final WorkItem item;
     private final Worker worker;
+    private final int slot;
     private final Subprocesses subprocesses = new Subprocesses();
     private final AtomicBoolean warned = new AtomicBoolean();
     private volatile Optional<JsonNode> progress = Optional.empty();
     private volatile Optional<String> over = Optional.empty();
+    private volatile boolean finished;
 
-    Work(WorkItem item, Worker worker) {
+    Work(WorkItem item, Worker worker, int slot) {
+        this.slot = slot;
         this.item = item;
         this.worker = worker;
     }
 
+    /** The name of the work item. */
     public String id() {
         return item.id();
     }
 
+    /** The type of the work item. */
     public String type() {
         return item.type();
     }
@@ -41,13 +48,30 @@ public final class Work {
         return item.attempt();
     }
 
+    /** From 0 to {@code atOnce - 1}, and different for all functions that run at once in this worker; use it to choose a GPU. */
+    public int slot() {
+        return slot;
+    }
+
+    /**
+     * Says that all the work is done, so that returning completes the item even if the function was interrupted at the end
+     * of the grace. Without this call such work is given back.
+     */
+    public void finished() {
+        finished = true;
+    }
+
+    boolean isFinished() {
+        return finished;
+    }
+
     /** The progress that an earlier attempt reported last; a missing node if there is none. */
     public JsonNode earlierProgress() {
         return item.progress();
     }
 
     /**
-     * Whether the worker is being closed: save what there is, and return or throw {@link WorkFailure#retry} soon. That
+     * Whether the worker is being closed: finish soon, or save what there is and throw {@link WorkFailure#retry}. That
      * gives the work back, and costs no attempt.
      */
     public boolean stopping() {
@@ -81,11 +105,13 @@ public final class Work {
 
     /**
      * Starts a process that ends with this attempt. If the function returns or has to stop, the process and its
-     * descendants get SIGTERM, and SIGKILL five seconds later.
+     * descendants get SIGTERM, and SIGKILL five seconds later. It gets {@code RINGRIFT_WORK_ID} and {@code RINGRIFT_WORK_SLOT}.
      *
      * @throws CancellationException this attempt has been told to stop
      */
     public Process start(ProcessBuilder command) throws IOException {
+        command.environment().put(ID_VARIABLE, id());
+        command.environment().put("RINGRIFT_WORK_SLOT", Integer.toString(slot));
         return subprocesses.start(command);
     }
 

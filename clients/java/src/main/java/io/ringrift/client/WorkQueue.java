@@ -66,11 +66,17 @@ public final class WorkQueue {
      * @param wait how long to wait where there is no work, up to 30 seconds
      */
     public List<WorkItem> claim(Collection<String> types, int most, Duration wait) {
+        return claim(types, most, wait, Map.of());
+    }
+
+    /** @param fields further fields of the request */
+    List<WorkItem> claim(Collection<String> types, int most, Duration wait, Map<String, ?> fields) {
         ObjectNode body =
                 Json.object().put("node_id", api.nodeId()).put("max", most).put("wait_seconds", Json.seconds(wait));
         if (!types.isEmpty()) {
             body.set("work_types", Json.tree(types));
         }
+        fields.forEach((name, value) -> body.set(name, Json.tree(value)));
         // Without a key, an agent knows that nobody will ask again for what was claimed but never received, and takes
         // it back at once.
         return items(api.repeat("/work/claim", body, wait));
@@ -131,6 +137,12 @@ public final class WorkQueue {
 
     /** Ends an attempt without a result. Refused as {@link #start} is. */
     public WorkItem fail(WorkItem claimed, WorkFailure failure) {
+        if (failure.isPostponement()) {
+            ObjectNode later = Json.object()
+                    .put("reason", failure.reason())
+                    .put("after_seconds", Json.seconds(failure.pause().orElseThrow()));
+            return new WorkItem(api.change("POST", path(claimed.id()) + "/postpone", of(claimed, later)));
+        }
         ObjectNode body = Json.object().put("error", failure.getMessage());
         if (failure.isForGood()) {
             body.put("retry", false);

@@ -2,6 +2,7 @@ package io.ringrift.client;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +28,8 @@ public final class Worker implements AutoCloseable {
     private final Duration hangsAfter;
     private final int atOnce;
     private final Semaphore free;
-    private final Backoff backoff = new Backoff();
+    private final BitSet takenSlots = new BitSet();
+    private final Journal journal;
     private final Claimer claimer;
     /** Each piece of work in progress, and the thread that reports it. */
     private final Map<Attempt, Thread> underWay = new ConcurrentHashMap<>();
@@ -47,7 +49,8 @@ public final class Worker implements AutoCloseable {
         this.free = new Semaphore(builder.atOnce);
         this.grace = builder.grace;
         this.startsAfter = builder.startsAfter;
-        this.claimer = new Claimer(api, functions.keySet(), backoff, this::isInProgress);
+        this.claimer = new Claimer(api, functions.keySet(), this::running);
+        this.journal = new Journal(api, Journal.defaultDirectory());
     }
 
     /** The settings of a worker. Not safe for use by several threads. */
@@ -99,10 +102,22 @@ public final class Worker implements AutoCloseable {
             return this;
         }
 
-        /** Starts to claim work, and returns. */
+        /**
+         * Starts to claim work, and returns.
+         *
+         * @throws IllegalStateException this process was started by a job
+         */
         public Worker start() {
             if (functions.isEmpty()) {
                 throw new IllegalStateException("no function does any work yet; name one by on(type, function)");
+            }
+            for (String name : List.of(Work.ID_VARIABLE, "RINGRIFT_WORKER_PID")) {
+                String value = System.getenv().getOrDefault(name, "");
+                if (!value.isEmpty()) {
+                    throw new IllegalStateException(
+                            name + "=" + value + ": this process was started by a job, and must not"
+                                    + " become a worker. If a worker is intended, unset " + name + ".");
+                }
             }
             Worker worker = new Worker(this);
             worker.claiming.start();
@@ -146,23 +161,15 @@ public final class Worker implements AutoCloseable {
 
     /** What to claim with a result: nothing while the worker is being closed, and no type that fails here. */
     Set<String> nextTypes() {
-        return functions.keySet().stream()
-                .filter(type -> !stopping && !separate && !backoff.isFailing(type))
-                .collect(Collectors.toSet());
+        return stopping || separate ? Set.of() : claimer.healthyTypes();
     }
 
-    void backOff(WorkItem failed) {
-        Duration pause = backoff.failed(failed.type(), failed.id(), System.nanoTime());
-        if (!pause.isZero()) {
-            Log.write(
-                    Level.WARNING,
-                    "Work of type " + failed.type() + " keeps failing here; none is claimed for "
-                            + pause.toMillis() / 1e3 + " s.");
-        }
+    Claimer claimer() {
+        return claimer;
     }
 
-    void noteSuccess(WorkItem item) {
-        backoff.succeeded(item.type());
+    Journal journal() {
+        return journal;
     }
 
     /** Java cannot end a thread, so only a new process helps a worker whose functions all hang. */
@@ -254,6 +261,7 @@ public final class Worker implements AutoCloseable {
                     Level.INFO,
                     "Waits for work as node " + api.nodeId() + ", " + atOnce + " at a time: "
                             + String.join(", ", functions.keySet()));
+            journal.failAbandoned();
             while (!stopping) {
                 free.acquire();
                 int places = 1 + free.drainPermits();
@@ -269,37 +277,46 @@ public final class Worker implements AutoCloseable {
         }
     }
 
-    private boolean isInProgress(String id) {
+    private long running(String type) {
         return underWay.keySet().stream()
-                .anyMatch(attempt -> attempt.item().id().equals(id));
+                .filter(attempt -> attempt.isRunning() && attempt.item().type().equals(type))
+                .count();
     }
 
     private void begin(WorkItem item) {
-        Attempt attempt = attempt(item);
-        Thread thread = daemon(() -> see(attempt), "ringrift-report-" + item.id());
+        int slot;
+        synchronized (takenSlots) {
+            slot = takenSlots.nextClearBit(0);
+            takenSlots.set(slot);
+        }
+        Attempt attempt = attempt(item, slot);
+        Thread thread = daemon(() -> see(attempt, slot), "ringrift-report-" + item.id());
         underWay.put(attempt, thread);
         thread.start();
     }
 
-    private Attempt attempt(WorkItem item) {
-        return new Attempt(api, item, functions.get(item.type()), this);
+    private Attempt attempt(WorkItem item, int slot) {
+        return new Attempt(api, item, functions.get(item.type()), this, slot);
     }
 
     /** Sees to one piece after the other, as long as there is another with each result. */
-    private void see(Attempt first) {
+    private void see(Attempt first, int slot) {
         try {
             Optional<Attempt> now = Optional.of(first);
             while (now.isPresent()) {
-                now = next(now.get());
+                now = next(now.get(), slot);
             }
         } finally {
+            synchronized (takenSlots) {
+                takenSlots.clear(slot);
+            }
             free.release();
         }
     }
 
-    private Optional<Attempt> next(Attempt attempt) {
+    private Optional<Attempt> next(Attempt attempt, int slot) {
         try {
-            Optional<Attempt> next = attempt.run().map(this::attempt);
+            Optional<Attempt> next = attempt.run().map(item -> attempt(item, slot));
             next.ifPresent(following -> underWay.put(following, Thread.currentThread()));
             return next;
         } finally {

@@ -9,36 +9,44 @@ import org.junit.jupiter.api.Test;
 class BackoffTest {
     private final Backoff backoff = new Backoff();
 
-    @Test
-    void thePauseBeginsWithTheSecondFailureAndDoublesUpToALimit() {
-        assertThat(IntStream.range(0, 8)
-                        .mapToObj(i -> backoff.failed("t", "w", 0).toMillis()))
-                .containsExactly(0L, 500L, 1_000L, 2_000L, 4_000L, 8_000L, 10_000L, 10_000L);
-        assertThat(backoff.pauseLeft("t", Duration.ofSeconds(7).toNanos())).contains(Duration.ofSeconds(3));
-        assertThat(backoff.pauseLeft("t", Duration.ofSeconds(10).toNanos())).isEmpty();
+    private static long at(int seconds) {
+        return Duration.ofSeconds(seconds).toNanos();
+    }
+
+    private Duration restAfterAFailure(long completed, int seconds) {
+        backoff.failed();
+        backoff.observe(completed, false, at(seconds));
+        return backoff.rest(at(seconds));
     }
 
     @Test
-    void onlyASuccessOfTheSameTypeEndsIt() {
-        backoff.failed("t", "a", 0);
-        backoff.failed("t", "b", 0);
-        backoff.succeeded("other");
-        assertThat(backoff.pauseLeft("t", 0)).isPresent();
-        assertThat(backoff.pauseLeft("other", 0)).isEmpty();
-
-        backoff.succeeded("t");
-        assertThat(backoff.pauseLeft("t", 0)).isEmpty();
-        assertThat(backoff.failed("t", "c", 0)).isZero();
+    void failuresAloneHoldNoWorkerBack() {
+        assertThat(IntStream.range(0, 1_000).mapToObj(i -> restAfterAFailure(7, i)))
+                .containsOnly(Duration.ZERO);
+        assertThat(backoff.sparesLastAttempts(at(1_000))).isFalse();
     }
 
     @Test
-    void oneItemThatKeepsFailingSaysNothingAboutTheWorker() {
-        backoff.failed("t", "a", 0);
-        backoff.failed("t", "a", 0);
-        assertThat(backoff.failedAmongOthers("t", "a")).isFalse();
+    void theRestDoublesWhileOthersSucceedAndEndsWithASuccess() {
+        assertThat(IntStream.range(0, 11)
+                        .mapToObj(i -> restAfterAFailure(i, 100 * i).toMillis()))
+                .containsExactly(0L, 0L, 500L, 1_000L, 2_000L, 4_000L, 8_000L, 16_000L, 32_000L, 60_000L, 60_000L);
+        assertThat(restAfterAFailure(10, 1_100)).isZero();
+        assertThat(restAfterAFailure(11, 1_200)).isPositive();
 
-        backoff.failed("t", "b", 0);
-        assertThat(backoff.failedAmongOthers("t", "a")).isTrue();
-        assertThat(backoff.failedAmongOthers("t", "new")).isFalse();
+        backoff.succeeded();
+        assertThat(backoff.rest(at(1_200))).isZero();
+    }
+
+    @Test
+    void lastAttemptsAreSparedOnlyWhileAnotherWorkerWorks() {
+        backoff.failed();
+        backoff.failed();
+        backoff.observe(0, true, at(0));
+        assertThat(backoff.sparesLastAttempts(at(0))).isTrue();
+
+        backoff.observe(1, false, at(1));
+        assertThat(backoff.sparesLastAttempts(at(2))).isTrue();
+        assertThat(backoff.sparesLastAttempts(at(10))).isFalse();
     }
 }

@@ -49,6 +49,19 @@ class LockTest {
         }
     }
 
+    @Test
+    void aThreadDoesNotWaitForItself() throws Exception {
+        try (StubAgent agent = new StubAgent(question -> heldBy("n-0"))) {
+            RingRift client = client(agent);
+            try (Lock outer = client.lock("shard")) {
+                assertThatExceptionOfType(IllegalStateException.class)
+                        .isThrownBy(() -> client.lock(outer.name()))
+                        .withMessageContaining("already held by this thread");
+            }
+            client.lock("shard").close();
+        }
+    }
+
     /** Whoever is interrupted while waiting goes without the answer, and may have the lock all the same. */
     @Test
     void whoeverIsInterruptedLeavesNoLockBehind() throws Exception {

@@ -156,7 +156,7 @@ class WorkerTest {
     }
 
     @Test
-    void workThatSomebodyElseHasByNowIsInterruptedAndNotReported() throws Exception {
+    void workThatSomebodyElseHasByNowIsInterruptedAndNotCompleted() throws Exception {
         CountDownLatch interrupted = new CountDownLatch(1);
         try (StubAgent agent =
                 agent(question -> isStep(question, "heartbeat") ? Answer.refused(409, "STALE_ATTEMPT") : DONE)) {
@@ -172,7 +172,8 @@ class WorkerTest {
                 assertThat(interrupted.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
             }
-            assertThat(agent.asked()).noneMatch(asked -> isStep(asked, "complete") || isStep(asked, "fail"));
+            assertThat(agent.asked()).noneMatch(asked -> isStep(asked, "complete"));
+            assertThat(said(agent, "fail").path("attempt").asInt()).isEqualTo(2);
         }
     }
 
@@ -291,7 +292,95 @@ class WorkerTest {
             throw WorkFailure.retry("x".repeat(2_000_000), Duration.ofDays(1));
         });
         assertThat(chosen.path("error").asText()).hasSizeLessThanOrEqualTo(8_000);
-        assertThat(chosen.path("retry_seconds").asInt()).isEqualTo(3_600);
+        assertThat(chosen.path("retry_seconds").asInt()).isEqualTo(86_400);
+    }
+
+    @Test
+    void aPostponementHasItsOwnRouteAndAnEndlessOneIsRefusedByName() throws IOException {
+        JsonNode later = said("postpone", work -> {
+            throw WorkFailure.postpone("no input yet", Duration.ofDays(1));
+        });
+        assertThat(later.path("reason").asText()).isEqualTo("no input yet");
+        assertThat(later.path("after_seconds").asInt()).isEqualTo(86_400);
+
+        JsonNode refused = said("fail", work -> {
+            throw WorkFailure.postpone("no input yet", Duration.ofDays(31));
+        });
+        assertThat(refused.path("error").asText()).contains("up to 30 days", "no input yet");
+    }
+
+    @Test
+    void withOlderAgentsAPostponementIsAFailureThatSaysSo() throws IOException {
+        Answer noRoute = new Answer(404, "{\"error\": \"There is nothing at this path.\", \"code\": \"NOT_FOUND\"}");
+        try (StubAgent agent = agent(asked -> isStep(asked, "postpone")
+                        ? noRoute
+                        : asked.body().path("retry_seconds").asInt() > 3_600
+                                ? Answer.refused(400, "INVALID_REQUEST")
+                                : DONE);
+                Worker worker = worker(agent)
+                        .on("t", work -> {
+                            throw WorkFailure.postpone("quota", Duration.ofDays(1));
+                        })
+                        .start()) {
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(agent.asked())
+                            .filteredOn(
+                                    asked -> asked.body().path("retry_seconds").asInt() == 3_600)
+                            .singleElement()
+                            .extracting(asked -> asked.body().path("error").asText())
+                            .asString()
+                            .contains("quota", "costs an attempt", "an hour at most"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, release", "true, complete"})
+    void aFunctionThatCatchesItsInterruptCompletesOnlyIfItSaysSo(boolean finished, String step) throws IOException {
+        try (StubAgent agent = agent(asked -> DONE)) {
+            try (Worker worker = worker(agent)
+                    .grace(Duration.ZERO)
+                    .on("t", work -> {
+                        try {
+                            return new CountDownLatch(1).await(1, TimeUnit.HOURS);
+                        } catch (InterruptedException stop) {
+                            if (finished) {
+                                work.finished();
+                            }
+                            return "saved";
+                        }
+                    })
+                    .start()) {
+                said(agent, "start");
+            }
+            assertThat(said(agent, step).path("attempt").asInt()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void cancelledWorkKeepsItsClaimUntilItsFunctionEnds() throws IOException {
+        Semaphore beats = new Semaphore(0);
+        try (StubAgent agent = agent(asked -> {
+                    beats.release(isStep(asked, "heartbeat") ? 1 : 0);
+                    return Answer.ok("{\"expires_in_seconds\": 1, \"cancelled\": true}");
+                });
+                Worker worker = worker(agent)
+                        .on("t", work -> {
+                            beats.acquireUninterruptibly(3);
+                            return null;
+                        })
+                        .start()) {
+            assertThat(said(agent, "fail").path("error").asText()).isEqualTo("cancelled");
+        }
+    }
+
+    @Test
+    void aProcessIsToldItsItemAndSlot() throws IOException {
+        JsonNode said = said(
+                "complete",
+                work -> work.start(new ProcessBuilder("sh", "-c", "echo $RINGRIFT_WORK_ID $RINGRIFT_WORK_SLOT"))
+                        .inputReader()
+                        .readLine());
+        assertThat(said.path("result").asText()).isEqualTo("w 0");
     }
 
     @Test
