@@ -3,8 +3,10 @@ package io.ringrift.agent.gateway;
 import io.ringrift.agent.gateway.restore.RestoreGate;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.StateLogException;
+import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.StateRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -68,6 +70,11 @@ final class Admission {
             return intake.submit(encoded);
         }
         return switch (request.command()) {
+            case QueueCommands.ReadEnded _
+            when log.mayAct() && log.newestEntry() < EntryKinds.SWEEPS ->
+                Future.failedFuture(new StateLogException(
+                        StateLogException.Kind.UPGRADE_PENDING, "A voter runs an earlier version, or is away."));
+            case QueueCommands.Downgrade _ when isDowngraded() -> Future.succeededFuture(new Answer.Done().encode());
             case Command.Overview overview -> read(overview, request.epoch());
             case Command.AcquireLock acquire ->
                 awaitTurn(acquire, clock.get().plus(LONGEST_DELAY))
@@ -77,6 +84,17 @@ final class Admission {
             case Command.ReleaseLock release -> release(release.name(), encoded);
             default -> intake.submit(encoded);
         };
+    }
+
+    /** If so, the log would refuse another downgrade. */
+    private boolean isDowngraded() {
+        try {
+            return log.mayAct()
+                    && log.newestEntry() < EntryKinds.SWEEPS
+                    && log.readLocal(state -> !state.work().retention.isUpgraded());
+        } catch (StateLogException stopped) {
+            return false;
+        }
     }
 
     private Future<byte[]> release(String lock, byte[] encoded) {

@@ -137,9 +137,9 @@ public final class StateGateway implements StateApi {
                 ? round(How.COMMITTED, request, waitingAttempts)
                 : patient.await(request, clock.get().plus(patience), client).recover(StateGateway::refused);
         // With a key of his, a client that has gone may still ask for the answer.
-        return request.command() instanceof Command.ClaimWork(var node, var types, var max)
+        return request.command() instanceof Command.ClaimWork claim
                         && !(request.once().orElse(null) instanceof StateRequest.Once.Key)
-                ? answer.compose(told -> claimed(told, node, client))
+                ? answer.compose(told -> claimed(told, claim.node(), client))
                 : answer;
     }
 

@@ -98,10 +98,13 @@ public final class Dispatcher {
     /** No route has this path. */
     void notFound(HttpServerRequest request) {
         Exchange exchange = begin(request, Exchange.UNMATCHED);
+        // The start of this text is promised: released clients detect an older agent by it.
         responder.fail(
                 exchange,
                 new ApiException(
-                        ErrorCode.NOT_FOUND, "There is nothing at this path; GET /openapi.json lists what there is."));
+                        ErrorCode.NOT_FOUND,
+                        "There is nothing at this path; GET /openapi.json lists what there is.",
+                        new JsonObject().put("reason", "unknown_path")));
     }
 
     /** The request could not be understood before it came to a route. */

@@ -55,6 +55,8 @@ final class PeerStateMachine extends BaseStateMachine {
     private volatile long leaderSince = System.nanoTime();
     private volatile int newestApplied = EntryKinds.FIRST;
     private volatile int preferredEntry = EntryKinds.FIRST;
+    private volatile int allowedEntry = EntryKinds.NEWEST;
+    private volatile boolean wantsUpgrade;
     private volatile long stateBytes;
 
     /** The state was dropped to make room for a snapshot, and none has been read since. */
@@ -114,6 +116,16 @@ final class PeerStateMachine extends BaseStateMachine {
     /** The kind of entry in which requests come to most now; waits for nobody. */
     int preferredEntry() {
         return preferredEntry;
+    }
+
+    /** See {@link ReplicatedState#allowedKind}. */
+    int allowedEntry() {
+        return allowedEntry;
+    }
+
+    /** See {@link ReplicatedState#wantsUpgrade}. */
+    boolean wantsUpgrade() {
+        return wantsUpgrade;
     }
 
     // ---- Ratis
@@ -292,6 +304,8 @@ final class PeerStateMachine extends BaseStateMachine {
     private void noteKinds() {
         newestApplied = state.newestKind();
         preferredEntry = state.preferredKind();
+        allowedEntry = state.allowedKind();
+        wantsUpgrade = state.wantsUpgrade();
     }
 
     // ---- events

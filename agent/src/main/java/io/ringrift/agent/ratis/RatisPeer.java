@@ -253,7 +253,7 @@ final class RatisPeer implements Peer {
                     .filter(peer -> !peer.getId().equals(self))
                     .mapToInt(peer ->
                             versions.newestEntry(peer.getId().toString()).orElseGet(machine::newestApplied))
-                    .reduce(EntryKinds.NEWEST, Math::min);
+                    .reduce(machine.allowedEntry(), Math::min);
         } catch (IOException closed) {
             return EntryKinds.FIRST;
         }
@@ -261,7 +261,9 @@ final class RatisPeer implements Peer {
 
     @Override
     public int preferredEntry() {
-        return machine.preferredEntry();
+        return machine.wantsUpgrade() && newestEntry() >= EntryKinds.SWEEPS
+                ? EntryKinds.SWEEPS
+                : machine.preferredEntry();
     }
 
     @Override

@@ -48,6 +48,17 @@ public final class Backup {
             return new Limits(most, most, most, version);
         }
 
+        /** What this command takes, in a state of that limit. */
+        static Limits of(Command.RestorePiece piece, long limit) {
+            return switch (piece) {
+                case Command.Restore _ -> FIRST;
+                case Command.RestoreLarge _ -> LARGE;
+                case Command.RestoreAny _ -> of(limit, Formats.LEASES);
+                case Command.RestoreVersion3 _ -> of(limit, Formats.CORDONS);
+                case Command.RestoreVersioned versioned -> of(limit, versioned.version());
+            };
+        }
+
         void requireState(long bytes) throws IOException {
             if (bytes > state) {
                 throw Decoder.malformed("a state of more than " + state + " bytes");

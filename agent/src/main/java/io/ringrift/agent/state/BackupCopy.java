@@ -36,6 +36,7 @@ final class BackupCopy {
     private long rowsLeft;
     private long heapBytes;
     private long keptSince;
+    private boolean hasWork;
 
     /**
      * Copies the head at once.
@@ -86,6 +87,7 @@ final class BackupCopy {
 
     private void dropRows() throws IOException {
         check.work(kept.work().items());
+        hasWork |= kept.work().size() > 0;
         kept = new ReplicatedState();
         tables = kept.rows(version);
         keptSince = heapBytes;
@@ -104,6 +106,10 @@ final class BackupCopy {
     /** The heap that the rows so far take in a state; never less than the state's own estimate. */
     long heapBytes() {
         return heapBytes;
+    }
+
+    boolean hasWork() {
+        return hasWork;
     }
 
     long highestCounter() {

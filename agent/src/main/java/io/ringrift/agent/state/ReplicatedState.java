@@ -14,12 +14,14 @@ import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Formats;
+import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.RecentChanges;
 import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.StateRequest.Once;
 import io.ringrift.agent.state.tables.StateUse;
 import io.ringrift.agent.state.tables.Tables;
+import io.ringrift.agent.state.work.WorkObserver;
 import io.ringrift.agent.state.work.WorkQueue;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,7 +31,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * What all voters agree on: who leads under which epoch, keys, work, jobs and locks. The same entries in the same order make the
@@ -39,6 +41,7 @@ public final class ReplicatedState {
     private static final long LATE_MILLIS = 5_000;
 
     private final StateHeap heap;
+    private final Downgrade downgrade = new Downgrade();
     private Tables tables = new Tables();
     private Deduplicator deduplicator = new Deduplicator();
     private KeyJournal journal = new KeyJournal();
@@ -214,7 +217,9 @@ public final class ReplicatedState {
 
     /** When something ends by itself: a {@link Command.Tick} is due then. In milliseconds since 1970. */
     public OptionalLong nextDeadlineMillis() {
-        return LongStream.concat(tables.nextDeadline().stream(), tables.work.cordons.nextDeadline().stream())
+        return Stream.of(
+                        tables.nextDeadline(), tables.work.cordons.nextDeadline(), tables.work.retention.nextDeadline())
+                .flatMapToLong(OptionalLong::stream)
                 .min();
     }
 
@@ -231,6 +236,11 @@ public final class ReplicatedState {
     /** The queue, for reading only. */
     public WorkQueue work() {
         return tables.work;
+    }
+
+    /** The observer hears of the entries that are applied from now on, until a snapshot is read. */
+    public void observe(WorkObserver observer) {
+        tables.work.observe(observer);
     }
 
     /** The recent changes of keys, for reading only. */
@@ -265,7 +275,7 @@ public final class ReplicatedState {
         return switch (request.command()) {
             case Command.ClaimWork claim when isCordoned(claim.node()) -> Optional.of(new Answer.Claimed(List.of()));
             case Command.ClaimWork claim
-            when !hasPendingWork(claim.types()) && tables.work.nextDeadline().orElse(Long.MAX_VALUE) > nowMillis ->
+            when tables.work.pending(claim) == 0 && tables.work.nextDeadline().orElse(Long.MAX_VALUE) > nowMillis ->
                 Optional.of(new Answer.Claimed(List.of()));
             case Command.AcquireLock acquire
             when tables.locks.lasts(acquire.name(), nowMillis) -> lockedByOther(acquire);
@@ -292,7 +302,7 @@ public final class ReplicatedState {
     /** How many who wait to ask for this would get something. */
     public long offers(Command command) {
         return switch (command) {
-            case Command.ClaimWork claim -> tables.work.pending(claim.types());
+            case Command.ClaimWork claim -> tables.work.pending(claim);
 
             case Command.GetWork(var id) ->
                 tables.work.find(id).filter(item -> !item.status().isFinished()).isPresent() ? 0 : Long.MAX_VALUE;
@@ -328,6 +338,16 @@ public final class ReplicatedState {
     /** The kind of entry in which requests come to most now; the first where any would do. */
     public int preferredKind() {
         return tables.isNearlyFull() || deduplicator.isNearlyFull() ? EntryKinds.ROOM : EntryKinds.FIRST;
+    }
+
+    /** Whether the next entry should be of {@link EntryKinds#SWEEPS}. A state without work stays readable for older versions. */
+    public boolean wantsUpgrade() {
+        return tables.work.size() > 0 && !tables.work.retention.isUpgraded();
+    }
+
+    /** The highest kind of entry that a leader may write, whatever the voters read. */
+    public int allowedKind() {
+        return !tables.work.retention.isUpgraded() && downgrade.isRecent(now) ? Downgrade.KIND : EntryKinds.NEWEST;
     }
 
     /** What users have put in, estimated: see {@link Budget}. */
@@ -406,7 +426,10 @@ public final class ReplicatedState {
         List<byte[]> results = new ArrayList<>(requests.size());
         for (byte[] request : requests) {
             results.add(answer(request, kind));
-            tables.makeRoom();
+            tables.makeRoom(now);
+        }
+        if (downgrade.finish(tables, deduplicator, now)) {
+            newestKind = Downgrade.KIND;
         }
         return applied(true, results);
     }
@@ -435,6 +458,8 @@ public final class ReplicatedState {
     /** @throws Refused STALE_EPOCH */
     private Answer fenced(StateRequest request) {
         request.epoch().ifPresent(this::fence);
+        // This refusal is not remembered either, so the worker can repeat its report under the same key.
+        tables.work.retention.requireRoomFor(request.command());
         return tried(request.command());
     }
 
@@ -462,7 +487,7 @@ public final class ReplicatedState {
             case Command.GetKey(var key) -> tables.keys.get(key);
             case Command.ListKeys(var prefix, var after, var limit) -> tables.keys.list(prefix, after, limit);
             case Command.AddWork(var items) -> tables.work.add(items, now);
-            case Command.ClaimWork(var node, var types, var max) -> tables.work.claim(node, types, max, now);
+            case Command.ClaimWork claim -> tables.work.claim(claim, now);
             case Command.StartWork start -> tables.work.start(start, now);
             case Command.CompleteWork complete -> tables.work.complete(complete, now);
             case Command.FailWork fail -> tables.work.fail(fail, now);
@@ -479,6 +504,8 @@ public final class ReplicatedState {
             case Command.UncordonNode(var node, var owner) -> tables.work.cordons.uncordon(node, owner, now);
             case Command.LimitType(var type, var limit) -> tables.work.types.limit(type, limit, now);
             case Command.PauseType(var type, var paused) -> tables.work.types.pause(type, paused, now);
+            case QueueCommands.Downgrade _ -> downgrade.request();
+            case Command.QueueChange change -> tables.work.requests.apply(change, now);
             case Command.Overview overview -> overview(overview, now);
             case Command.AssignJob(var id, var node, var details) ->
                 JobTable.state(tables.jobs.assign(id, node, details, now), down);
@@ -498,14 +525,7 @@ public final class ReplicatedState {
             }
             case Command.NodesDown(var nodes) -> nodesGone(new Command.NodesGone(nodes, Set.of(), Set.of()));
             case Command.NodesGone gone -> nodesGone(gone);
-            case Command.Restore(var id, var piece, var last, var content) ->
-                restore(id, piece, last, content, Backup.FIRST);
-            case Command.RestoreLarge(var id, var piece, var last, var content) ->
-                restore(id, piece, last, content, Backup.LARGE);
-            case Command.RestoreAny(var id, var piece, var last, var content) ->
-                restore(id, piece, last, content, Backup.Limits.of(tables.limit(), Formats.LEASES));
-            case Command.RestoreVersion3(var id, var piece, var last, var content) ->
-                restore(id, piece, last, content, Backup.Limits.of(tables.limit(), Formats.CORDONS));
+            case Command.RestorePiece piece -> restore(piece);
         };
     }
 
@@ -521,6 +541,7 @@ public final class ReplicatedState {
             case Command.WatchKeys watch -> journal.read(watch, tables.keys);
             case Command.ListNodes() -> tables.work.cordons.list(at);
             case Command.CountTypes(var types) -> tables.work.types.count(types, at);
+            case Command.QueueQuery query -> tables.work.requests.read(query, at);
         };
     }
 
@@ -530,20 +551,23 @@ public final class ReplicatedState {
         return new Answer.Done();
     }
 
-    private Answer restore(long id, int piece, boolean last, byte[] content, Backup.Limits limits) {
-        if (!restoring.takes(id, piece, content, limits)) {
+    private Answer restore(Command.RestorePiece piece) {
+        Backup.Limits limits = Backup.Limits.of(piece, tables.limit());
+        if (!restoring.takes(piece.id(), piece.piece(), piece.content(), limits)) {
             restoring = Restoring.NONE;
             throw new Refused(
                     Code.INVALID_REQUEST,
                     "The pieces of the backup did not come in order, or are too many. Restore again.");
         }
-        Restoring all = restoring.with(id, piece, content, limits, heap.spareBytes(heapBytes()));
-        restoring = last ? Restoring.NONE : all;
-        if (last) {
+        Restoring all =
+                restoring.with(piece.id(), piece.piece(), piece.content(), limits, heap.spareBytes(heapBytes()));
+        restoring = piece.last() ? Restoring.NONE : all;
+        if (piece.last()) {
             ReplicatedState backup = all.end(limits, this::dropRows);
             backup.tables.continueFrom(tables);
             tables = backup.tables;
             journal.restored();
+            tables.work.restored(now);
             tables.advance(now);
         }
         return new Answer.Done();

@@ -30,15 +30,17 @@ public final class RestorePlan {
     private final Queue<byte[]> upload;
     private final long counter;
     private final int version;
+    private final boolean hasWork;
     private final RestoreNeeds needs;
     private Optional<Backup> copy = Optional.empty();
     private byte[] unsent = new byte[0];
     private boolean ended;
 
-    private RestorePlan(Queue<byte[]> upload, long counter, int version, RestoreNeeds needs) {
+    private RestorePlan(Queue<byte[]> upload, long counter, BackupCopy survey, RestoreNeeds needs) {
         this.upload = upload;
         this.counter = counter;
-        this.version = version;
+        this.version = survey.version();
+        this.hasWork = survey.hasWork();
         this.needs = needs;
     }
 
@@ -60,7 +62,7 @@ public final class RestorePlan {
         while (survey.copyNext()) {
             RestoreNeeds soFar = new RestoreNeeds(0, unpacked[0], survey.heapBytes(), 0);
             if (soFar.isBeyondEveryLimit()) {
-                return new RestorePlan(upload, 0, survey.version(), soFar);
+                return new RestorePlan(upload, 0, survey, soFar);
             }
         }
         out.finish();
@@ -70,8 +72,7 @@ public final class RestorePlan {
         long packed = new RestoreNeeds(uploaded, unpacked[0], heap, 0).fits(room)
                 ? Math.max(uploaded, packedBytes(copy(Pieces.source(parts), counter)))
                 : Math.max(uploaded, Math.min(unpacked[0], uploaded * 3 / 2));
-        return new RestorePlan(
-                upload, counter, survey.version(), new RestoreNeeds(packed, unpacked[0], heap, check.typeBytes()));
+        return new RestorePlan(upload, counter, survey, new RestoreNeeds(packed, unpacked[0], heap, check.typeBytes()));
     }
 
     /**
@@ -100,6 +101,10 @@ public final class RestorePlan {
             bytes += part.length;
         }
         return bytes;
+    }
+
+    public boolean hasWork() {
+        return hasWork;
     }
 
     public RestoreNeeds needs() {
@@ -136,6 +141,9 @@ public final class RestorePlan {
 
     /** Takes the oldest command that is large enough, because more versions read it. */
     private Command piece(long id, int number, boolean last, byte[] content) {
+        if (version > Formats.CORDONS) {
+            return new Command.RestoreVersioned(version, id, number, last, content);
+        }
         if (version > Formats.LEASES) {
             return new Command.RestoreVersion3(id, number, last, content);
         }

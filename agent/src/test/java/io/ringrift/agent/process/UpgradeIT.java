@@ -82,6 +82,10 @@ class UpgradeIT {
                         .until(() -> ask(client, "POST", "/work", leased).status() == 201);
                 fill(client, name);
                 String before = content(client);
+                if (next.equals(released)) {
+                    assertThat(get(client, "/work-ended").getString("cursor")).isNotNull();
+                    downgrade(voters, client);
+                }
                 for (AgentProcess voter : voters) {
                     voter.stop();
                     voter.use(next).start();
@@ -115,13 +119,19 @@ class UpgradeIT {
                         .containsOnly(key.getLong("version")));
     }
 
+    /** The documented steps before agents go back to an older release. */
+    private static void downgrade(List<AgentProcess> voters, StateClient client) {
+        ask(client, "POST", "/raft/downgrade", "").expect(200);
+        for (AgentProcess voter : voters) {
+            ask(new StateClient(voter), "POST", "/raft/snapshot", "").expect(200);
+        }
+    }
+
     /** What the released version does not read stands on the log; a snapshot of each voter covers it. */
     private static void goBack(AgentCluster cluster, List<AgentProcess> voters, StateClient client) {
         ask(client, "DELETE", "/kv/second/0?if_version=" + ROUNDS, "").expect(200);
         String left = content(client);
-        for (AgentProcess voter : voters) {
-            ask(new StateClient(voter), "POST", "/raft/snapshot", "").expect(200);
-        }
+        downgrade(voters, client);
         for (AgentProcess voter : voters) {
             voter.stop();
             voter.use(ReleasedVersion.agentJar()).start();
@@ -189,7 +199,7 @@ class UpgradeIT {
         // These are not stored by every version: they depend on which agent answers and which one leads.
         work.forEach(item -> ((JsonObject) item)
                 .fieldNames()
-                .removeAll(List.of("interruptions", "pending_reason", "pending_message")));
+                .removeAll(List.of("interruptions", "pending_reason", "pending_message", "started_at", "history")));
         all.add(work);
         JsonArray jobs = get(client, "/jobs?limit=1000").getJsonArray("items");
         all.add(jobs);

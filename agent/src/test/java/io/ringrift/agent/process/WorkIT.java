@@ -9,6 +9,7 @@ import io.ringrift.agent.state.model.StateRequest;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.Socket;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,6 +44,69 @@ class WorkIT {
     @AfterAll
     static void end() {
         cluster.close();
+    }
+
+    @Test
+    void aSweepIsSubmittedFollowedAndDeletedThroughAnAgentThatDoesNotVote() throws Exception {
+        StateClient client = new StateClient(cluster.agent("n-3"));
+        String items = """
+                [{"work_id": "a/b-0", "work_type": "sweep", "hold_seconds": 600},
+                 {"work_id": "a/b-1", "work_type": "sweep", "hold_seconds": 600}]""";
+        client.post("/work?if_exists=skip", items).expect(201);
+        assertThat(client.post("/work?if_exists=skip", items).text()).doesNotContain("true");
+        String cursor = client.get("/work-ended?cursor=now").expect(200).getString("cursor");
+        CompletableFuture<JsonObject> ended =
+                CompletableFuture.supplyAsync(() -> client.get("/work-ended?prefix=a/&wait_seconds=30&cursor=" + cursor)
+                        .expect(200));
+        await().atMost(AgentCluster.PATIENCE).until(() -> metric("ringrift_state_waiting") > 0);
+
+        String claim = "{\"node_id\": \"w\", \"work_types\": [\"sweep\"]";
+        assertThat(client.post("/work/claim", claim + ", \"resting_types\": [\"sweep\"]}")
+                        .text())
+                .contains("[]");
+        assertThat(client.get("/work/a%2Fb-0").expect(200).getString("pending_reason"))
+                .isEqualTo("resting");
+        client.post("/work/claim", claim + ", \"spare_types\": [\"sweep\"]}").expect(200);
+        client.post("/work/a%2Fb-0/fail", "{\"node_id\": \"w\", \"error\": \"bad\", \"retry\": false}")
+                .expect(200);
+
+        JsonObject failed =
+                ended.get(20, TimeUnit.SECONDS).getJsonArray("items").getJsonObject(0);
+        assertThat(failed.getJsonArray("history").getJsonObject(0).getString("error"))
+                .isEqualTo("bad");
+        assertThat(client.get("/work/stats?prefix=a/").expect(200).getLong("total"))
+                .isEqualTo(2);
+        assertThat(client.get("/work?prefix=a/&order=newest&brief=true&limit=1").text())
+                .contains("a/b-1")
+                .doesNotContain("config");
+        client.post("/work-bulk/delete", "{}").expect(400);
+        assertThat(client.post("/work-bulk/delete", "{\"prefix\": \"a/\"}")
+                        .expect(200)
+                        .getLong("changed"))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void idsThatNoUrlCanNameAreRefused() {
+        StateClient client = new StateClient(cluster.agent("n-3"));
+        for (String id : List.of("stats", "claim", ".", "..")) {
+            StateClient.Answer answer = client.post("/work", "{\"work_type\": \"t\", \"work_id\": \"" + id + "\"}");
+            assertThat(answer.expect(400).getString("error")).contains("work_id", id);
+        }
+        for (String id : List.of("...", "a/../b", "./", "/", "%2e", "a b+c", "?#", "stats/", "\u00e4;x")) {
+            client.post(
+                            "/work",
+                            new JsonObject()
+                                    .put("work_type", "t")
+                                    .put("work_id", id)
+                                    .encode())
+                    .expect(201);
+            String path =
+                    "/work/" + URLEncoder.encode(id, StandardCharsets.UTF_8).replace("+", "%20");
+            assertThat(client.get(path).expect(200).getString("work_id")).isEqualTo(id);
+            client.post(path + "/cancel", "").expect(200);
+            client.delete(path).expect(200);
+        }
     }
 
     @Test

@@ -6,13 +6,11 @@ import io.ringrift.agent.http.message.Request;
 import io.ringrift.agent.http.validation.Problems;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.KeyCursor;
-import io.ringrift.agent.state.model.WorkItem;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.time.OffsetDateTime;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -74,7 +72,7 @@ final class StateCommands {
 
     // ---- work
 
-    static Command addWork(Request request) {
+    static Command.AddWork addWork(Request request) {
         return new Command.AddWork(
                 request.body() instanceof JsonArray many
                         ? many.stream().map(each -> newWork((JsonObject) each)).toList()
@@ -85,15 +83,13 @@ final class StateCommands {
         List<String> dependsOn = texts(item.getJsonArray("depends_on"));
         Command.Terms terms = new Command.Terms(
                 or(item.getLong("heartbeat_seconds"), 0L) * 1_000,
-                Optional.ofNullable(item.getString("not_before"))
-                        .map(time -> Math.max(
-                                0, OffsetDateTime.parse(time).toInstant().toEpochMilli()))
-                        .orElse(0L),
+                millis(item, "not_before").orElse(0L),
                 or(item.getLong("retry_seconds"), 0L) * 1_000,
                 dependsOn,
-                !dependsOn.isEmpty());
+                !dependsOn.isEmpty(),
+                or(item.getLong("hold_seconds"), 0L) * 1_000);
         // Whoever sends heartbeats is not cut off while he does, unless told so.
-        long timeout = terms.heartbeatMillis() > 0 ? StateRoutes.LONGEST_WORK_SECONDS : WORK_SECONDS;
+        long timeout = terms.heartbeatMillis() > 0 ? WorkRoutes.LONGEST_SECONDS : WORK_SECONDS;
         return new Command.NewWork(
                 Optional.ofNullable(item.getString("work_id")),
                 item.getString("work_type"),
@@ -104,13 +100,8 @@ final class StateCommands {
                 terms);
     }
 
-    static Command claimWork(Request request) {
-        Set<String> wanted = sorted(body(request).getJsonArray("work_types"));
-        return new Command.ClaimWork(node(request), wanted, or(body(request).getInteger("max"), 1));
-    }
-
     /** The same request is the same bytes, whatever order its sender's library chose. */
-    private static Set<String> sorted(JsonArray types) {
+    static Set<String> sorted(JsonArray types) {
         return new TreeSet<>(texts(types));
     }
 
@@ -175,19 +166,6 @@ final class StateCommands {
 
     static Command getWork(Request request) {
         return new Command.GetWork(request.path().get("id"));
-    }
-
-    static Command listWork(Request request) {
-        return new Command.ListWork(
-                query(request, "status").map(name -> WorkItem.Status.valueOf(name.toUpperCase(Locale.ROOT))),
-                query(request, "node"),
-                query(request, "type"),
-                query(request, "after"),
-                limit(request));
-    }
-
-    static Command countWork(Request request) {
-        return query(request, "by").isPresent() ? new Command.CountTypes(Set.of()) : new Command.CountWork();
     }
 
     // ---- nodes and work types
@@ -295,11 +273,11 @@ final class StateCommands {
 
     // ---- fields
 
-    private static JsonObject body(Request request) {
+    static JsonObject body(Request request) {
         return (JsonObject) request.body();
     }
 
-    private static String node(Request request) {
+    static String node(Request request) {
         return body(request).getString("node_id");
     }
 
@@ -308,10 +286,15 @@ final class StateCommands {
         return attempt == null ? OptionalInt.empty() : OptionalInt.of(attempt);
     }
 
-    private static List<String> texts(JsonArray values) {
+    static List<String> texts(JsonArray values) {
         return values == null
                 ? List.of()
                 : values.stream().map(String.class::cast).toList();
+    }
+
+    static Optional<Long> millis(JsonObject from, String name) {
+        return Optional.ofNullable(from.getString(name))
+                .map(time -> Math.max(0, OffsetDateTime.parse(time).toInstant().toEpochMilli()));
     }
 
     private static Optional<String> maybeNode(Request request) {
@@ -327,11 +310,11 @@ final class StateCommands {
         return value == null ? otherwise : value;
     }
 
-    private static Optional<String> query(Request request, String name) {
+    static Optional<String> query(Request request, String name) {
         return Optional.ofNullable(request.query().get(name));
     }
 
-    private static int limit(Request request) {
+    static int limit(Request request) {
         return query(request, "limit").map(Integer::parseInt).orElse(PAGE);
     }
 }

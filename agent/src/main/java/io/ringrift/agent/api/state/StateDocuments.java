@@ -7,16 +7,13 @@ import io.ringrift.agent.http.message.Reply;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Job;
 import io.ringrift.agent.state.model.KeyValue;
-import io.ringrift.agent.state.model.TypeCounts;
 import io.ringrift.agent.state.model.WorkItem;
-import io.ringrift.agent.state.model.WorkLease;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -48,26 +45,17 @@ final class StateDocuments {
         Optional<WorkItem> next =
                 claimed instanceof Answer.Claimed(var items) ? items.stream().findFirst() : Optional.empty();
         return json(JsonBytes.object(item, (to, of) -> {
-            work(to, of);
-            to.objectOrNull("next", next, StateDocuments::work);
+            WorkDocuments.item(to, of);
+            to.objectOrNull("next", next, WorkDocuments::item);
         }));
     }
 
-    private static Reply reply(Answer answer) {
-        return reply(answer, StateDocuments::work);
+    static Reply reply(Answer answer) {
+        return reply(answer, WorkDocuments::item);
     }
 
-    /** The same, with the reason why each item is pending. @param types by name, as far as they are known */
-    static Reply reply(Answer answer, Map<String, TypeCounts> types) {
-        return reply(answer, (to, item) -> {
-            work(to, item);
-            PendingReason.of(item, types)
-                    .ifPresent(reason ->
-                            to.text("pending_reason", reason.token()).text("pending_message", reason.message()));
-        });
-    }
-
-    private static Reply reply(Answer answer, JsonBytes.Members<WorkItem> work) {
+    /** @param work writes a work item of a read */
+    static Reply reply(Answer answer, JsonBytes.Members<WorkItem> work) {
         return switch (answer) {
             case Answer.Value(var value) -> json(JsonBytes.object(value, StateDocuments::keyValue));
             case Answer.Version version ->
@@ -117,13 +105,14 @@ final class StateDocuments {
                                 .seconds("expires_in_seconds", Math.max(0, of.expiresInMillis()))));
             case Answer.Retried retried ->
                 json(JsonBytes.object(retried, (to, of) -> {
-                    work(to, of.item());
+                    WorkDocuments.item(to, of.item());
                     to.texts("retried", of.ids()).number("retried_count", of.count());
                 }));
             case Answer.Node(var node) -> json(JsonBytes.object(node, QueueDocuments::node));
             case Answer.Nodes nodes -> json(JsonBytes.object(nodes, QueueDocuments::nodes));
             case Answer.Type(var type) -> json(JsonBytes.object(type, QueueDocuments::type));
             case Answer.Types types -> json(JsonBytes.object(types, QueueDocuments::types));
+            case Answer.QueueAnswer ofQueue -> WorkDocuments.reply(ofQueue, work);
             case Answer.Done() -> Reply.ok(new JsonObject());
             case Answer.Refusal refusal -> throw exception(refusal);
         };
@@ -133,12 +122,15 @@ final class StateDocuments {
         JsonObject details = new JsonObject();
         refusal.details()
                 .forEach((name, value) -> details.put(name, NUMBERS.contains(name) ? Long.valueOf(value) : value));
-        return new ApiException(ErrorCode.of(refusal.code()), refusal.message(), details);
+        // Workers of every version repeat a report that gets this code.
+        boolean backPressure = "uncollected".equals(refusal.details().get("reason"));
+        return new ApiException(
+                backPressure ? ErrorCode.OVERLOADED : ErrorCode.of(refusal.code()), refusal.message(), details);
     }
 
     private static Reply items(int status, List<WorkItem> items) {
         return new Reply.Document(
-                status, Reply.JSON, JsonBytes.object(items, (to, all) -> to.many("items", all, StateDocuments::work)));
+                status, Reply.JSON, JsonBytes.object(items, (to, all) -> to.many("items", all, WorkDocuments::item)));
     }
 
     private static Reply json(Buffer document) {
@@ -157,50 +149,6 @@ final class StateDocuments {
     private static void change(JsonBytes to, Answer.Change change) {
         change.value().ifPresentOrElse(value -> keyValue(to, value), () -> to.text("key", change.key()));
         to.flag("deleted", change.value().isEmpty());
-    }
-
-    private static void work(JsonBytes to, WorkItem item) {
-        boolean completed =
-                item.status() == WorkItem.Status.COMPLETED || item.lease().delivered();
-        to.text("work_id", item.id())
-                .text("work_type", item.type())
-                .raw("config", item.config())
-                .text("status", lower(item.status()))
-                .number("priority", item.priority())
-                .number("attempts", item.attempts())
-                .number("attempt", item.attempt())
-                .number("max_attempts", item.maxAttempts())
-                .number("interruptions", item.lease().history().interruptions())
-                .seconds("timeout_seconds", item.timeoutMillis())
-                .textOrNull("claimed_by", item.claimant().filter(node -> item.status() != WorkItem.Status.PENDING))
-                .text("created_at", time(item.createdMillis()))
-                .text("changed_at", time(item.changedMillis()))
-                .textOrNull(
-                        "times_out_at",
-                        Optional.of(item.deadlineMillis())
-                                .filter(deadline -> deadline > 0)
-                                .map(StateDocuments::time))
-                .raw(completed ? "result" : "error", item.outcome());
-        if (!item.lease().isNone()) {
-            lease(to, item.lease());
-        }
-    }
-
-    /** Left out of work that was added without any of it. */
-    private static void lease(JsonBytes to, WorkLease workLease) {
-        to.seconds("heartbeat_seconds", workLease.heartbeatMillis())
-                .seconds("retry_seconds", workLease.retryMillis())
-                .textOrNull(
-                        "not_before",
-                        Optional.of(workLease.notBeforeMillis())
-                                .filter(start -> start > 0)
-                                .map(StateDocuments::time))
-                .texts("depends_on", workLease.dependsOn())
-                .flag("cancelled", workLease.cancelled())
-                .raw("progress", workLease.progress());
-        if (!workLease.history().inputs().isEmpty()) {
-            to.texts("inputs", workLease.history().inputs());
-        }
     }
 
     static void counts(JsonBytes to, List<Long> counts) {

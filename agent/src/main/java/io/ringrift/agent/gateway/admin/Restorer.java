@@ -10,6 +10,7 @@ import io.ringrift.agent.state.RestorePlan;
 import io.ringrift.agent.state.VoterMemory;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.StateRequest.Once;
 import io.ringrift.agent.state.tables.StateUse;
@@ -85,7 +86,8 @@ final class Restorer {
                         "This is no backup, or a damaged one: "
                                 + (damaged instanceof EOFException ? "it ends too early" : damaged.getMessage())
                                 + "." + UNCHANGED)))
-                .compose(plan -> requireMemory(plan.needs()).compose(room -> restore(plan, room)));
+                .compose(plan -> requireMemory(plan.needs())
+                        .compose(room -> upgrade(plan).compose(done -> restore(plan, room))));
     }
 
     /** Returns the room of the smallest voter, if they were asked. */
@@ -114,6 +116,11 @@ final class Restorer {
             }
             return all.stream().mapToLong(VoterMemory::room).min();
         });
+    }
+
+    /** Only an upgraded state spares the claims in a backup. Among older voters the restore goes on without that. */
+    private Future<Void> upgrade(RestorePlan plan) {
+        return plan.hasWork() ? hand(new QueueCommands.Upgrade()).otherwiseEmpty() : Future.succeededFuture();
     }
 
     private Future<Void> restore(RestorePlan plan, OptionalLong room) {

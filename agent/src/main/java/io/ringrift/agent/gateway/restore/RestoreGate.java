@@ -5,6 +5,7 @@ import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.StateRequest;
 import java.io.IOException;
 import java.util.function.Supplier;
@@ -52,8 +53,11 @@ public final class RestoreGate {
     private static boolean passes(byte[] request) {
         try {
             return switch (StateRequest.decode(request).command()) {
-                case Command.Restore _, Command.RestoreLarge _, Command.RestoreAny _, Command.RestoreVersion3 _ -> true;
-                case Command.LimitState _, Command.Overview _ -> true;
+                case Command.RestorePiece _, Command.LimitState _, QueueCommands.Upgrade _ -> true;
+                // A pool must not take the missing work for an empty queue.
+                case Command.CountTypes _, Command.QueueQuery _ -> false;
+                // The operator must be able to replace pods meanwhile, and asks what they hold.
+                case Command.Overview _ -> true;
                 default -> false;
             };
         } catch (IOException unreadable) {

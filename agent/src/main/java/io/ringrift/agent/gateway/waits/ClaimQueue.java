@@ -140,6 +140,6 @@ final class ClaimQueue<T> {
 
     /** The claim without what differs between those who wait for the same items. */
     private static Command.ClaimWork wanted(Command.ClaimWork claim) {
-        return new Command.ClaimWork("", claim.types(), 1);
+        return new Command.ClaimWork("", claim.types(), 1, claim.spared());
     }
 }

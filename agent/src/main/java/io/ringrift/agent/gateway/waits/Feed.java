@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 public interface Feed<T> {
     /** An empty feed of each kind. */
     static <T> List<Feed<T>> all() {
-        return List.of(new KeyFeed<>());
+        return List.of(new KeyFeed<>(), new EndedWorkFeed<>());
     }
 
     boolean serves(Command command);

@@ -2,7 +2,10 @@ package io.ringrift.agent.http.validation;
 
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -10,7 +13,15 @@ import java.util.stream.Collectors;
 public final class Problems {
     private static final int MAX_SHOWN = 5;
 
+    /** This text is promised: released clients detect an older agent by it. */
+    private static final String UNKNOWN = "is not known; known are ";
+
     private Problems() {}
+
+    /** The problem of a name that is not among these. */
+    static String unknown(Collection<String> known) {
+        return UNKNOWN + String.join(", ", known);
+    }
 
     /**
      * @param kind what the keys of {@code problems} are, for example "field"
@@ -25,9 +36,16 @@ public final class Problems {
                 .limit(MAX_SHOWN)
                 .map(problem -> kind + " " + problem.getKey() + " " + problem.getValue())
                 .collect(Collectors.joining("; "));
+        JsonObject details = new JsonObject().put(kind + "s", new JsonObject(problems));
+        List<String> unknown = problems.keySet().stream()
+                .filter(name -> problems.get(name) instanceof String text && text.startsWith(UNKNOWN))
+                .toList();
+        if (!unknown.isEmpty()) {
+            details.put("unknown", new JsonArray(unknown));
+        }
         throw new ApiException(
                 ErrorCode.INVALID_REQUEST,
                 Character.toUpperCase(sentence.charAt(0)) + sentence.substring(1) + ".",
-                new JsonObject().put(kind + "s", new JsonObject(problems)));
+                details);
     }
 }

@@ -24,7 +24,7 @@ public record Query(Map<String, Check> parameters, Map<String, Check> headers, b
         for (String name : query.names()) {
             Check check = parameters.get(name);
             if (check == null && strict) {
-                problems.put(name, "is not known; known are " + String.join(", ", new TreeMap<>(parameters).keySet()));
+                problems.put(name, Problems.unknown(new TreeMap<>(parameters).keySet()));
             } else if (check != null && !check.holds().test(query.get(name))) {
                 problems.put(name, "must be " + check.allowed());
             }

@@ -100,7 +100,7 @@ public record Shape(List<Field> fields, boolean open, boolean manyAllowed) {
             int most = problems.size() + MAX_SHOWN;
             for (String name : object.fieldNames()) {
                 if (!isKnown(name) && problems.size() < most) {
-                    problems.put(prefix + name, "is not known; known are " + String.join(", ", names()));
+                    problems.put(prefix + name, Problems.unknown(names()));
                 }
             }
         }

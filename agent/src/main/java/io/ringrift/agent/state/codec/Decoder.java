@@ -91,6 +91,11 @@ public sealed class Decoder permits CopyingDecoder {
         return tag;
     }
 
+    /** Reads what {@link Encoder#constant} wrote. */
+    public <T extends Enum<T>> T constant(T[] all) throws IOException {
+        return all[tag(all.length, "constant")];
+    }
+
     public long number() throws IOException {
         long value = 0;
         for (int shift = 0; shift < 63; shift += 7) {

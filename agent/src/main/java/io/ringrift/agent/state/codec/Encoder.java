@@ -71,6 +71,15 @@ public final class Encoder {
         return this;
     }
 
+    /** Writes the ordinal, so the enum may only grow at its end. */
+    public Encoder constant(Enum<?> value) throws IOException {
+        return tag(value.ordinal());
+    }
+
+    public Encoder flag(boolean value) throws IOException {
+        return tag(value ? 1 : 0);
+    }
+
     /** A whole number of at least 0. */
     public Encoder number(long value) throws IOException {
         long rest = value;

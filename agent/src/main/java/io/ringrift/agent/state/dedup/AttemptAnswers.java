@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * The answers to requests that agents try again by themselves: exactly those that have not reached their agent yet, because each request says
@@ -54,6 +55,15 @@ final class AttemptAnswers {
         byte[] kept = bytes + answer.length > MAX_BYTES ? FORGOTTEN : answer;
         sessions.get(attempt.agent()).answers.put(attempt.number(), kept);
         bytes += OVERHEAD + kept.length;
+    }
+
+    void replaceAll(UnaryOperator<byte[]> change) {
+        sessions.values()
+                .forEach(session -> session.answers.replaceAll((number, before) -> {
+                    byte[] after = change.apply(before);
+                    bytes += after.length - before.length;
+                    return after;
+                }));
     }
 
     /** The lowest version of a snapshot that can hold all of them. */

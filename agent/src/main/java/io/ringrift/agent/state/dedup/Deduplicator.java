@@ -9,9 +9,11 @@ import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.StateRequest.Once;
 import io.ringrift.agent.state.tables.Tables;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Gives requests that come again the answer of the first time: those of clients by their key, those of agents by their attempt. */
 public final class Deduplicator {
@@ -49,6 +51,19 @@ public final class Deduplicator {
     /** The lowest version of a snapshot that can hold all of it. */
     public int version() {
         return Math.max(clients.version(), agents.version());
+    }
+
+    /** Rewrites the answers so that a voter can read them whose newest kind of entry is this one. */
+    public void reduceTo(int entryKind) {
+        UnaryOperator<byte[]> reduce = answer -> {
+            try {
+                return Answer.readableBy(entryKind, answer);
+            } catch (IOException unreadable) {
+                throw new UncheckedIOException(unreadable);
+            }
+        };
+        clients.replaceAll(reduce);
+        agents.replaceAll(reduce);
     }
 
     /** Forgets what nobody will ask for any more. */

@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.zip.CRC32;
 
 /** The answers to requests with an idempotency key of a client, each for the same time, so that the oldest is the first to go; sooner where there are too many. */
@@ -68,6 +69,14 @@ final class RememberedAnswers {
         Remembered remembered = new Remembered(fingerprint(content), answer, now);
         byKey.put(key, remembered);
         bytes += remembered.size(key);
+    }
+
+    void replaceAll(UnaryOperator<byte[]> change) {
+        byKey.replaceAll((key, before) -> {
+            Remembered after = new Remembered(before.fingerprint(), change.apply(before.answer()), before.atMillis());
+            bytes += after.size(key) - before.size(key);
+            return after;
+        });
     }
 
     /** The lowest version of a snapshot that can hold all of them. */

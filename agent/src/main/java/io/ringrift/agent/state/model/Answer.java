@@ -84,6 +84,15 @@ public sealed interface Answer {
 
     record Done() implements Answer {}
 
+    /** The answer to one of the {@link QueueCommands}. */
+    sealed interface QueueAnswer extends Answer
+            permits QueueAnswers.Submitted,
+                    QueueAnswers.Evicted,
+                    QueueAnswers.Changed,
+                    QueueAnswers.Found,
+                    QueueAnswers.Ended,
+                    QueueAnswers.Explained {}
+
     /**
      * Nothing was changed.
      *

@@ -17,6 +17,11 @@ final class AnswerCodec {
     /** From here on, answers hold what came with cordons. */
     private static final int CORDONS = 28;
 
+    /** Added to the tag of an answer whose items have a timeline. */
+    private static final int SWEEPS = 42;
+
+    private static final int FIRST_OF_SWEEPS = 4 + SWEEPS;
+
     private static final List<Code> CODES = List.of(Code.values());
 
     private AnswerCodec() {}
@@ -50,7 +55,8 @@ final class AnswerCodec {
             case Answer.Beat(var id, var attempt, var cancelled, var expires) ->
                 out.tag(LEASES).text(id).number(attempt).tag(cancelled ? 1 : 0).number(expires);
             case Answer.Retried(var item, var ids, var count) -> {
-                item.write(out.tag(40), Formats.CORDONS);
+                int version = Math.max(item.version(), Formats.CORDONS);
+                item.write(out.tag(version == Formats.CORDONS ? 40 : 50), version);
                 out.texts(ids).number(count);
             }
             case Answer.Node(var node) -> node.write(out.tag(41));
@@ -66,6 +72,7 @@ final class AnswerCodec {
                 cursor.write(out.tag(45).many(changes, AnswerCodec::writeChange));
                 out.tag(more ? 1 : 0);
             }
+            case Answer.QueueAnswer ofQueue -> QueueAnswers.write(out, ofQueue);
             case Answer.Done() -> out.tag(12);
             case Answer.Refusal(var code, var message, var details) ->
                 out.tag(13)
@@ -87,7 +94,9 @@ final class AnswerCodec {
         return switch (version) {
             case Formats.PLAIN -> plain;
             case Formats.LEASES -> plain + LEASES;
-            default -> plain + CORDONS;
+            case Formats.CORDONS -> plain + CORDONS;
+            case Formats.SWEEPS -> plain + SWEEPS;
+            default -> throw new IllegalArgumentException("no tags for version " + version);
         };
     }
 
@@ -96,6 +105,9 @@ final class AnswerCodec {
     }
 
     private static int version(int tag) {
+        if (tag >= FIRST_OF_SWEEPS) {
+            return Formats.SWEEPS;
+        }
         if (tag >= CORDONS) {
             return Formats.CORDONS;
         }
@@ -110,7 +122,27 @@ final class AnswerCodec {
             case Answer.WorkPage(var items, var more) -> new Answer.WorkPage(reduced(items, version), more);
             case Answer.Held(var lock, var expires)
             when version == Formats.PLAIN -> new Answer.Held(lock.plain(), expires);
-            default -> answer;
+            case Answer.Retried(var item, var ids, var count) ->
+                new Answer.Retried(item.reducedTo(version), ids, count);
+            // Older agents never ask for this. It is reduced only if it was remembered before a downgrade.
+            case Answer.QueueAnswer _ ->
+                Answer.Refusal.of(
+                        Code.FORGOTTEN, "The request was applied, and its answer was dropped in a downgrade.");
+            case Answer.Value _,
+                    Answer.Version _,
+                    Answer.Values _,
+                    Answer.Changes _,
+                    Answer.WorkCounts _,
+                    JobState _,
+                    Answer.Jobs _,
+                    Answer.Held _,
+                    Answer.Beat _,
+                    Answer.Node _,
+                    Answer.Nodes _,
+                    Answer.Type _,
+                    Answer.Types _,
+                    Answer.Done _,
+                    Answer.Refusal _ -> answer;
         };
     }
 
@@ -132,10 +164,10 @@ final class AnswerCodec {
             case 1 -> new Answer.Value(KeyValue.read(in));
             case 2 -> new Answer.Version(in.text(), in.number());
             case 3 -> new Answer.Values(in.many(KeyValue::read), in.flag());
-            case 4, 4 + LEASES, 4 + CORDONS -> new Answer.Added(in.many(item));
-            case 5, 5 + LEASES, 5 + CORDONS -> new Answer.Claimed(in.many(item));
-            case 6, 6 + LEASES, 6 + CORDONS -> new Answer.Work(item.read(in));
-            case 7, 7 + LEASES, 7 + CORDONS -> new Answer.WorkPage(in.many(item), in.flag());
+            case 4, 4 + LEASES, 4 + CORDONS, 4 + SWEEPS -> new Answer.Added(in.many(item));
+            case 5, 5 + LEASES, 5 + CORDONS, 5 + SWEEPS -> new Answer.Claimed(in.many(item));
+            case 6, 6 + LEASES, 6 + CORDONS, 6 + SWEEPS -> new Answer.Work(item.read(in));
+            case 7, 7 + LEASES, 7 + CORDONS, 7 + SWEEPS -> new Answer.WorkPage(in.many(item), in.flag());
             case 8 -> new Answer.WorkCounts(in.many(Decoder::number));
             case 9 -> state(in);
             case 10 -> new Answer.Jobs(in.many(AnswerCodec::state), in.flag());
@@ -144,13 +176,13 @@ final class AnswerCodec {
             case 13 -> new Answer.Refusal(code(in), in.text(), details(in));
             case LEASES -> new Answer.Beat(in.text(), in.number(Integer.MAX_VALUE), in.flag(), in.number());
             case 11 + LEASES -> new Answer.Held(Lock.readWhole(in), in.number());
-            case 40 -> new Answer.Retried(item.read(in), in.texts(), in.number());
+            case 40, 50 -> new Answer.Retried(item.read(in), in.texts(), in.number());
             case 41 -> new Answer.Node(NodeWork.read(in));
             case 42 -> new Answer.Nodes(in.many(NodeWork::read), in.number());
             case 43 -> new Answer.Type(TypeCounts.read(in));
             case 44 -> new Answer.Types(in.many(TypeCounts::read), in.number(), in.many(Decoder::number));
             case 45 -> new Answer.Changes(in.many(AnswerCodec::change), KeyCursor.read(in), in.flag());
-            default -> throw Decoder.malformed("answer " + tag);
+            default -> QueueAnswers.read(tag, in);
         };
     }
 

@@ -13,6 +13,9 @@ public final class Budget {
     private long limit = MAX_BYTES;
     private long used;
     private long finished;
+    /** The part of what is finished that waits to be acknowledged, and cannot be forgotten. */
+    private long uncollected;
+
     private boolean makesRoom;
 
     /** Before {@link EntryKinds#ROOM} whatever is finished counts like all else, and so does what ends something. */
@@ -38,12 +41,25 @@ public final class Budget {
 
     /** Whether there is room for so much that is not finished. */
     public boolean fits(long unfinished) {
-        return unfinished <= 0 || used - finished + unfinished <= limit;
+        return unfinished <= 0 || used - finished + Math.max(0, uncollected - limit / 8) + unfinished <= limit;
     }
 
     /** Whether something finished has to be forgotten. */
     public boolean isCrowded() {
-        return finished > Math.max(limit - (used - finished), limit / 8);
+        return finished > finishedRoom();
+    }
+
+    /** What all that is finished may take now. */
+    public long finishedRoom() {
+        return Math.max(limit - (used - finished), limit / 8);
+    }
+
+    public void addUncollected(long size) {
+        uncollected += size;
+    }
+
+    public long uncollected() {
+        return uncollected;
     }
 
     /** Whether results that are kept for dependants have taken more than the eighth that the limit may be exceeded by. */

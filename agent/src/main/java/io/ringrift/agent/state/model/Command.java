@@ -38,6 +38,31 @@ public sealed interface Command {
         }
     }
 
+    /** A change of the queue that needs {@link EntryKinds#SWEEPS}. */
+    sealed interface QueueChange extends Command
+            permits QueueCommands.Submit,
+                    QueueCommands.Postpone,
+                    QueueCommands.Evict,
+                    QueueCommands.Bulk,
+                    QueueCommands.Rest,
+                    QueueCommands.Keep,
+                    QueueCommands.Upgrade,
+                    QueueCommands.Downgrade {
+        @Override
+        default Traits traits() {
+            return Traits.addsNoData(EntryKinds.SWEEPS);
+        }
+    }
+
+    /** An overview of the queue that only a leader with {@link EntryKinds#SWEEPS} answers. */
+    sealed interface QueueQuery extends Overview
+            permits QueueCommands.Search, QueueCommands.Count, QueueCommands.ReadEnded, QueueCommands.Explain {
+        @Override
+        default Traits traits() {
+            return Traits.addsNoData(EntryKinds.SWEEPS);
+        }
+    }
+
     // ---------------------------------------------------------------- key-value
 
     /** @param ifVersion the version that the key must have; 0: it must not exist */
@@ -129,13 +154,28 @@ public sealed interface Command {
      * @param retryMillis the pause before the second attempt, doubled with every further one; 0: none
      * @param dependsOn the ids of the work that has to be completed first
      * @param keepsInputs whether the results of that work are kept until this work has ended
+     * @param holdMillis how long after its end it waits to be acknowledged; 0: not at all
      */
     record Terms(
-            long heartbeatMillis, long notBeforeMillis, long retryMillis, List<String> dependsOn, boolean keepsInputs) {
+            long heartbeatMillis,
+            long notBeforeMillis,
+            long retryMillis,
+            List<String> dependsOn,
+            boolean keepsInputs,
+            long holdMillis) {
         public static final Terms NONE = new Terms(0, 0, 0, List.of());
 
         public Terms(long heartbeatMillis, long notBeforeMillis, long retryMillis, List<String> dependsOn) {
             this(heartbeatMillis, notBeforeMillis, retryMillis, dependsOn, false);
+        }
+
+        public Terms(
+                long heartbeatMillis,
+                long notBeforeMillis,
+                long retryMillis,
+                List<String> dependsOn,
+                boolean keepsInputs) {
+            this(heartbeatMillis, notBeforeMillis, retryMillis, dependsOn, keepsInputs, 0);
         }
 
         boolean isNone() {
@@ -143,6 +183,10 @@ public sealed interface Command {
         }
 
         int kind() {
+            // Older voters would shorten a longer pause.
+            if (holdMillis > 0 || retryMillis > WorkLease.LONGEST_PAUSE_MILLIS) {
+                return EntryKinds.SWEEPS;
+            }
             if (keepsInputs) {
                 return EntryKinds.CORDONS;
             }
@@ -150,12 +194,19 @@ public sealed interface Command {
         }
     }
 
-    /** @param types empty: whatever there is */
-    /** @param max as many at most; fewer where they are large */
-    record ClaimWork(String node, Set<String> types, int max) implements Command {
+    /**
+     * @param types empty: whatever there is
+     * @param max as many at most; fewer where they are large
+     * @param spared the types of which it takes no item for its last attempt, and new items before repeated ones
+     */
+    record ClaimWork(String node, Set<String> types, int max, Set<String> spared) implements Command {
+        public ClaimWork(String node, Set<String> types, int max) {
+            this(node, types, max, Set.of());
+        }
+
         @Override
         public Traits traits() {
-            return Traits.addsNoData(EntryKinds.FIRST);
+            return Traits.addsNoData(spared.isEmpty() ? EntryKinds.FIRST : EntryKinds.SWEEPS);
         }
     }
 
@@ -444,7 +495,18 @@ public sealed interface Command {
     }
 
     /** One piece of a backup, in order; the last one replaces keys, work, jobs and locks. */
-    record Restore(long id, int piece, boolean last, byte[] content) implements Command {
+    sealed interface RestorePiece extends Command {
+        long id();
+
+        int piece();
+
+        boolean last();
+
+        byte[] content();
+    }
+
+    /** A piece of a backup that every version takes. */
+    record Restore(long id, int piece, boolean last, byte[] content) implements RestorePiece {
         @Override
         public Traits traits() {
             // The empty piece that ends an abandoned restore frees space.
@@ -458,7 +520,7 @@ public sealed interface Command {
     }
 
     /** The same of a backup that is larger than {@link Restore} takes. */
-    record RestoreLarge(long id, int piece, boolean last, byte[] content) implements Command {
+    record RestoreLarge(long id, int piece, boolean last, byte[] content) implements RestorePiece {
         @Override
         public Traits traits() {
             return Traits.addsData(EntryKinds.LARGE_RESTORES);
@@ -466,7 +528,7 @@ public sealed interface Command {
     }
 
     /** The same of any backup that the voters have memory for, and of what came with leases. */
-    record RestoreAny(long id, int piece, boolean last, byte[] content) implements Command {
+    record RestoreAny(long id, int piece, boolean last, byte[] content) implements RestorePiece {
         @Override
         public Traits traits() {
             return Traits.addsData(EntryKinds.LEASES);
@@ -474,10 +536,18 @@ public sealed interface Command {
     }
 
     /** Like {@link RestoreAny}, for a backup in {@link Formats#CORDONS}. */
-    record RestoreVersion3(long id, int piece, boolean last, byte[] content) implements Command {
+    record RestoreVersion3(long id, int piece, boolean last, byte[] content) implements RestorePiece {
         @Override
         public Traits traits() {
             return Traits.addsData(EntryKinds.CORDONS);
+        }
+    }
+
+    /** Like {@link RestoreAny}, for a backup in {@link Formats#SWEEPS} or any later version. */
+    record RestoreVersioned(int version, long id, int piece, boolean last, byte[] content) implements RestorePiece {
+        @Override
+        public Traits traits() {
+            return Traits.addsData(EntryKinds.SWEEPS);
         }
     }
 }

@@ -40,9 +40,11 @@ final class CommandCodec {
                     write(to, work, work.terms());
                     to.tag(work.terms().keepsInputs() ? 1 : 0);
                 });
+            case Command.AddWork add when add.traits().kind() == EntryKinds.SWEEPS -> QueueCommandCodec.write(out, add);
             case Command.AddWork(var items) -> out.tag(50).many(items, (to, work) -> write(to, work, work.terms()));
-            case Command.ClaimWork(var node, var types, var max) ->
-                out.tag(11).text(node).texts(types).number(max);
+            case Command.ClaimWork(var node, var types, var max, var spared)
+            when spared.isEmpty() -> out.tag(11).text(node).texts(types).number(max);
+            case Command.ClaimWork claim -> QueueCommandCodec.write(out, claim);
             case Command.StartWork(var id, var node, var attempt)
             when attempt.isEmpty() -> out.tag(12).text(id).text(node);
             case Command.StartWork(var id, var node, var attempt) ->
@@ -90,12 +92,9 @@ final class CommandCodec {
             case Command.Tick() -> out.tag(40);
             case Command.LimitState(var bytes) -> out.tag(60).number(bytes);
             case Command.NodesDown(var nodes) -> out.tag(41).texts(nodes);
-            case Command.Restore(var id, var piece, var last, var content) ->
-                piece(out.tag(42), id, piece, last, content);
-            case Command.RestoreLarge(var id, var piece, var last, var content) ->
-                piece(out.tag(43), id, piece, last, content);
-            case Command.RestoreAny(var id, var piece, var last, var content) ->
-                piece(out.tag(59), id, piece, last, content);
+            case Command.Restore piece -> piece(out.tag(42), piece);
+            case Command.RestoreLarge piece -> piece(out.tag(43), piece);
+            case Command.RestoreAny piece -> piece(out.tag(59), piece);
             case Command.InterruptWork(var id, var node, var attempt, var progress) ->
                 out.tag(62)
                         .text(id)
@@ -128,19 +127,22 @@ final class CommandCodec {
                         .tag(exact ? 1 : 0)
                         .many(after.stream().toList(), (to, cursor) -> cursor.write(to))
                         .number(limit);
-            case Command.RestoreVersion3(var id, var piece, var last, var content) ->
-                piece(out.tag(73), id, piece, last, content);
+            case Command.RestoreVersion3 piece -> piece(out.tag(73), piece);
+            case Command.RestoreVersioned piece -> QueueCommandCodec.write(out, piece);
+            case Command.QueueChange change -> QueueCommandCodec.write(out, change);
+            case Command.QueueQuery query -> QueueCommandCodec.write(out, query);
         }
     }
 
     /** @param kind of the entry that it stands in */
     static Command read(Decoder in, int kind) throws IOException {
         int tag = in.tag();
-        if (tag >= FIRST_OF_CORDONS && kind < EntryKinds.CORDONS) {
+        if ((tag >= FIRST_OF_CORDONS && kind < EntryKinds.CORDONS)
+                || (tag >= QueueCommandCodec.FIRST && kind < EntryKinds.SWEEPS)) {
             // Older voters do not know the tag, and all voters must give the same answer.
             throw Decoder.malformed("command " + tag);
         }
-        Command command = command(tag, in);
+        Command command = tag >= QueueCommandCodec.FIRST ? QueueCommandCodec.read(tag, in) : command(tag, in);
         if (command.traits().kind() > kind) {
             throw Decoder.malformed("a command that entries of kind " + kind + " do not have");
         }
@@ -208,8 +210,8 @@ final class CommandCodec {
         };
     }
 
-    private static void piece(Encoder out, long id, int piece, boolean last, byte[] content) throws IOException {
-        out.number(id).number(piece).tag(last ? 1 : 0).bytes(content);
+    static void piece(Encoder out, Command.RestorePiece piece) throws IOException {
+        out.number(piece.id()).number(piece.piece()).flag(piece.last()).bytes(piece.content());
     }
 
     private static void write(Encoder out, NewWork work) throws IOException {
@@ -217,7 +219,7 @@ final class CommandCodec {
         out.number(work.priority()).number(work.maxAttempts()).number(work.timeoutMillis());
     }
 
-    private static void write(Encoder out, NewWork work, Command.Terms terms) throws IOException {
+    static void write(Encoder out, NewWork work, Command.Terms terms) throws IOException {
         write(out, work);
         out.number(terms.heartbeatMillis())
                 .number(terms.notBeforeMillis())
@@ -248,12 +250,12 @@ final class CommandCodec {
         return OptionalInt.of(in.number(Integer.MAX_VALUE));
     }
 
-    private static Optional<byte[]> progress(Decoder in) throws IOException {
+    static Optional<byte[]> progress(Decoder in) throws IOException {
         return in.many(Decoder::bytes).stream().findFirst();
     }
 
     /** @param kind of the command, which says how much of the terms follows */
-    private static NewWork newWork(Decoder in, int kind) throws IOException {
+    static NewWork newWork(Decoder in, int kind) throws IOException {
         return new NewWork(
                 in.optionalText(),
                 in.text(),
@@ -268,10 +270,11 @@ final class CommandCodec {
                                 in.number(),
                                 in.number(),
                                 in.texts(),
-                                kind == EntryKinds.CORDONS && in.flag()));
+                                kind >= EntryKinds.CORDONS && in.flag(),
+                                kind >= EntryKinds.SWEEPS ? in.number() : 0));
     }
 
-    private static Optional<WorkItem.Status> status(Decoder in) throws IOException {
+    static Optional<WorkItem.Status> status(Decoder in) throws IOException {
         int number = in.tag();
         WorkItem.Status[] all = WorkItem.Status.values();
         if (number > all.length) {
@@ -281,7 +284,7 @@ final class CommandCodec {
     }
 
     /** Sorted: what is done in its order is the same on every node. */
-    private static Set<String> set(Decoder in) throws IOException {
+    static Set<String> set(Decoder in) throws IOException {
         return new TreeSet<>(in.texts());
     }
 }

@@ -39,8 +39,15 @@ public final class EntryKinds {
      */
     public static final int CORDONS = 7;
 
+    /**
+     * Histories, postponements, bulk changes, held results, and new rules for forgetting. The first entry of this kind
+     * upgrades the state: from then on entries of every kind follow the new rules. No older voter can have such a state,
+     * since it reads neither this kind nor {@link Formats#SWEEPS}.
+     */
+    public static final int SWEEPS = 8;
+
     /** The newest that is read here. */
-    public static final int NEWEST = CORDONS;
+    public static final int NEWEST = SWEEPS;
 
     /** What came with each kind above the first, for people who wait for it. */
     private static final Map<Integer, String> FEATURES = new TreeMap<>(Map.of(
@@ -53,7 +60,9 @@ public final class EntryKinds {
             LEASES,
             "leases of work",
             CORDONS,
-            "cordons and interruptions"));
+            "cordons and interruptions",
+            SWEEPS,
+            "sweeps and history"));
 
     private EntryKinds() {}
 

@@ -17,12 +17,18 @@ public final class Formats {
     /** Adds what came with {@link EntryKinds#CORDONS}. */
     public static final int CORDONS = 3;
 
-    public static final int NEWEST = CORDONS;
+    /** Adds what came with {@link EntryKinds#SWEEPS}. */
+    public static final int SWEEPS = 4;
+
+    public static final int NEWEST = SWEEPS;
 
     private Formats() {}
 
     /** The highest version that an agent reads, given the highest kind of entry that it reads. */
     public static int readBy(int entryKind) {
+        if (entryKind >= EntryKinds.SWEEPS) {
+            return SWEEPS;
+        }
         if (entryKind >= EntryKinds.CORDONS) {
             return CORDONS;
         }

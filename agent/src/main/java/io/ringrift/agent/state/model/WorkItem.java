@@ -2,8 +2,11 @@ package io.ringrift.agent.state.model;
 
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.timeline.Attempt;
+import io.ringrift.agent.state.timeline.Timeline;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,6 +22,7 @@ import java.util.Optional;
  * @param deadlineMillis when the claim times out; 0 while nobody holds it
  * @param outcome a JSON document: the result of what is completed, else the last error; {@code null} in JSON where there is none
  * @param lease what else was agreed
+ * @param timeline empty until the state is upgraded to {@link EntryKinds#SWEEPS}
  */
 public record WorkItem(
         String id,
@@ -35,7 +39,8 @@ public record WorkItem(
         long changedMillis,
         long deadlineMillis,
         byte[] outcome,
-        WorkLease lease) {
+        WorkLease lease,
+        Timeline timeline) {
 
     /** In the order of their numbers on the log. */
     public enum Status {
@@ -62,7 +67,12 @@ public record WorkItem(
 
     /** What it takes, in bytes, estimated. */
     public long size() {
-        return OVERHEAD + 2L * (id.length() + type.length()) + config.length + outcome.length + lease.size();
+        return OVERHEAD
+                + 2L * (id.length() + type.length())
+                + config.length
+                + outcome.length
+                + lease.size()
+                + timeline.size();
     }
 
     /** Names the present claim, or the last one: no two claims of one piece of work have the same. */
@@ -72,6 +82,9 @@ public record WorkItem(
 
     /** The lowest of the {@link Formats} that can hold all of this. */
     public int version() {
+        if (!timeline.isNone()) {
+            return Formats.SWEEPS;
+        }
         if (!lease.history().equals(WorkHistory.NONE)) {
             return Formats.CORDONS;
         }
@@ -81,6 +94,27 @@ public record WorkItem(
     /** Whether nothing has to happen before it can be claimed. */
     public boolean isReady() {
         return lease.notBeforeMillis() == 0 && lease.dependsOn().isEmpty();
+    }
+
+    /** Whether it has failed before, and fails for good if its next attempt does. */
+    public boolean isOnLastAttempt() {
+        return attempts > 0 && attempts + 1 >= maxAttempts;
+    }
+
+    /** The attempts that have ended, oldest first. */
+    public List<Attempt> history() {
+        List<Attempt> all = new ArrayList<>(timeline.attempts());
+        if (status == Status.COMPLETED && timeline.startedMillis() > 0) {
+            String node = claimant.orElse("");
+            all.add(new Attempt(
+                    attempt(), node, timeline.startedMillis(), changedMillis, Attempt.Outcome.COMPLETED, ""));
+        }
+        return all;
+    }
+
+    /** The pause after the present attempt, if that fails. Before the upgrade, no pause exceeds an hour. */
+    public long pauseMillis() {
+        return Math.max(lease.pauseMillis(attempts), timeline.isNone() ? 0 : lease.retryMillis());
     }
 
     public WorkItem claimed(String by, long now) {
@@ -110,7 +144,7 @@ public record WorkItem(
 
     /** Back to pending after the pause that was agreed, or failed for good where it has no attempt left. */
     public WorkItem released(byte[] error, long now) {
-        return released(error, now, attempts < maxAttempts, lease.pauseMillis(attempts));
+        return released(error, now, attempts < maxAttempts, pauseMillis());
     }
 
     /** @param again whether there is another attempt */
@@ -149,6 +183,13 @@ public record WorkItem(
                 ? back
                 : back.with(back.lease.withHistory(history.with(
                         history.interruptions() + 1, Optional.of(status).filter(held -> resumable))));
+    }
+
+    /** Turns its latest interruption into a failed attempt. The number of the present claim stays. */
+    public WorkItem charged() {
+        WorkHistory history = lease.history();
+        WorkLease next = lease.plusUntaken(-1).withHistory(history.with(history.interruptions() - 1, Optional.empty()));
+        return with(status, attempts + 1, claimant, changedMillis, deadlineMillis, outcome, next);
     }
 
     /** Whether it was interrupted when this node left, and nobody has claimed it since. */
@@ -191,6 +232,15 @@ public record WorkItem(
         return with(Status.FAILED, attempts, claimant, now, 0, error, lease);
     }
 
+    /** The same in another status, with other times. */
+    public WorkItem with(Status next, long changed, long deadline) {
+        return with(next, attempts, claimant, changed, deadline, outcome, lease);
+    }
+
+    public WorkItem with(Timeline other) {
+        return with(config, outcome, other.isNone() ? Timeline.NONE : other);
+    }
+
     public WorkItem with(WorkLease other) {
         return with(
                 status,
@@ -203,7 +253,7 @@ public record WorkItem(
     }
 
     private long deadline(long since, long now) {
-        long end = since + timeoutMillis;
+        long end = timeline.restored() && lease.heartbeatMillis() > 0 ? Long.MAX_VALUE : since + timeoutMillis;
         return lease.heartbeatMillis() == 0 ? end : Math.min(end, now + lease.heartbeatMillis());
     }
 
@@ -230,11 +280,16 @@ public record WorkItem(
                 changed,
                 deadline,
                 newOutcome,
-                newLease);
+                newLease,
+                timeline);
     }
 
     /** The same with other documents. */
     public WorkItem with(byte[] otherConfig, byte[] otherOutcome) {
+        return with(otherConfig, otherOutcome, timeline);
+    }
+
+    private WorkItem with(byte[] otherConfig, byte[] otherOutcome, Timeline otherTimeline) {
         return new WorkItem(
                 id,
                 type,
@@ -250,11 +305,15 @@ public record WorkItem(
                 changedMillis,
                 deadlineMillis,
                 otherOutcome,
-                lease);
+                lease,
+                otherTimeline);
     }
 
     /** As agents know it that read no higher version. For the first version, cancelled work has failed. */
     WorkItem reducedTo(int version) {
+        if (version < Formats.SWEEPS && !timeline.isNone()) {
+            return with(Timeline.NONE).reducedTo(version);
+        }
         if (version > Formats.PLAIN) {
             return version >= Formats.CORDONS ? this : with(lease.withHistory(WorkHistory.NONE));
         }
@@ -279,12 +338,16 @@ public record WorkItem(
         if (version > Formats.PLAIN) {
             lease.write(out, version);
         }
+        if (version >= Formats.SWEEPS) {
+            timeline.write(out);
+        }
     }
 
     public static WorkItem read(Decoder in, int version) throws IOException {
-        return version == Formats.PLAIN
+        WorkItem item = version == Formats.PLAIN
                 ? read(in, Status.FAILED)
                 : read(in, Status.CANCELLED).with(WorkLease.read(in, version));
+        return version >= Formats.SWEEPS ? item.with(Timeline.read(in)) : item;
     }
 
     /** @param last the highest status that there may be */
@@ -304,6 +367,7 @@ public record WorkItem(
                 in.number(),
                 in.number(),
                 in.bytes(),
-                WorkLease.NONE);
+                WorkLease.NONE,
+                Timeline.NONE);
     }
 }

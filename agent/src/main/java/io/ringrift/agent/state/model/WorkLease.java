@@ -38,7 +38,7 @@ public record WorkLease(
     static final WorkLease NONE = new WorkLease(
             0, 0, 0, List.of(), 0, false, false, "null".getBytes(StandardCharsets.US_ASCII), WorkHistory.NONE);
 
-    private static final long LONGEST_PAUSE_MILLIS = 3_600_000;
+    static final long LONGEST_PAUSE_MILLIS = 3_600_000;
     private static final int OVERHEAD = 100;
     private static final int OF_ONE_ID = 60;
 

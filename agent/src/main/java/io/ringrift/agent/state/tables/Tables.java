@@ -7,6 +7,7 @@ import io.ringrift.agent.state.kv.KeyValues;
 import io.ringrift.agent.state.locks.Locks;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Cordon;
+import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.Job;
 import io.ringrift.agent.state.model.WorkItem;
@@ -29,6 +30,9 @@ public final class Tables {
 
     /** The lowest version of a snapshot that can hold all of them. @param withCordons false for a backup */
     public int version(boolean withCordons) {
+        if (work.retention.isUpgraded()) {
+            return Formats.SWEEPS;
+        }
         if (work.types.hasRules() || !cordons(withCordons).isEmpty()) {
             return Formats.CORDONS;
         }
@@ -42,6 +46,9 @@ public final class Tables {
         if (version >= Formats.CORDONS) {
             all.addAll(List.of(work.types.rows(), work.cordons.rows()));
         }
+        if (version >= Formats.SWEEPS) {
+            all.addAll(work.retention.rows());
+        }
         return all;
     }
 
@@ -53,6 +60,9 @@ public final class Tables {
         if (version >= Formats.CORDONS) {
             work.types.write(out);
             out.many(cordons(withCordons), (to, cordon) -> cordon.write(to));
+        }
+        if (version >= Formats.SWEEPS) {
+            work.retention.write(out, withCordons);
         }
     }
 
@@ -76,7 +86,10 @@ public final class Tables {
 
     /** Does as entries of that kind say. */
     public void follow(int kind) {
-        budget.follow(kind);
+        if (kind >= EntryKinds.SWEEPS) {
+            work.retention.upgrade();
+        }
+        budget.follow(work.retention.isUpgraded() ? EntryKinds.SWEEPS : kind);
     }
 
     public boolean isNearlyFull() {
@@ -84,21 +97,24 @@ public final class Tables {
     }
 
     /** Forgets what was finished first, until the rest has its room. */
-    public void makeRoom() {
+    public void makeRoom(long now) {
         // A result is always taken, so kept ones could otherwise grow until the voters run out of memory.
-        while (budget.isOverrun() && work.oldestKept().isPresent()) {
-            work.remove(work.oldestKept().get());
+        while (budget.isOverrun() && work.retention.oldestKept().isPresent()) {
+            work.retention.forget(work.retention.oldestKept().get(), now);
         }
         while (budget.makesRoom() && budget.isCrowded()) {
-            Optional<WorkItem> item = work.oldestFinished();
+            Optional<WorkItem> item = work.retention.nextToForget();
             Optional<Job> job = jobs.oldestFinished();
             boolean isWork = item.isPresent()
                     && job.filter(other -> other.changedMillis() < item.get().changedMillis())
                             .isEmpty();
             if (isWork) {
-                work.remove(item.get());
+                work.retention.forget(item.get(), now);
+            } else if (job.isPresent()) {
+                jobs.remove(job.get());
             } else {
-                jobs.remove(job.orElseThrow());
+                // The rest waits to be acknowledged.
+                return;
             }
         }
     }

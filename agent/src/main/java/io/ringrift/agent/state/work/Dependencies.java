@@ -1,7 +1,6 @@
 package io.ringrift.agent.state.work;
 
 import io.ringrift.agent.state.model.Answer;
-import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
@@ -19,11 +18,11 @@ final class Dependencies {
     private static final int MAX_NAMED = 1_000;
 
     private final WorkTable table;
-    private final Budget budget;
+    private final WorkSpace space;
 
-    Dependencies(WorkTable table, Budget budget) {
+    Dependencies(WorkTable table, WorkSpace space) {
         this.table = table;
-        this.budget = budget;
+        this.space = space;
     }
 
     /** Stores a new item. What it depends on may have ended already. */
@@ -44,7 +43,7 @@ final class Dependencies {
         while (!ended.isEmpty()) {
             WorkItem one = ended.remove();
             for (String id : table.index.dependents(one.id())) {
-                WorkItem next = table.put(after(table.present(id), one, now));
+                WorkItem next = table.putReady(after(table.present(id), one, now), now);
                 if (next.status().isFinished()) {
                     ended.add(next);
                 }
@@ -85,8 +84,8 @@ final class Dependencies {
                 }
             }
         }
-        budget.require(retried.values().stream().mapToLong(WorkItem::size).sum());
-        retried.values().forEach(table::put);
+        space.require(retried.values());
+        retried.replaceAll((same, item) -> table.put(item));
         return new Answer.Retried(
                 retried.get(id), retried.keySet().stream().limit(MAX_NAMED).toList(), retried.size());
     }
@@ -117,7 +116,7 @@ final class Dependencies {
                 Map.of("work_id", item.id(), "status", WorkErrors.status(item), "depends_on", other));
     }
 
-    private static boolean hasEndedBadly(WorkItem item) {
+    static boolean hasEndedBadly(WorkItem item) {
         return item.status() == Status.FAILED || item.status() == Status.CANCELLED;
     }
 }

@@ -21,7 +21,9 @@ final class TypeIndex {
         size++;
         counts.merge(item.status(), 1L, Long::sum);
         if (isClaimable(item)) {
-            claimable.add(item);
+            if (!ClaimLanes.takes(item)) {
+                claimable.add(item);
+            }
             claimableByAge.add(item);
         }
     }
@@ -43,13 +45,13 @@ final class TypeIndex {
         return size == 0;
     }
 
-    /** The item of this type that is claimed next. */
+    /** The item of this type that is claimed next, apart from those in {@link ClaimLanes}. */
     Optional<WorkItem> best() {
         return claimable.isEmpty() ? Optional.empty() : Optional.of(claimable.first());
     }
 
     long claimable() {
-        return claimable.size();
+        return claimableByAge.size();
     }
 
     long held() {
@@ -60,12 +62,12 @@ final class TypeIndex {
         return count(WorkItem.Status.PENDING) + held();
     }
 
-    TypeCounts counts(TypeRule rule, long now) {
-        long oldest = claimable.isEmpty()
-                ? 0
-                : Math.max(0, now - claimableByAge.first().changedMillis());
+    /** @param withheld how many claimable items wait for their submitter to collect results */
+    TypeCounts counts(TypeRule rule, long withheld, long now) {
+        long open = claimable() - withheld;
+        long oldest = open == 0 ? 0 : Math.max(0, now - claimableByAge.first().changedMillis());
         return new TypeCounts(
-                rule, Stream.of(WorkItem.Status.values()).map(this::count).toList(), claimable(), oldest);
+                rule, Stream.of(WorkItem.Status.values()).map(this::count).toList(), open, oldest);
     }
 
     private long count(WorkItem.Status status) {

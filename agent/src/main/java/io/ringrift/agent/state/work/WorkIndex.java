@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 
 /** Finds the work that is next for something, in logarithmic time. */
 public final class WorkIndex {
-    /** Finished work is kept so long, so that one can look up what became of it, */
+    /** Finished jobs, and finished work before the upgrade, are kept so long, so that one can look up what became of it, */
     public static final long KEPT_MILLIS = 24 * 60 * 60 * 1000L;
 
     /** and so many pieces of it at most. */
@@ -69,7 +69,12 @@ public final class WorkIndex {
                 }
             }
             case CLAIMED, RUNNING -> held.add(item);
-            case COMPLETED, FAILED, CANCELLED -> (isKept ? kept : finished).add(item);
+            case COMPLETED, FAILED, CANCELLED -> {
+                // After the upgrade, EndedWork decides what is forgotten.
+                if (isKept || item.timeline().endNumber() == 0) {
+                    (isKept ? kept : finished).add(item);
+                }
+            }
         }
         dependentsLike(item)
                 .ifPresent(all -> item.lease()

@@ -7,19 +7,20 @@ import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Command.NewWork;
 import io.ringrift.agent.state.model.Formats;
+import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.RecentChanges;
 import io.ringrift.agent.state.model.Refused;
-import io.ringrift.agent.state.model.WorkHistory;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
-import io.ringrift.agent.state.model.WorkLease;
+import io.ringrift.agent.state.timeline.Attempt.Outcome;
+import io.ringrift.agent.state.timeline.ErrorText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -28,111 +29,98 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /** Work: added, claimed, started, and completed or failed. Every piece is in exactly one state, and held by one node at most. */
 public final class WorkQueue {
     /** The heap that the index takes for each type, beyond the estimates of its items. */
     public static final int TYPE_BYTES = 250;
 
-    private static final byte[] NOTHING = "null".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] TOO_LARGE =
             "\"the error was not kept: the replicated state is full\"".getBytes(StandardCharsets.US_ASCII);
-    private static final int PAGE_BYTES = 1 << 20;
+    static final int PAGE_BYTES = 1 << 20;
     private static final Set<Status> HELD = Set.of(Status.CLAIMED, Status.RUNNING);
 
     public final WorkTypes types;
     public final Cordons cordons;
+    public final WorkRetention retention;
+    public final QueueRequests requests;
 
     private final Budget budget;
     private final WorkTable table;
     private final WorkIndex index;
     private final Dependencies dependencies;
-    private long sequence;
+    private final Submissions submissions;
+    private final AttemptRecorder attempts;
+    private final StoppingJobs stopping;
+    private final RestingWorkers resting = new RestingWorkers();
 
     public WorkQueue(Budget budget) {
         this.budget = budget;
         this.table = new WorkTable(budget);
         this.index = table.index;
-        this.dependencies = new Dependencies(table, budget);
-        this.types = new WorkTypes(index);
+        this.dependencies = new Dependencies(table, table.space);
+        this.submissions = new Submissions(table, dependencies);
+        this.attempts = new AttemptRecorder(table, dependencies);
+        this.stopping = new StoppingJobs(index.changedTypes);
+        this.types = new WorkTypes(table, stopping);
         this.cordons = new Cordons(index);
+        this.retention = new WorkRetention(table, stopping);
+        this.requests = new QueueRequests(this, table, submissions, attempts, resting);
+    }
+
+    /** The observer is called while an entry is applied. */
+    public void observe(WorkObserver observer) {
+        table.observer = observer;
     }
 
     public Answer add(List<NewWork> wanted, long now) {
-        Set<String> ids = new HashSet<>();
-        for (NewWork work : wanted) {
-            requireDependencies(work, ids);
-            work.id()
-                    .filter(id -> table.items().containsKey(id) || !ids.add(id))
-                    .ifPresent(id -> {
-                        throw new Refused(
-                                Answer.Code.ALREADY_EXISTS,
-                                "There is work " + id + " already; nothing was added.",
-                                Map.of("work_id", id));
-                    });
-        }
-        List<WorkItem> added = new ArrayList<>();
-        long next = sequence;
-        for (NewWork work : wanted) {
-            next++;
-            added.add(item(work, next, unused(work, next, ids), now));
-        }
-        budget.require(added.stream().mapToLong(WorkItem::size).sum());
-        sequence = next;
-        return new Answer.Added(
-                added.stream().map(item -> dependencies.begin(item, now)).toList());
+        return new Answer.Added(submissions.add(wanted, now));
     }
 
-    /** @param before the ids of what is added with it, before it */
-    private void requireDependencies(NewWork work, Set<String> before) {
-        for (String id : work.terms().dependsOn()) {
-            if (!table.items().containsKey(id) && !before.contains(id)) {
-                throw new Refused(
-                        Answer.Code.NOT_FOUND,
-                        "There is no work " + id
-                                + " to depend on, or it was finished and forgotten; nothing was added.",
-                        Map.of("work_id", id));
-            }
-        }
-    }
-
-    public Answer claim(String node, Set<String> wanted, int max, long now) {
+    public Answer claim(Command.ClaimWork by, long now) {
         List<WorkItem> claimed = new ArrayList<>();
         int bytes = 0;
-        while (claimed.size() < max && !cordons.isCordoned(node)) {
-            Optional<WorkItem> best = index.best(wanted, types::isOpen);
+        while (claimed.size() < by.max() && !cordons.isCordoned(by.node())) {
+            Optional<WorkItem> best = table.lanes.best(by, types::isOpen, index.best(by.types(), types::isOpen));
             bytes += best.map(item -> item.config().length + item.outcome().length)
                     .orElse(0);
             if (best.isEmpty() || (bytes > PAGE_BYTES && !claimed.isEmpty())) {
                 break;
             }
-            claimed.add(table.put(best.get().claimed(node, now)));
+            claimed.add(attempts.claim(best.get(), by.node(), now));
         }
+        resting.claimed(by);
         return new Answer.Claimed(claimed);
     }
 
     public Answer start(Command.StartWork by, long now) {
         WorkItem item = heldBy(by.id(), by.node(), by.attempt(), "started", Set.of(Status.CLAIMED), now);
-        return new Answer.Work(table.put(item.started(now)));
+        return new Answer.Work(attempts.start(item, now));
     }
 
     public Answer complete(Command.CompleteWork by, long now) {
+        stopping.stopped(by.id(), by.attempt());
         WorkItem item = heldBy(by.id(), by.node(), by.attempt(), "completed", Set.of(Status.RUNNING), now);
         if (!budget.makesRoom()) {
             budget.require(by.result().length);
         }
-        return new Answer.Work(end(item.completed(by.result(), now), now));
+        return new Answer.Work(attempts.end(item, item.completed(by.result(), now), Outcome.COMPLETED, "", now));
     }
 
     public Answer fail(Command.FailWork by, long now) {
+        stopping.stopped(by.id(), by.attempt());
         WorkItem item = heldBy(by.id(), by.node(), by.attempt(), "failed", HELD, now);
         if (!budget.makesRoom()) {
             budget.require(by.error().length);
         }
-        boolean fits = budget.fits(by.error().length - item.outcome().length);
+        boolean fits = table.space.fits(by.error().length - item.outcome().length);
         WorkItem whole = released(item, by, by.error(), now);
         WorkItem after = fits || whole.status().isFinished() ? whole : released(item, by, TOO_LARGE, now);
-        return new Answer.Work(end(after, now));
+        // The leader reports a replaced host with this command, which voters of every version know.
+        boolean isLost = Arrays.equals(by.error(), WorkErrors.quoted(lost(by.node())));
+        Outcome outcome = isLost ? Outcome.NODE_LOST : Outcome.FAILED;
+        return new Answer.Work(attempts.end(item, after, outcome, ErrorText.of(by.error()), now));
     }
 
     private static WorkItem released(WorkItem item, Command.FailWork by, byte[] error, long now) {
@@ -140,7 +128,7 @@ public final class WorkQueue {
                 error,
                 now,
                 by.retry() && item.attempts() < item.maxAttempts(),
-                by.pauseMillis().orElse(item.lease().pauseMillis(item.attempts())));
+                by.pauseMillis().orElse(item.pauseMillis()));
     }
 
     /** Its claimant lives, and hears whether it is to stop. */
@@ -153,20 +141,22 @@ public final class WorkQueue {
 
     private WorkItem beaten(WorkItem item, Optional<byte[]> reported, long now) {
         byte[] progress = reported.orElse(item.lease().progress());
-        boolean fits = budget.fits(progress.length - item.lease().progress().length);
+        boolean fits = table.space.fits(progress.length - item.lease().progress().length);
         return item.beaten(fits ? progress : item.lease().progress(), now);
     }
 
     /** Its worker was told to stop. */
     public Answer interrupt(Command.InterruptWork by, long now) {
+        stopping.stopped(by.id(), OptionalInt.of(by.attempt()));
         WorkItem item = heldBy(by.id(), by.node(), OptionalInt.of(by.attempt()), "given back", HELD, now);
-        return new Answer.Work(interrupt(beaten(item, by.progress(), now), false, now));
+        return new Answer.Work(attempts.interrupt(beaten(item, by.progress(), now), false, now));
     }
 
-    private WorkItem interrupt(WorkItem item, boolean resumable, long now) {
-        return item.lease().history().interruptions() < WorkHistory.MAX_INTERRUPTIONS
-                ? end(item.interrupted(resumable, now), now)
-                : release(item, "interrupted more than " + WorkHistory.MAX_INTERRUPTIONS + " times", now);
+    Answer postpone(QueueCommands.Postpone by, long now) {
+        OptionalInt attempt = OptionalInt.of(by.attempt());
+        stopping.stopped(by.id(), attempt);
+        WorkItem item = beaten(heldBy(by.id(), by.node(), attempt, "postponed", HELD, now), by.progress(), now);
+        return new Answer.Work(attempts.postpone(item, by, now));
     }
 
     public Answer retry(String id, long now) {
@@ -179,14 +169,14 @@ public final class WorkQueue {
         if (item.status() == Status.COMPLETED || item.status() == Status.FAILED) {
             throw WorkErrors.wrongState(item, "cancelled");
         }
-        return new Answer.Work(item.lease().cancelled() ? item : end(item.cancelled(now), now));
+        return new Answer.Work(item.lease().cancelled() ? item : attempts.store(item.cancelled(now), now));
     }
 
     /** Nobody took the answer to the claim: it goes back at once, and the claim does not count. */
     public Answer giveBack(Command.ReturnWork by, long now) {
         WorkItem item =
                 heldBy(by.id(), by.node(), OptionalInt.of(by.attempt()), "given back", Set.of(Status.CLAIMED), now);
-        return new Answer.Work(end(item.untaken(now), now));
+        return new Answer.Work(attempts.undo(item, now));
     }
 
     /** @throws Refused where somebody holds it */
@@ -198,7 +188,7 @@ public final class WorkQueue {
         if (!item.status().isFinished()) {
             dependencies.settle(item.failed(WorkErrors.quoted("deleted"), now), now);
         }
-        remove(item);
+        table.remove(item);
         return new Answer.Work(item);
     }
 
@@ -209,15 +199,6 @@ public final class WorkQueue {
     /** The ids of the items that changed last. */
     public RecentChanges changes() {
         return table.changedItems;
-    }
-
-    public Optional<WorkItem> oldestFinished() {
-        return index.oldestFinished();
-    }
-
-    /** The oldest of the results that are kept for dependants. */
-    public Optional<WorkItem> oldestKept() {
-        return index.oldestKept();
     }
 
     public Answer get(String id) {
@@ -261,28 +242,29 @@ public final class WorkQueue {
 
     /** How much there is to be claimed of these types; none: of any type. */
     public long pending(Set<String> wanted) {
-        return types.offered(wanted);
+        return types.offered(wanted, Set.of());
+    }
+
+    /** How many items this claim could get. */
+    public long pending(Command.ClaimWork claim) {
+        return types.offered(claim.types(), claim.spared());
     }
 
     /** Ends claims that are overdue, lets begin what was to wait until now, and forgets what ended long ago. */
     public void advance(long now) {
         cordons.advance(now);
         for (Optional<WorkItem> due = index.overdue(now); due.isPresent(); due = index.overdue(now)) {
-            release(due.get(), overdue(due.get()), now);
+            WorkItem item = due.get();
+            if (attempts.expire(item, now) && types.rule(item.type()).limit().isPresent()) {
+                stopping.add(item, now);
+            }
         }
         for (Optional<WorkItem> due = index.due(now); due.isPresent(); due = index.due(now)) {
-            table.put(due.get().with(due.get().lease().withNotBeforeMillis(0)));
+            table.putReady(due.get().with(due.get().lease().withNotBeforeMillis(0)), now);
         }
-        for (Optional<WorkItem> old = index.forgettable(now); old.isPresent(); old = index.forgettable(now)) {
-            remove(old.get());
-        }
-    }
-
-    private static String overdue(WorkItem item) {
-        long heartbeat = item.lease().heartbeatMillis();
-        return heartbeat > 0 && item.deadlineMillis() < item.changedMillis() + item.timeoutMillis()
-                ? "no heartbeat for " + heartbeat / 1000.0 + " s"
-                : "timed out after " + item.timeoutMillis() / 1000.0 + " s";
+        stopping.advance(now);
+        resting.advance(now);
+        retention.advance(now);
     }
 
     /** Gives everybody who has to send heartbeats the whole time for the next one: while nobody led they could not. */
@@ -300,9 +282,9 @@ public final class WorkQueue {
         for (WorkItem item : index.held()) {
             String node = item.claimant().orElse("");
             if (gone.left().contains(node)) {
-                interrupt(item, true, now);
+                attempts.interrupt(item, true, now);
             } else if (isLost(item, gone)) {
-                release(item, lost(node), now);
+                attempts.lose(item, Outcome.NODE_LOST, lost(node), now);
             }
         }
     }
@@ -326,6 +308,9 @@ public final class WorkQueue {
     /** The command that fails the present attempt of held work because its node is gone. */
     public static Command failLost(WorkItem item) {
         String node = item.claimant().orElseThrow();
+        if (item.timeline().restored()) {
+            return new Command.InterruptWork(item.id(), node, item.attempt(), Optional.empty());
+        }
         return new Command.FailWork(
                 item.id(),
                 node,
@@ -348,26 +333,40 @@ public final class WorkQueue {
     }
 
     public OptionalLong nextDeadline() {
-        return index.nextDeadline();
+        return LongStream.concat(index.nextDeadline().stream(), stopping.nextDeadline().stream())
+                .min();
     }
 
     /** The lowest version of a snapshot that can hold all work items. */
     public int version() {
-        return Formats.of(table.items().values(), WorkItem::version);
+        return table.isUpgraded() ? Formats.SWEEPS : Formats.of(table.items().values(), WorkItem::version);
     }
 
     public void write(Encoder out, int version) throws IOException {
-        out.number(sequence).many(table.items().values(), (to, item) -> item.write(to, version));
+        out.number(submissions.sequence).many(table.items().values(), (to, item) -> item.write(to, version));
     }
 
     public TableReader rows(int version) {
-        return new TableReader(in -> sequence = in.counter(), in -> table.put(WorkItem.read(in, version)));
+        if (version >= Formats.SWEEPS) {
+            table.upgrade();
+        }
+        return new TableReader(in -> submissions.sequence = in.counter(), in -> table.put(WorkItem.read(in, version)));
     }
 
     /** After a restore: no number comes a second time. */
     public void continueFrom(WorkQueue before) {
         cordons.continueFrom(before.cordons);
-        sequence = Math.max(sequence, before.sequence);
+        submissions.sequence = Math.max(submissions.sequence, before.submissions.sequence);
+        retention.continueFrom(before.retention);
+        observe(before.table.observer);
+    }
+
+    /** This queue has come from a backup. Its claims are as old as that, so their workers get time to report. */
+    public void restored(long now) {
+        if (table.isUpgraded()) {
+            table.ended.noteRestore(now);
+            index.held().forEach(item -> attempts.restore(item, now));
+        }
     }
 
     public Collection<WorkItem> items() {
@@ -381,59 +380,11 @@ public final class WorkQueue {
 
     /** Whether a work item was ever added. */
     public boolean wasUsed() {
-        return sequence > 0;
+        return submissions.sequence > 0;
     }
 
     public int size() {
         return table.items().size();
-    }
-
-    private static WorkItem item(NewWork work, long number, String id, long now) {
-        return new WorkItem(
-                id,
-                work.type(),
-                work.config(),
-                work.priority(),
-                work.maxAttempts(),
-                work.timeoutMillis(),
-                number,
-                now,
-                Status.PENDING,
-                0,
-                Optional.empty(),
-                now,
-                0,
-                NOTHING,
-                WorkLease.of(work.terms(), now));
-    }
-
-    private String unused(NewWork work, long number, Set<String> taken) {
-        if (work.id().isPresent()) {
-            return work.id().get();
-        }
-        String id = "work-" + number;
-        while (table.items().containsKey(id) || taken.contains(id)) {
-            id += "-1";
-        }
-        return id;
-    }
-
-    private WorkItem release(WorkItem item, String why, long now) {
-        return end(item.released(WorkErrors.quoted(why), now), now);
-    }
-
-    /** Stores what may have ended with that; then what depends on it goes on, or fails. */
-    private WorkItem end(WorkItem item, long now) {
-        table.put(item);
-        if (item.status().isFinished()) {
-            dependencies.settle(item, now);
-        }
-        return item;
-    }
-
-    /** Forgets a piece of work. */
-    public void remove(WorkItem item) {
-        table.remove(item);
     }
 
     /** Work that was interrupted when its node left is held again if its worker turns out to be alive. */
@@ -443,11 +394,11 @@ public final class WorkQueue {
                 && attempt.orElse(item.attempt()) == item.attempt()
                 && !cordons.isCordoned(node)
                 && types.isOpen(item.type());
-        return resumes ? item.resumed(now) : item;
+        return resumes ? AttemptRecorder.resumed(item, now) : item;
     }
 
     private WorkItem heldBy(String id, String node, OptionalInt attempt, String what, Set<Status> from, long now) {
-        WorkItem item = reportedBy(id, node, attempt, now);
+        WorkItem item = AttemptRecorder.reported(reportedBy(id, node, attempt, now), from.contains(Status.RUNNING));
         String status = WorkErrors.status(item);
         if (attempt.isPresent() && (attempt.getAsInt() != item.attempt() || item.status() == Status.PENDING)) {
             throw new Refused(

@@ -22,10 +22,14 @@ public final class WorkTypes {
     public static final int MAX_TYPES = 1_000;
 
     private final WorkIndex index;
+    private final ClaimLanes lanes;
+    private final StoppingJobs stopping;
     private final Map<String, TypeRule> rules = new TreeMap<>();
 
-    WorkTypes(WorkIndex index) {
-        this.index = index;
+    WorkTypes(WorkTable table, StoppingJobs stopping) {
+        this.index = table.index;
+        this.lanes = table.lanes;
+        this.stopping = stopping;
     }
 
     public Answer limit(String type, OptionalLong limit, long now) {
@@ -80,30 +84,39 @@ public final class WorkTypes {
     /** Whether one more item of this type may be claimed. */
     boolean isOpen(String type) {
         TypeRule rule = rules.get(type);
-        return rule == null || rule.allows(index.type(type).held()) > 0;
+        return rule == null || rule.allows(running(type)) > 0;
     }
 
     /** How many items claims of these types would get; with no type named, claims of any type. */
-    long offered(Set<String> types) {
+    long offered(Set<String> types, Set<String> spared) {
         if (!types.isEmpty()) {
-            return types.stream().mapToLong(this::offered).sum();
+            return types.stream()
+                    .mapToLong(type -> offered(type, spared.contains(type)))
+                    .sum();
         }
-        long withheld = rules.keySet().stream()
-                .mapToLong(type -> index.type(type).claimable() - offered(type))
+        Set<String> restricted = new HashSet<>(rules.keySet());
+        restricted.addAll(lanes.typesUnderPressure());
+        long withheld = restricted.stream()
+                .mapToLong(type -> index.type(type).claimable() - offered(type, false))
                 .sum();
         return index.claimable() - withheld;
     }
 
-    private long offered(String name) {
-        TypeIndex type = index.type(name);
-        return Math.min(type.claimable(), rule(name).allows(type.held()));
+    private long offered(String name, boolean spared) {
+        return Math.min(
+                index.type(name).claimable() - lanes.withheld(name, spared),
+                rule(name).allows(running(name)));
     }
 
-    private TypeCounts counts(String type, long now) {
-        return index.type(type).counts(rule(type), now);
+    private long running(String type) {
+        return index.type(type).held() + stopping.count(type);
     }
 
-    private TypeRule rule(String type) {
+    TypeCounts counts(String type, long now) {
+        return index.type(type).counts(rule(type), lanes.withheld(type, false), now);
+    }
+
+    TypeRule rule(String type) {
         return rules.getOrDefault(type, TypeRule.none(type));
     }
 

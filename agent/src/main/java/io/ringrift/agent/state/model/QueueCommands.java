@@ -1,0 +1,97 @@
+package io.ringrift.agent.state.model;
+
+import io.ringrift.agent.state.model.Command.QueueChange;
+import io.ringrift.agent.state.model.Command.QueueQuery;
+import io.ringrift.agent.state.timeline.EndCursor;
+import io.ringrift.agent.state.timeline.Retention;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The commands on the work queue that came with {@link EntryKinds#SWEEPS}. */
+public final class QueueCommands {
+    private QueueCommands() {}
+
+    /** Selects the work items that meet all conditions. An empty prefix matches every id. */
+    public record Filter(
+            String prefix, Optional<String> type, Optional<WorkItem.Status> status, Optional<String> node) {
+        public static Filter of(String prefix) {
+            return new Filter(prefix, Optional.empty(), Optional.empty(), Optional.empty());
+        }
+
+        public boolean matches(WorkItem item) {
+            return item.id().startsWith(prefix)
+                    && (type.isEmpty() || type.get().equals(item.type()))
+                    && (status.isEmpty() || status.get() == item.status())
+                    && (node.isEmpty() || node.equals(item.claimant()));
+        }
+    }
+
+    /**
+     * Adds the items whose ids do not exist yet.
+     *
+     * @param skipsForgotten whether an item that was completed and forgotten early counts as existing
+     */
+    public record Submit(List<Command.NewWork> items, boolean skipsForgotten) implements QueueChange {
+        @Override
+        public Command.Traits traits() {
+            return Command.Traits.addsData(EntryKinds.SWEEPS);
+        }
+    }
+
+    /** Gives a held item back until later, at no cost in attempts. */
+    public record Postpone(
+            String id, String node, int attempt, long delayMillis, String reason, Optional<byte[]> progress)
+            implements QueueChange {}
+
+    /** The node's pod was evicted for its own limits. This concerns its attempts between the two times. */
+    public record Evict(String node, String reason, long sinceMillis, long untilMillis) implements QueueChange {}
+
+    /** The log stores the ordinals, so new constants go to the end. */
+    public enum Action {
+        CANCEL,
+        RETRY,
+        DELETE,
+        ACKNOWLEDGE
+    }
+
+    /**
+     * Applies an action to a bounded number of items.
+     *
+     * @param ids if empty, the filter selects the items
+     * @param after the id at which the previous request stopped
+     */
+    public record Bulk(Action action, List<String> ids, Filter filter, Optional<String> after) implements QueueChange {
+        @Override
+        public Command.Traits traits() {
+            return new Command.Traits(EntryKinds.SWEEPS, action == Action.RETRY);
+        }
+    }
+
+    /** A worker holds back after failures: it takes no item of the resting types, and no last attempt of the spared. */
+    public record Rest(String node, Set<String> resting, Set<String> spared) implements QueueChange {}
+
+    public record Keep(Retention retention) implements QueueChange {}
+
+    /** Does nothing but put an entry of this kind into the log, which switches to its rules. */
+    public record Upgrade() implements QueueChange {}
+
+    /** Returns to the rules and the snapshot format of {@link EntryKinds#CORDONS}. */
+    public record Downgrade() implements QueueChange {}
+
+    /** @param after the {@code next} of the previous page */
+    public record Search(Filter filter, boolean newestFirst, boolean brief, Optional<String> after, int limit)
+            implements QueueQuery {}
+
+    public record Count(Filter filter) implements QueueQuery {}
+
+    /** Reads the items that ended after a cursor. */
+    public record ReadEnded(Filter filter, boolean brief, EndCursor after, int limit) implements QueueQuery {
+        public ReadEnded from(EndCursor cursor) {
+            return new ReadEnded(filter, brief, cursor, limit);
+        }
+    }
+
+    /** Asks why these pending items are not claimed, as far as the counts of their types do not show it. */
+    public record Explain(List<String> ids) implements QueueQuery {}
+}

@@ -1,0 +1,59 @@
+package io.ringrift.agent.state.timeline;
+
+import io.ringrift.agent.state.codec.Decoder;
+import io.ringrift.agent.state.codec.Encoder;
+import java.io.IOException;
+
+/**
+ * One claim of a work item that has ended.
+ *
+ * @param number the claim's number, which workers send as {@code attempt}
+ * @param error the start of the error, or the reason; empty if there is none
+ */
+public record Attempt(int number, String node, long startedMillis, long endedMillis, Outcome outcome, String error) {
+    private static final int OVERHEAD = 150;
+
+    /** Snapshots store the ordinals, so new constants go to the end. */
+    public enum Outcome {
+        COMPLETED,
+        FAILED,
+        TIMED_OUT,
+        NO_HEARTBEAT,
+        NODE_LOST,
+        EVICTED,
+        INTERRUPTED,
+        POSTPONED,
+        /** The claim came from a backup, and its worker did not report. */
+        RESTORED,
+        CANCELLED;
+
+        /** Whether it does not count towards {@code max_attempts}. */
+        public boolean isFree() {
+            return this == INTERRUPTED || this == POSTPONED || this == RESTORED;
+        }
+    }
+
+    public Attempt with(Outcome otherOutcome, String otherError) {
+        return new Attempt(number, node, startedMillis, endedMillis, otherOutcome, otherError);
+    }
+
+    /** The estimated heap in bytes. */
+    long size() {
+        return OVERHEAD + node.length() + 2L * error.length();
+    }
+
+    void write(Encoder out) throws IOException {
+        out.number(number).text(node).number(startedMillis).number(endedMillis);
+        out.constant(outcome).text(error);
+    }
+
+    static Attempt read(Decoder in) throws IOException {
+        return new Attempt(
+                in.number(Integer.MAX_VALUE),
+                in.text(),
+                in.number(),
+                in.number(),
+                in.constant(Outcome.values()),
+                in.text());
+    }
+}

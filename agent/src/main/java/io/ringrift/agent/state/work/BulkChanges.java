@@ -1,0 +1,119 @@
+package io.ringrift.agent.state.work;
+
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.QueueAnswers;
+import io.ringrift.agent.state.model.QueueAnswers.Rejection;
+import io.ringrift.agent.state.model.QueueCommands;
+import io.ringrift.agent.state.model.QueueCommands.Action;
+import io.ringrift.agent.state.model.QueueCommands.Filter;
+import io.ringrift.agent.state.model.Refused;
+import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.model.WorkItem.Status;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+
+/** Cancels, retries, deletes or acknowledges many items. Each request does a bounded part, so no entry takes long. */
+final class BulkChanges {
+    private static final int MAX_CHANGED = 1_000;
+    private static final int MAX_EXAMINED = 20_000;
+    private static final int MAX_NAMED = 100;
+
+    private final WorkQueue queue;
+    private final WorkTable table;
+
+    BulkChanges(WorkQueue queue, WorkTable table) {
+        this.queue = queue;
+        this.table = table;
+    }
+
+    Answer apply(QueueCommands.Bulk by, long now) {
+        List<WorkItem> selected = new ArrayList<>();
+        List<Rejection> refused = new ArrayList<>();
+        Optional<String> next = Optional.empty();
+        if (by.ids().isEmpty()) {
+            next = select(by, selected);
+        } else {
+            select(by, selected, refused);
+        }
+        // An item is younger than what it depends on. So this order retries dependencies first, and cancels dependants
+        // before the end of a dependency can fail them.
+        selected.sort(Comparator.comparingLong(WorkItem::sequence));
+        long changed = 0;
+        for (WorkItem item : by.action() == Action.RETRY ? selected : selected.reversed()) {
+            try {
+                changed += change(by.action(), item, now) ? 1 : 0;
+            } catch (Refused refusal) {
+                refused.add(rejection(item.id(), refusal));
+            }
+        }
+        return new QueueAnswers.Changed(
+                changed, refused.stream().limit(MAX_NAMED).toList(), refused.size(), next);
+    }
+
+    /** Selects by the filter. Returns where the next request continues. */
+    private Optional<String> select(QueueCommands.Bulk by, List<WorkItem> selected) {
+        Filter filter = by.filter();
+        if (by.action() == Action.DELETE && filter.status().orElse(Status.COMPLETED) == Status.COMPLETED) {
+            table.ended.forgotten.clear(filter);
+        }
+        int examined = 0;
+        for (WorkItem item :
+                WorkSearch.range(table, filter.prefix(), by.after()).values()) {
+            if (filter.matches(item) && applies(by.action(), item)) {
+                selected.add(item);
+            }
+            if (selected.size() == MAX_CHANGED || ++examined == MAX_EXAMINED) {
+                return Optional.of(item.id());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Selects by the ids. */
+    private void select(QueueCommands.Bulk by, List<WorkItem> selected, List<Rejection> refused) {
+        for (String id : new LinkedHashSet<>(by.ids())) {
+            Optional<WorkItem> item = table.find(id);
+            item.ifPresent(selected::add);
+            if (item.isEmpty() && by.action() != Action.ACKNOWLEDGE) {
+                refused.add(rejection(id, table.ended.notFound(id)));
+            }
+            if (by.action() == Action.DELETE) {
+                table.ended.forgotten.clear(id);
+            }
+        }
+    }
+
+    private static boolean applies(Action action, WorkItem item) {
+        return switch (action) {
+            case CANCEL -> !item.status().isFinished() && !item.lease().cancelled();
+            case RETRY -> Dependencies.hasEndedBadly(item);
+            case DELETE -> true;
+            case ACKNOWLEDGE -> item.timeline().holdMillis() > 0;
+        };
+    }
+
+    /** Returns whether the item differs from how it was selected. */
+    private boolean change(Action action, WorkItem selected, long now) {
+        WorkItem item = table.present(selected.id());
+        boolean applied = applies(action, selected);
+        switch (action) {
+            case CANCEL -> queue.cancel(item.id(), now);
+            case RETRY -> {
+                // The retry of a dependency may have included this item already.
+                if (!applied || applies(action, item)) {
+                    queue.retry(item.id(), now);
+                }
+            }
+            case DELETE -> queue.delete(item.id(), now);
+            case ACKNOWLEDGE -> table.put(item.with(item.timeline().withHoldMillis(0)));
+        }
+        return applied;
+    }
+
+    private static Rejection rejection(String id, Refused refusal) {
+        return new Rejection(id, refusal.answer().code(), refusal.answer().message());
+    }
+}

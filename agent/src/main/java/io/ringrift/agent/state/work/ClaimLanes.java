@@ -1,0 +1,148 @@
+package io.ringrift.agent.state.work;
+
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.WorkItem;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/**
+ * Orders the claimable items that a claim may have to skip: repeated ones, which a failing worker leaves to others, and
+ * those whose submitter is behind with collecting results. Items that are skipped together share a lane, so a claim
+ * looks only at the first item of each lane.
+ */
+final class ClaimLanes {
+    private static final Comparator<WorkItem> BY_INDEX =
+            Comparator.comparingInt((WorkItem item) -> -item.priority()).thenComparing(UncollectedResults.BY_INDEX);
+
+    /** Counting stops here. The count only decides how many waiting claims are woken at once. */
+    private static final int MAX_COUNTED = 64;
+
+    private final UncollectedResults uncollected;
+    private final Map<Key, NavigableSet<WorkItem>> lanes = new HashMap<>();
+    private final Map<String, NavigableSet<WorkItem>> headsByType = new HashMap<>();
+    private final NavigableSet<WorkItem> heads = new TreeSet<>(WorkIndex.BY_URGENCY);
+
+    /** @param sweep empty for items without a hold */
+    private record Key(String type, Optional<String> sweep, int attempts, boolean last) {
+        static Key of(WorkItem item) {
+            Optional<String> sweep = item.timeline().holdMillis() > 0
+                    ? Optional.of(UncollectedResults.sweep(item.id()))
+                    : Optional.empty();
+            return new Key(item.type(), sweep, item.attempts(), item.isOnLastAttempt());
+        }
+    }
+
+    ClaimLanes(UncollectedResults uncollected) {
+        this.uncollected = uncollected;
+    }
+
+    static boolean takes(WorkItem item) {
+        return TypeIndex.isClaimable(item)
+                && (item.attempts() > 0 || item.timeline().holdMillis() > 0);
+    }
+
+    void add(WorkItem item) {
+        update(item, NavigableSet::add);
+    }
+
+    void remove(WorkItem item) {
+        update(item, NavigableSet::remove);
+    }
+
+    /**
+     * Returns the item that this claim gets next.
+     *
+     * @param open whether items of a type may be claimed now
+     * @param ordinary the best of the items that are in no lane
+     */
+    Optional<WorkItem> best(Command.ClaimWork claim, Predicate<String> open, Optional<WorkItem> ordinary) {
+        if (heads.isEmpty()) {
+            return ordinary;
+        }
+        List<WorkItem> candidates = new ArrayList<>();
+        ordinary.ifPresent(candidates::add);
+        if (claim.types().isEmpty()) {
+            heads.stream()
+                    .filter(item -> open.test(item.type()) && !uncollected.withholds(item))
+                    .findFirst()
+                    .ifPresent(candidates::add);
+        }
+        for (String type : claim.types()) {
+            boolean spared = claim.spared().contains(type);
+            headsOf(type).stream()
+                    .limit(open.test(type) ? Long.MAX_VALUE : 0)
+                    .filter(item -> !(spared && item.isOnLastAttempt()) && !uncollected.withholds(item))
+                    .limit(spared ? Long.MAX_VALUE : 1)
+                    .forEach(candidates::add);
+        }
+        return candidates.stream()
+                .min(Comparator.comparingInt((WorkItem item) -> -item.priority())
+                        .thenComparingInt(item -> claim.spared().contains(item.type()) ? item.attempts() : 0)
+                        .thenComparingLong(WorkItem::sequence));
+    }
+
+    /** Counts the claimable items of this type that a claim would skip. */
+    long withheld(String type, boolean spared) {
+        if (!spared && !uncollected.isUnderPressure()) {
+            return 0;
+        }
+        long withheld = 0;
+        for (WorkItem head : headsOf(type)) {
+            NavigableSet<WorkItem> lane = lanes.get(Key.of(head));
+            if (spared && head.isOnLastAttempt()) {
+                withheld += lane.size();
+            } else if (uncollected.isBehind(head)) {
+                withheld += lane.size()
+                        - lane.stream()
+                                .limit(MAX_COUNTED)
+                                .takeWhile(item -> !uncollected.withholds(item))
+                                .count();
+            }
+        }
+        return withheld;
+    }
+
+    /** The types that may have items which wait for their submitter. */
+    Set<String> typesUnderPressure() {
+        return uncollected.isUnderPressure() ? headsByType.keySet() : Set.of();
+    }
+
+    private NavigableSet<WorkItem> headsOf(String type) {
+        return headsByType.getOrDefault(type, Collections.emptyNavigableSet());
+    }
+
+    private void update(WorkItem item, BiConsumer<NavigableSet<WorkItem>, WorkItem> change) {
+        if (!takes(item)) {
+            return;
+        }
+        Key key = Key.of(item);
+        NavigableSet<WorkItem> lane = lanes.computeIfAbsent(
+                key, same -> new TreeSet<>(key.sweep().isPresent() ? BY_INDEX : WorkIndex.BY_URGENCY));
+        NavigableSet<WorkItem> ofType =
+                headsByType.computeIfAbsent(item.type(), same -> new TreeSet<>(WorkIndex.BY_URGENCY));
+        if (!lane.isEmpty()) {
+            heads.remove(lane.first());
+            ofType.remove(lane.first());
+        }
+        change.accept(lane, item);
+        if (lane.isEmpty()) {
+            lanes.remove(key);
+        } else {
+            heads.add(lane.first());
+            ofType.add(lane.first());
+        }
+        if (ofType.isEmpty()) {
+            headsByType.remove(item.type());
+        }
+    }
+}

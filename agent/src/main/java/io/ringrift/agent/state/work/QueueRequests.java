@@ -1,0 +1,93 @@
+package io.ringrift.agent.state.work;
+
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.QueueAnswers;
+import io.ringrift.agent.state.model.QueueAnswers.Explanation;
+import io.ringrift.agent.state.model.QueueAnswers.Obstacle;
+import io.ringrift.agent.state.model.QueueCommands;
+import io.ringrift.agent.state.model.WorkItem;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Hands each of the {@link QueueCommands} to the class that carries it out. */
+public final class QueueRequests {
+    private final WorkQueue queue;
+    private final WorkTable table;
+    private final Submissions submissions;
+    private final RestingWorkers resting;
+    private final Evictions evictions;
+    private final BulkChanges bulk;
+    private final WorkSearch search;
+
+    QueueRequests(
+            WorkQueue queue,
+            WorkTable table,
+            Submissions submissions,
+            AttemptRecorder attempts,
+            RestingWorkers resting) {
+        this.queue = queue;
+        this.table = table;
+        this.submissions = submissions;
+        this.resting = resting;
+        this.evictions = new Evictions(table, attempts);
+        this.bulk = new BulkChanges(queue, table);
+        this.search = new WorkSearch(table, queue.types);
+    }
+
+    public Answer apply(Command.QueueChange change, long now) {
+        return switch (change) {
+            case QueueCommands.Submit submit -> submissions.submit(submit, now);
+            case QueueCommands.Postpone postpone -> queue.postpone(postpone, now);
+            case QueueCommands.Evict evict -> evictions.apply(evict, now);
+            case QueueCommands.Bulk many -> bulk.apply(many, now);
+            case QueueCommands.Rest rest -> {
+                resting.note(rest, now);
+                yield new Answer.Done();
+            }
+            case QueueCommands.Keep(var retention) -> {
+                table.ended.retention = retention;
+                yield new Answer.Done();
+            }
+            // These act on the entry as a whole.
+            case QueueCommands.Upgrade _, QueueCommands.Downgrade _ -> new Answer.Done();
+        };
+    }
+
+    public Answer read(Command.QueueQuery query, long now) {
+        return switch (query) {
+            case QueueCommands.Search list -> search.search(list);
+            case QueueCommands.Count(var filter) -> search.count(filter, now);
+            case QueueCommands.ReadEnded feed -> ended(feed);
+            case QueueCommands.Explain(var ids) -> explain(ids, now);
+        };
+    }
+
+    public QueueAnswers.Ended ended(QueueCommands.ReadEnded feed) {
+        return search.ended(feed);
+    }
+
+    /** It changes whenever the feed of ended items may have news. */
+    public long endCounter() {
+        return table.ended.counter();
+    }
+
+    private Answer explain(List<String> ids, long now) {
+        Predicate<WorkItem> avoided = resting.avoided(now);
+        return new QueueAnswers.Explained(ids.stream()
+                .flatMap(id -> table.find(id).filter(TypeIndex::isClaimable).stream())
+                .flatMap(item -> obstacle(item, avoided).map(found -> new Explanation(item.id(), found)).stream())
+                .toList());
+    }
+
+    private Optional<Obstacle> obstacle(WorkItem item, Predicate<WorkItem> avoided) {
+        if (table.ended.uncollected.withholds(item)) {
+            return Optional.of(Obstacle.UNCOLLECTED);
+        }
+        if (!queue.types.isOpen(item.type())) {
+            return Optional.of(Obstacle.STOPPING);
+        }
+        return avoided.test(item) ? Optional.of(Obstacle.RESTING) : Optional.empty();
+    }
+}

@@ -1,0 +1,147 @@
+package io.ringrift.agent.state.work;
+
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Command.NewWork;
+import io.ringrift.agent.state.model.QueueAnswers;
+import io.ringrift.agent.state.model.QueueAnswers.Disposition;
+import io.ringrift.agent.state.model.QueueAnswers.Receipt;
+import io.ringrift.agent.state.model.QueueCommands;
+import io.ringrift.agent.state.model.Refused;
+import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.model.WorkItem.Status;
+import io.ringrift.agent.state.model.WorkLease;
+import io.ringrift.agent.state.timeline.Timeline;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Adds work items: all of a request, or none. */
+final class Submissions {
+    private static final byte[] NOTHING = "null".getBytes(StandardCharsets.US_ASCII);
+
+    /** The number of the item that was added last. */
+    long sequence;
+
+    private final WorkTable table;
+    private final Dependencies dependencies;
+
+    Submissions(WorkTable table, Dependencies dependencies) {
+        this.table = table;
+        this.dependencies = dependencies;
+    }
+
+    List<WorkItem> add(List<NewWork> wanted, long now) {
+        Set<String> ids = new HashSet<>();
+        for (NewWork work : wanted) {
+            requireDependencies(work, ids);
+            work.id()
+                    .filter(id -> table.items().containsKey(id) || !ids.add(id))
+                    .ifPresent(id -> {
+                        throw new Refused(
+                                Answer.Code.ALREADY_EXISTS,
+                                "There is work " + id + " already; nothing was added.",
+                                Map.of("work_id", id));
+                    });
+        }
+        List<WorkItem> added = new ArrayList<>();
+        long next = sequence;
+        for (NewWork work : wanted) {
+            next++;
+            added.add(item(work, next, unused(work, next, ids), now));
+        }
+        table.space.require(added);
+        sequence = next;
+        added.forEach(item -> table.ended.forgotten.clear(item.id()));
+        return added.stream().map(item -> dependencies.begin(item, now)).toList();
+    }
+
+    /** Adds the items that do not exist, and says for each id what became of it. */
+    Answer submit(QueueCommands.Submit by, long now) {
+        Map<String, NewWork> fresh = new LinkedHashMap<>();
+        for (NewWork work : by.items()) {
+            String id = work.id()
+                    .orElseThrow(() -> new Refused(Answer.Code.INVALID_REQUEST, "Every item needs a work_id."));
+            if (table.find(id).isEmpty() && !(by.skipsForgotten() && table.ended.wasCompleted(id, now))) {
+                fresh.putIfAbsent(id, work);
+            }
+        }
+        add(List.copyOf(fresh.values()), now);
+        List<Receipt> receipts = new ArrayList<>();
+        for (NewWork work : by.items()) {
+            receipts.add(receipt(work, fresh.remove(work.id().orElseThrow()) != null, now));
+        }
+        return new QueueAnswers.Submitted(receipts);
+    }
+
+    private Receipt receipt(NewWork work, boolean created, long now) {
+        String id = work.id().orElseThrow();
+        WorkItem item = table.items().get(id);
+        if (item == null) {
+            return new Receipt(id, Status.COMPLETED, Disposition.FORGOTTEN);
+        }
+        if (created) {
+            return new Receipt(id, item.status(), Disposition.CREATED);
+        }
+        if (!item.type().equals(work.type()) || !Arrays.equals(item.config(), work.config())) {
+            return new Receipt(id, item.status(), Disposition.DIFFERS);
+        }
+        if (work.terms().holdMillis() > 0) {
+            // A hold counts from the item's end, and the submitter has only just come back for it.
+            long sinceEnd = item.status().isFinished() ? Math.max(0, now - item.changedMillis()) : 0;
+            table.put(item.with(
+                    item.timeline().withHoldMillis(sinceEnd + work.terms().holdMillis())));
+        }
+        return new Receipt(id, item.status(), Disposition.EXISTS);
+    }
+
+    /** @param before the ids of the earlier items in the same request */
+    private void requireDependencies(NewWork work, Set<String> before) {
+        for (String id : work.terms().dependsOn()) {
+            if (!table.items().containsKey(id) && !before.contains(id)) {
+                throw new Refused(
+                        Answer.Code.NOT_FOUND,
+                        "There is no work " + id
+                                + " to depend on, or it was finished and forgotten; nothing was added.",
+                        Map.of("work_id", id));
+            }
+        }
+    }
+
+    private String unused(NewWork work, long number, Set<String> taken) {
+        if (work.id().isPresent()) {
+            return work.id().get();
+        }
+        String id = "work-" + number;
+        while (table.items().containsKey(id) || taken.contains(id)) {
+            id += "-1";
+        }
+        return id;
+    }
+
+    private static WorkItem item(NewWork work, long number, String id, long now) {
+        long hold = work.terms().holdMillis();
+        return new WorkItem(
+                id,
+                work.type(),
+                work.config(),
+                work.priority(),
+                work.maxAttempts(),
+                work.timeoutMillis(),
+                number,
+                now,
+                Status.PENDING,
+                0,
+                Optional.empty(),
+                now,
+                0,
+                NOTHING,
+                WorkLease.of(work.terms(), now),
+                hold == 0 ? Timeline.NONE : Timeline.NONE.withHoldMillis(hold));
+    }
+}

@@ -1,0 +1,114 @@
+package io.ringrift.agent.state.work;
+
+import io.ringrift.agent.state.model.Budget;
+import io.ringrift.agent.state.model.WorkItem;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * The ended items that wait for their submitter's acknowledgement, and the back-pressure that bounds them. A sweep is
+ * behind if its results take more than half of the space that is still free, so an abandoned sweep slows no other. Its
+ * items are then withheld, except those before its first uncollected result: a submitter that collects in order is
+ * waiting for exactly these.
+ */
+final class UncollectedResults {
+    /** Sorts the ids of one sweep by the number at their end. */
+    static final Comparator<WorkItem> BY_INDEX =
+            Comparator.comparingInt((WorkItem item) -> item.id().length()).thenComparing(WorkItem::id);
+
+    /** A smaller result is always taken, since it adds little to what its item takes already. */
+    private static final int SMALL_RESULT = 1_024;
+
+    private final Budget budget;
+    private final WorkSpace space;
+    private final Map<String, Sweep> sweeps = new HashMap<>();
+    private final NavigableSet<WorkItem> byExpiry = new TreeSet<>(
+            Comparator.comparingLong(UncollectedResults::expiresMillis).thenComparingLong(WorkItem::sequence));
+
+    private static final class Sweep {
+        private final NavigableSet<WorkItem> items = new TreeSet<>(BY_INDEX);
+        private long bytes;
+    }
+
+    UncollectedResults(Budget budget, WorkSpace space) {
+        this.budget = budget;
+        this.space = space;
+    }
+
+    /** Returns the id without the digits at its end. */
+    static String sweep(String id) {
+        int end = id.length();
+        while (end > 0 && id.charAt(end - 1) >= '0' && id.charAt(end - 1) <= '9') {
+            end--;
+        }
+        return id.substring(0, end);
+    }
+
+    static long expiresMillis(WorkItem item) {
+        return item.changedMillis() + item.timeline().holdMillis();
+    }
+
+    void add(WorkItem item) {
+        Sweep sweep = sweeps.computeIfAbsent(sweep(item.id()), name -> new Sweep());
+        sweep.items.add(item);
+        sweep.bytes += item.size();
+        byExpiry.add(item);
+        budget.addUncollected(item.size());
+    }
+
+    void remove(WorkItem item) {
+        String name = sweep(item.id());
+        Sweep sweep = sweeps.get(name);
+        sweep.items.remove(item);
+        sweep.bytes -= item.size();
+        if (sweep.items.isEmpty()) {
+            sweeps.remove(name);
+        }
+        byExpiry.remove(item);
+        budget.addUncollected(-item.size());
+    }
+
+    Optional<WorkItem> nextToExpire() {
+        return byExpiry.isEmpty() ? Optional.empty() : Optional.of(byExpiry.first());
+    }
+
+    /** If not, no sweep is behind. */
+    boolean isUnderPressure() {
+        return exceedsShare(budget.uncollected());
+    }
+
+    /** Whether this item has a hold, and its submitter is behind. */
+    boolean isBehind(WorkItem item) {
+        if (item.timeline().holdMillis() == 0 || !isUnderPressure()) {
+            return false;
+        }
+        Sweep sweep = sweeps.get(sweep(item.id()));
+        return sweep != null && exceedsShare(sweep.bytes);
+    }
+
+    boolean withholds(WorkItem pending) {
+        return isBehind(pending) && !isAwaited(pending);
+    }
+
+    /** Whether the item can end with a result or error of this size. Many jobs may have begun before the pressure. */
+    boolean hasRoomFor(WorkItem held, int bytes) {
+        long room = space.resultRoom() + (isAwaited(held) ? budget.limit() / 8 : 0);
+        return held.timeline().holdMillis() == 0
+                || bytes <= SMALL_RESULT
+                || budget.uncollected() == 0
+                || budget.uncollected() + bytes <= room;
+    }
+
+    private boolean isAwaited(WorkItem item) {
+        Sweep sweep = sweeps.get(sweep(item.id()));
+        return sweep == null || BY_INDEX.compare(item, sweep.items.first()) < 0;
+    }
+
+    private boolean exceedsShare(long bytes) {
+        return 2 * bytes > space.resultRoom() - budget.uncollected();
+    }
+}

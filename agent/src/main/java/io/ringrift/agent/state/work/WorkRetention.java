@@ -1,0 +1,159 @@
+package io.ringrift.agent.state.work;
+
+import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.codec.TableReader;
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.Refused;
+import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.model.WorkItem.Status;
+import io.ringrift.agent.state.timeline.Retention;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Decides when finished work is forgotten, under the rules from before the upgrade or from after it. */
+public final class WorkRetention {
+    /** Bounds the work of one entry if a shorter retention ends many items at once. */
+    private static final int MAX_EXPIRED = 2_000;
+
+    /** However many failures there are, the latest results keep this much, so that their readers find them. */
+    private static final long LEAST_FOR_RESULTS = 2L << 20;
+
+    private final WorkTable table;
+    private final EndedWork ended;
+    private final StoppingJobs stopping;
+
+    WorkRetention(WorkTable table, StoppingJobs stopping) {
+        this.table = table;
+        this.ended = table.ended;
+        this.stopping = stopping;
+    }
+
+    /** Whether the rules of {@link io.ringrift.agent.state.model.EntryKinds#SWEEPS} apply. */
+    public boolean isUpgraded() {
+        return table.isUpgraded();
+    }
+
+    public void upgrade() {
+        table.upgrade();
+    }
+
+    public void downgrade() {
+        table.downgrade();
+        stopping.advance(Long.MAX_VALUE);
+    }
+
+    public Retention present() {
+        return ended.retention;
+    }
+
+    /** The item to forget if space is short. */
+    public Optional<WorkItem> nextToForget() {
+        if (!isUpgraded()) {
+            return table.index.oldestFinished();
+        }
+        long least = Math.min(LEAST_FOR_RESULTS, (ended.others.bytes() + ended.failures.bytes()) / 2);
+        return ended.others.bytes() > least
+                ? ended.others.oldestOfLargestGroup()
+                : ended.failures.oldestOfLargestGroup();
+    }
+
+    /** The oldest of the results that are kept for dependants. */
+    public Optional<WorkItem> oldestKept() {
+        return table.index.oldestKept();
+    }
+
+    public void forget(WorkItem item, long now) {
+        table.forget(item, now);
+    }
+
+    /** Refuses a report that would end an item with a hold, if the uncollected results leave no space for it. */
+    public void requireRoomFor(Command command) {
+        if (command instanceof Command.CompleteWork by) {
+            requireRoom(table.find(by.id()), by.result().length);
+        } else if (command instanceof Command.FailWork by) {
+            requireRoom(
+                    table.find(by.id()).filter(item -> !by.retry() || item.attempts() >= item.maxAttempts()),
+                    by.error().length);
+        }
+    }
+
+    private void requireRoom(Optional<WorkItem> ending, int bytes) {
+        ending.filter(item -> item.status().isHeld() && !ended.uncollected.hasRoomFor(item, bytes))
+                .ifPresent(item -> {
+                    throw new Refused(
+                            Answer.Code.LIMIT_EXCEEDED,
+                            "There is no space for the result of work " + item.id() + " until earlier results have been"
+                                    + " acknowledged. Keep sending heartbeats, and report it again.",
+                            Map.of("work_id", item.id(), "reason", "uncollected", "retry", "later"));
+                });
+    }
+
+    /** When the next hold or retention ends. */
+    public OptionalLong nextDeadline() {
+        return Stream.of(
+                        ended.uncollected.nextToExpire().map(UncollectedResults::expiresMillis),
+                        ended.others.oldest().map(this::expiresMillis),
+                        ended.failures.oldest().map(this::expiresMillis))
+                .flatMap(Optional::stream)
+                .mapToLong(Long::longValue)
+                .min();
+    }
+
+    void advance(long now) {
+        for (Optional<WorkItem> old = table.index.forgettable(now);
+                old.isPresent();
+                old = table.index.forgettable(now)) {
+            table.remove(old.get());
+        }
+        int left = MAX_EXPIRED;
+        while (left > 0 && expireOne(now)) {
+            left--;
+        }
+    }
+
+    private boolean expireOne(long now) {
+        Optional<WorkItem> abandoned =
+                ended.uncollected.nextToExpire().filter(item -> UncollectedResults.expiresMillis(item) <= now);
+        if (abandoned.isPresent()) {
+            table.put(abandoned.get().with(abandoned.get().timeline().withHoldMillis(0)));
+            return true;
+        }
+        Predicate<WorkItem> expired = item -> expiresMillis(item) <= now;
+        Optional<WorkItem> old = ended.others
+                .oldest()
+                .filter(expired)
+                .or(() -> ended.failures.oldest().filter(expired));
+        old.ifPresent(item -> table.forget(item, now));
+        return old.isPresent();
+    }
+
+    private long expiresMillis(WorkItem item) {
+        Retention retention = ended.retention;
+        return item.changedMillis()
+                + (item.status() == Status.FAILED ? retention.failedMillis() : retention.completedMillis());
+    }
+
+    /** The rules and the retention belong to the running cluster, so a restore keeps them. */
+    void continueFrom(WorkRetention before) {
+        ended.continueFrom(before.ended);
+        if (before.isUpgraded()) {
+            upgrade();
+        }
+    }
+
+    /** @param withRunningJobs false for a backup */
+    public void write(Encoder out, boolean withRunningJobs) throws IOException {
+        ended.write(out);
+        stopping.write(out, withRunningJobs);
+    }
+
+    public List<TableReader> rows() {
+        return List.of(ended.rows(), stopping.rows());
+    }
+}

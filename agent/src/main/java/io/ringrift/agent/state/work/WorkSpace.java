@@ -1,0 +1,81 @@
+package io.ringrift.agent.state.work;
+
+import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Budget;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.Refused;
+import io.ringrift.agent.state.model.WorkItem;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Decides how much of the state work may take. After the upgrade, submissions leave a reserve. Half of it is for keys
+ * and locks alone. The other half also takes errors, progress, histories, and a small item that would be claimed next.
+ */
+final class WorkSpace {
+    private static final long MAX_RESERVE = 4L << 20;
+    private static final long SMALL_ITEM = 64L << 10;
+
+    private final Budget budget;
+    private final WorkTable table;
+
+    WorkSpace(Budget budget, WorkTable table) {
+        this.budget = budget;
+        this.table = table;
+    }
+
+    /** Whether an unfinished item may grow by this much. */
+    boolean fits(long more) {
+        return more <= 0 || budget.fits(more + reserve() / 2);
+    }
+
+    /** Refuses with LIMIT_EXCEEDED unless these items can become pending. */
+    void require(Collection<WorkItem> items) {
+        long more = items.stream().mapToLong(WorkItem::size).sum();
+        if (!table.isUpgraded()) {
+            budget.require(more);
+            return;
+        }
+        boolean urgent = items.size() == 1
+                && more <= SMALL_ITEM
+                && isNext(items.iterator().next());
+        long free = budget.limit() - (urgent ? reserve() / 2 : reserve()) - budget.unfinished() - budget.uncollected();
+        if (more > 0 && more > free) {
+            throw full(more, Math.max(0, free), more <= free + table.pinnedBytes());
+        }
+    }
+
+    /** What the results that wait to be acknowledged may take together. */
+    long resultRoom() {
+        return Math.max(budget.limit() - reserve() - budget.unfinished(), budget.limit() / 8);
+    }
+
+    private long reserve() {
+        return table.isUpgraded() ? Math.min(budget.limit() / 16, MAX_RESERVE) : 0;
+    }
+
+    private boolean isNext(WorkItem item) {
+        Command.ClaimWork claim = new Command.ClaimWork("", Set.of(item.type()), 1);
+        return item.isReady()
+                && table.lanes
+                        .best(claim, type -> true, table.index.type(item.type()).best())
+                        .filter(other -> other.priority() >= item.priority())
+                        .isEmpty();
+    }
+
+    private Refused full(long more, long free, boolean waitingHelps) {
+        String advice = waitingHelps
+                ? "Send it again when some work has ended, or delete pending work (DELETE /work/ID)."
+                : "Send fewer or smaller items, or delete keys (DELETE /kv/KEY).";
+        return new Refused(
+                Answer.Code.LIMIT_EXCEEDED,
+                "This work takes " + more + " bytes of the replicated state, and " + free + " of its " + budget.limit()
+                        + " are free for work; " + reserve() + " are reserved for keys and locks. " + advice
+                        + " More memory for the agents raises the limit.",
+                Map.of(
+                        "limit_bytes", Long.toString(budget.limit()),
+                        "used_bytes", Long.toString(budget.used()),
+                        "retry", waitingHelps ? "later" : "never"));
+    }
+}
