@@ -20,6 +20,7 @@ T = TypeVar("T")
 ROOT = Path(__file__).resolve().parents[3]
 JAR = Path(os.environ.get("RINGRIFT_AGENT_JAR", ROOT / "agent/target/ringrift-agent.jar"))
 RELEASED_JAR = os.environ.get("RINGRIFT_RELEASED_AGENT_JAR")
+SECOND_RELEASED_JAR = os.environ.get("RINGRIFT_SECOND_RELEASED_AGENT_JAR")
 LAST_RELEASED_JAR = os.environ.get("RINGRIFT_LAST_RELEASED_AGENT_JAR")
 TOKEN = "a-credential-for-tests"
 

@@ -75,6 +75,26 @@ def test_bad_items_do_not_keep_a_worker_from_a_good_one(
         assert client.work.wait(good.work_id, 30 if bad == 30 else 120).status == "completed"
 
 
+def is_spared(item: ringrift.WorkItem) -> bool:
+    return (item.attempts, item.pending_reason) == (2, "resting")
+
+
+def test_a_broken_worker_rests_while_another_succeeds(client: ringrift.Client, work_type: str) -> None:
+    def submit() -> str:
+        return client.work.submit(work_type, retry_seconds=0, max_attempts=100).work_id
+
+    def others_succeed_until_it_rests() -> bool:
+        submit()
+        for item in client.request("POST", "/work/claim", body={"node_id": "good", "work_types": [work_type]})["items"]:
+            for step in ("start", "complete"):
+                client.request("POST", f"/work/{item['work_id']}/{step}", body={"node_id": "good"})
+        return client.work.get(submit()).pending_reason == "resting"
+
+    client.worker(work_type)(lambda work: 1 / 0)
+    with working(client):
+        until("a rest", others_succeed_until_it_rests)
+
+
 @pytest.mark.parametrize("at_once", [1, 4])
 def test_beside_a_broken_worker_no_item_fails_for_good(client: ringrift.Client, work_type: str, at_once: int) -> None:
     """The healthy worker is busy throughout, and the items do not pause, so no rest alone could save them."""
@@ -90,7 +110,7 @@ def test_beside_a_broken_worker_no_item_fails_for_good(client: ringrift.Client, 
         items = client.work.submit_many([ringrift.new_work(work_type, retry_seconds=0) for _ in range(20)])
         assert busy.wait(60)
         with working(broken, at_once=at_once):
-            until("a spared item", lambda: any(client.work.get(item.work_id).attempts == 2 for item in items))
+            until("all are spared", lambda: all(is_spared(client.work.get(item.work_id)) for item in items[1:]))
             free.set()
             assert {client.work.wait(item.work_id, 60).status for item in items} == {"completed"}
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import sys
 import threading
 import types
@@ -27,6 +28,46 @@ def test_a_delay_is_kept_or_refused_by_name(kind) -> None:
     for after in (timedelta(days=31), "soon", float("nan"), datetime.now()):
         assert outcome(after).kind == "failed"
         assert outcome(after).error.startswith(f"{kind.__name__}(after=")
+
+
+def test_postponing_costs_no_attempt_and_a_day_is_a_day(client: ringrift.Client, work_type: str) -> None:
+    @client.worker(work_type)
+    def job(work: ringrift.Work) -> None:
+        if work.config:
+            raise ringrift.Retry("quota", after=24 * 3600)
+        raise ringrift.Postpone("no input yet", after=0 if work.attempt < 5 else timedelta(hours=24))
+
+    postponed, retried = client.work.submit(work_type, max_attempts=1), client.work.submit(work_type, {"retry": 1})
+    with working(client):
+        until("the fifth time", lambda: client.work.get(postponed.work_id).attempt == 5)
+        until("the retry", lambda: client.work.get(retried.work_id).pending_reason == "retry_pause")
+
+    item = client.work.get(postponed.work_id)
+    assert (item.pending_reason, item.attempts, item.interruptions) == ("postponed", 0, 0)
+    assert "no input yet" in item.pending_message
+    for item in (postponed, retried):
+        due = re.search(r"\d{4}-[\d-]+T[\d:]+", client.work.get(item.work_id).pending_message)[0]
+        assert 23.9 < (datetime.fromisoformat(f"{due}+00:00") - datetime.now(timezone.utc)) / timedelta(hours=1) <= 24
+
+
+def test_a_job_that_has_timed_out_keeps_its_place_in_the_limit_until_it_stops(
+    client: ringrift.Client, work_type: str
+) -> None:
+    reasons = []
+
+    @client.worker(work_type)
+    def job(work: ringrift.Work) -> None:
+        try:
+            until("the timeout", lambda: not work.config)
+        finally:
+            reasons.append(client.work.get(second.work_id).pending_reason)
+
+    client.work.submit(work_type, {"endless": 1}, timeout_seconds=1, heartbeat_seconds=3600, max_attempts=1)
+    second = client.work.submit(work_type)
+    client.work.limit(work_type, 1)
+    with working(client, at_once=2, grace=60):
+        assert client.work.wait(second.work_id, 60).status == "completed"
+    assert reasons == ["limit", None]
 
 
 def test_jobs_that_run_at_once_have_different_slots(client: ringrift.Client, work_type: str) -> None:

@@ -7,7 +7,7 @@ import pytest
 
 import ringrift
 
-from .agents import LAST_RELEASED_JAR, RELEASED_JAR, TOKEN, Cluster, until
+from .agents import LAST_RELEASED_JAR, RELEASED_JAR, SECOND_RELEASED_JAR, TOKEN, Cluster, until
 from .programs import working
 
 pytestmark = pytest.mark.agents
@@ -15,6 +15,8 @@ pytestmark = pytest.mark.agents
 RELEASES = [
     pytest.param(RELEASED_JAR, 1, id="first"),
     pytest.param(RELEASED_JAR, 2, id="first-beside-this"),
+    pytest.param(SECOND_RELEASED_JAR, 1, id="second"),
+    pytest.param(SECOND_RELEASED_JAR, 2, id="second-beside-this"),
     pytest.param(LAST_RELEASED_JAR, 1, id="last"),
     pytest.param(LAST_RELEASED_JAR, 2, id="last-beside-this"),
 ]
@@ -43,7 +45,18 @@ def test_released_agents_do_what_they_can(
                 raise ringrift.Retry
             return work.attempt
 
+        @client.worker("late")
+        def late(work: ringrift.Work) -> None:
+            raise ringrift.Postpone("quota", after=86_400)
+
+        client.worker("mixed")(lambda work: work.config["key"])
+
         with working(client), client.lock("old"):
+            postponed = client.work.submit("late", max_attempts=1)
+            assert "Postpone costs an attempt" in client.work.wait(postponed.work_id, 60).error
+            assert jar == RELEASED_JAR or "3600 s at most" in client.work.get(postponed.work_id).error
+            mixed = [client.work.submit("mixed", config, retry_seconds=0) for config in ({}, {}, {"key": 1})]
+            assert [client.work.wait(item.work_id, 60).status for item in mixed] == ["failed", "failed", "completed"]
             items = [client.work.submit("old") for _ in range(2)]
             assert [client.work.wait(item.work_id, 60).result for item in items] == [2, 2]
             interrupted = client.work.submit("old", {"waits": True})
@@ -56,14 +69,17 @@ def test_released_agents_do_what_they_can(
         assert next(changes).version is None
 
         after = client.work.get(interrupted.work_id)
-        assert (after.status, after.error) == ("pending", "its worker was ended")
-        with pytest.raises(ringrift.UpgradePending):
-            client.work.pause("old")
-        with pytest.raises(ringrift.UpgradePending):
-            client.cordon("n-0")
-        if size == 1:
-            with pytest.raises(ringrift.UpgradePending, match="too old to count work by type"):
-                client.work.types()
+        if jar == LAST_RELEASED_JAR:
+            assert (after.status, after.interruptions) == ("pending", 1)
+        else:
+            assert (after.status, after.error) == ("pending", "its worker was ended")
+            with pytest.raises(ringrift.UpgradePending):
+                client.work.pause("old")
+            with pytest.raises(ringrift.UpgradePending):
+                client.cordon("n-0")
+            if size == 1:
+                with pytest.raises(ringrift.UpgradePending, match="too old to count work by type"):
+                    client.work.types()
         if jar == RELEASED_JAR:
             with pytest.raises((ringrift.InvalidRequest, ringrift.UpgradePending)):
                 client.work.submit("old", depends_on=[items[0].work_id])

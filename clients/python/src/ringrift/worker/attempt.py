@@ -104,7 +104,7 @@ class Attempt:
             return await self._complete(outcome, next_types(), took)
         if outcome.kind == "postponed":
             await self._postpone(outcome, took)
-        elif outcome.kind == "signalled" or (self.work.stopping and outcome.kind != "fatal"):
+        elif outcome.is_given_back(self.work.stopping):
             await self._give_back(outcome)
         else:
             await self._fail(outcome, took)

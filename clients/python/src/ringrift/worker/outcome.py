@@ -67,6 +67,10 @@ class Outcome:
         interrupted = isinstance(error, (Interrupted, asyncio.CancelledError))
         return Outcome("interrupted" if interrupted else "failed", error=_with_traceback(error))
 
+    def is_given_back(self, stopping: bool) -> bool:
+        """Whether the item returns at once and at no cost. During a shutdown, failures are not the item's fault."""
+        return self.kind == "signalled" or (stopping and self.kind in ("failed", "interrupted"))
+
     def after_sigterm(self) -> Outcome:
         """What an exception means if the job has got SIGTERM: only a deliberate one still counts."""
         if self.kind in ("fatal", "postponed"):
