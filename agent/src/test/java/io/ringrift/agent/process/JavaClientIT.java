@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ringrift.client.ApiException;
 import io.ringrift.client.Lock;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -243,7 +245,10 @@ class JavaClientIT {
                     })
                     .start()) {
                 await().atMost(PATIENCE)
-                        .until(() -> client.work().get(added.get(1).id()).attempt() > 2);
+                        .until(() -> client.work()
+                                .get(added.get(1).id())
+                                .pendingReason()
+                                .equals(Optional.of("resting")));
             } finally {
                 busy.countDown();
             }
@@ -268,6 +273,28 @@ class JavaClientIT {
                     .allSatisfy(item -> assertThat(
                                     client.work().await(item.id(), PATIENCE).status())
                             .isEqualTo("failed"));
+        }
+    }
+
+    @Test
+    void badItemsDoNotKeepAWorkerFromAGoodOneThatWaitsAtNoCost() {
+        RingRift client = client("n-0");
+        client.work()
+                .submit(Stream.generate(() -> NewWork.of("mixed")).limit(30).toList());
+        String good = client.work()
+                .submit(NewWork.of("mixed").config(Map.of("key", 1)).maxAttempts(1))
+                .id();
+        try (Worker worker = client.worker()
+                .on("mixed", work -> {
+                    JsonNode value = work.config().required("key");
+                    if (work.attempt() < 3) {
+                        throw WorkFailure.postpone("not yet", Duration.ZERO);
+                    }
+                    return value;
+                })
+                .start()) {
+            assertThat(client.work().await(good, Duration.ofSeconds(30)).status())
+                    .isEqualTo("completed");
         }
     }
 
