@@ -27,6 +27,7 @@ public record AgentConfig(
         Bully bully,
         Raft raft,
         Path dataDir,
+        Keep keep,
         Output output,
         Security security,
         Logging logging) {
@@ -136,6 +137,11 @@ public record AgentConfig(
             Optional<Path> tlsDir,
             Optional<TokenRing> tokenRing,
             boolean protectReads) {}
+
+    /** How long finished work items stay. */
+    public record Keep(Duration completed, Duration failed) {
+        public static final Keep DEFAULT = new Keep(Duration.ofHours(24), Duration.ofDays(7));
+    }
 
     /**
      * What becomes of the output of jobs.

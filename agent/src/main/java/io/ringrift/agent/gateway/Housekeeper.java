@@ -1,20 +1,24 @@
 package io.ringrift.agent.gateway;
 
+import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.coordinator.io.RaftPort;
 import io.ringrift.agent.gateway.queue.HostProber;
 import io.ringrift.agent.state.Housekeeping;
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.RuleUpdates;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.StateRequest;
+import io.ringrift.agent.state.timeline.Retention;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * While this node leads: proposes what is due in the replicated state by time or by membership. It looks when the Raft peer reports, on that thread, and has no timer of
@@ -33,6 +37,7 @@ public final class Housekeeper {
     private final AtomicBoolean underWay = new AtomicBoolean();
     private Optional<String> restoring = Optional.empty();
     private long restoringNanos;
+    private long followedNanos = System.nanoTime();
     private long lookedNanos = System.nanoTime() - LOOK_NANOS;
 
     public Housekeeper(Supplier<AgentView> view, StateLog log, HostProber hosts) {
@@ -57,6 +62,7 @@ public final class Housekeeper {
     private void keepHouse() {
         if (!log.mayAct()) {
             hosts.forget();
+            followedNanos = System.nanoTime();
             return;
         }
         if (!underWay.compareAndSet(false, true)) {
@@ -83,7 +89,14 @@ public final class Housekeeper {
         int newestKind = log.newestEntry();
         Housekeeping.Members members =
                 hosts.look(view.get().members(), log.readLocal(Housekeeping::worthWatching), now);
-        return log.readLocal(state -> Housekeeping.next(state, members, newestKind, now));
+        AgentConfig.Keep keep = view.get().config().keep();
+        Retention wanted =
+                new Retention(keep.completed().toMillis(), keep.failed().toMillis());
+        Duration led = Duration.ofNanos(System.nanoTime() - followedNanos);
+        return log.readLocal(state -> Stream.concat(
+                        RuleUpdates.next(state, wanted, newestKind, led).stream(),
+                        Housekeeping.next(state, members, newestKind, now).stream())
+                .toList());
     }
 
     /** Whoever restored is gone: what came so far takes the room of a backup, at every voter. */

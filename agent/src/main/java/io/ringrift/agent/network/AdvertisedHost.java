@@ -51,6 +51,7 @@ public record AdvertisedHost(String host, Optional<String> how, boolean certain)
                 config.bully(),
                 config.raft(),
                 config.dataDir(),
+                config.keep(),
                 config.output(),
                 config.security(),
                 config.logging());

@@ -293,6 +293,7 @@ final class TestAgent implements AutoCloseable {
                         false,
                         Optional.empty()),
                 Path.of("data"),
+                AgentConfig.Keep.DEFAULT,
                 AgentConfig.Output.DEFAULT,
                 new AgentConfig.Security(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false),
                 new AgentConfig.Logging(AgentConfig.LogFormat.TEXT, System.Logger.Level.INFO));
@@ -314,6 +315,7 @@ final class TestAgent implements AutoCloseable {
                 config.bully(),
                 config.raft(),
                 config.dataDir(),
+                config.keep(),
                 config.output(),
                 config.security(),
                 config.logging());

@@ -58,6 +58,7 @@ class GoodConfigurationTest {
                         new Bully(0, BullyQuorum.MAJORITY),
                         new Raft(false, List.of(), RaftProfile.DEFAULT, 0, KnownState.NONE, false, Optional.empty()),
                         Path.of("/work-dir/ringrift-data/host-7"),
+                        AgentConfig.Keep.DEFAULT,
                         AgentConfig.Output.DEFAULT,
                         new Security(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false),
                         new Logging(LogFormat.TEXT, System.Logger.Level.INFO)));
@@ -93,6 +94,8 @@ class GoodConfigurationTest {
                         "RINGRIFT_BULLY_PRIORITY=-5",
                         "RINGRIFT_BULLY_QUORUM=none",
                         "RINGRIFT_DATA_DIR=/var/lib/ringrift",
+                        "RINGRIFT_WORK_KEEP_COMPLETED=90",
+                        "RINGRIFT_WORK_KEEP_FAILED=30d",
                         "RINGRIFT_WORK_OUTPUT_ENABLED=false",
                         "RINGRIFT_WORK_OUTPUT_SIZE=2Gi",
                         "RINGRIFT_CLUSTER_AUTH_TOKEN_FILE=/etc/ringrift/token",
@@ -132,6 +135,7 @@ class GoodConfigurationTest {
                                 false,
                                 Optional.empty()),
                         Path.of("/var/lib/ringrift"),
+                        new AgentConfig.Keep(Duration.ofSeconds(90), Duration.ofDays(30)),
                         new AgentConfig.Output(false, 2L << 30),
                         new Security(
                                 Optional.of(new Secret(Inputs.TOKEN)),

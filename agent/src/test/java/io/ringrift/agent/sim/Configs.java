@@ -133,6 +133,7 @@ public record Configs(
                 bully,
                 raft,
                 Path.of("unused"),
+                AgentConfig.Keep.DEFAULT,
                 AgentConfig.Output.DEFAULT,
                 new Security(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false),
                 new Logging(LogFormat.TEXT, System.Logger.Level.INFO));

@@ -116,6 +116,10 @@ class ReplicatedStateProperties {
 
     /** A log of some length, with everything in it that anybody may ask for. */
     static List<byte[]> entries(Random random) {
+        return entries(random, random.nextBoolean());
+    }
+
+    static List<byte[]> entries(Random random, boolean withSweeps) {
         List<byte[]> entries = new ArrayList<>();
         long epoch = 1;
         long now = 0;
@@ -129,11 +133,12 @@ class ReplicatedStateProperties {
             }
             List<byte[]> requests = new ArrayList<>();
             for (int k = random.nextInt(4); k >= 0; k--) {
-                byte[] request = new StateRequest(
-                                once(random, 10L * i + 4 - k),
-                                fence(random, epoch),
-                                withCordons && random.nextInt(4) == 0 ? newerCommand(random) : command(random))
-                        .encode();
+                Command command = withCordons && random.nextInt(4) == 0 ? newerCommand(random) : command(random);
+                if (withSweeps && i > ENTRIES / 10 && random.nextInt(4) == 0) {
+                    command = RandomSweepCommands.next(random);
+                }
+                byte[] request =
+                        new StateRequest(once(random, 10L * i + 4 - k), fence(random, epoch), command).encode();
                 requests.add(request);
                 if (random.nextInt(10) == 0) {
                     requests.add(request);

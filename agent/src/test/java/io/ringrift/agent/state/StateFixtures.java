@@ -3,6 +3,8 @@ package io.ringrift.agent.state;
 import static io.ringrift.agent.state.Replica.json;
 
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.StateRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +62,8 @@ final class StateFixtures {
         release.clear();
         lines.clear();
 
-        for (byte[] entry : ReplicatedStateProperties.entries(new Random(1))) {
+        for (byte[] entry :
+                ReplicatedStateProperties.entries(new Random(1), release.newestKind() >= EntryKinds.SWEEPS)) {
             append(entry);
         }
         append(ReplicatedState.begin(EPOCH, "n2"));
@@ -81,10 +84,16 @@ final class StateFixtures {
         now = taken;
         append(ReplicatedState.begin(EPOCH, "n3"));
         ask(
-                new Command.RestoreAny(3, 0, false, Arrays.copyOf(backup, 100)),
-                new Command.RestoreAny(3, 1, true, Arrays.copyOfRange(backup, 100, backup.length)));
+                piece(0, false, Arrays.copyOf(backup, 100)),
+                piece(1, true, Arrays.copyOfRange(backup, 100, backup.length)));
         goOn();
         save(directory.resolve(RESTORE));
+    }
+
+    private Command piece(int number, boolean last, byte[] content) throws ReflectiveOperationException {
+        return release.newestKind() >= EntryKinds.SWEEPS
+                ? new Command.RestoreVersioned(Formats.readBy(release.newestKind()), 3, number, last, content)
+                : new Command.RestoreAny(3, number, last, content);
     }
 
     /** Leaves a work item in every status, and with every kind of lease. */

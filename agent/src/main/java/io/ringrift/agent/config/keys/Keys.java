@@ -167,6 +167,13 @@ public final class Keys {
             Values.WRITABLE_DIRECTORY,
             "ringrift-data/NODE_ID under the working directory",
             "Raft's log and the storage id.");
+    public static final Key<Duration> WORK_KEEP_COMPLETED = Key.live(
+            "RINGRIFT_WORK_KEEP_COMPLETED",
+            KeepTimes.TYPE,
+            "24h",
+            "How long completed and cancelled work items stay, if there is space. The value of Raft's leader applies.");
+    public static final Key<Duration> WORK_KEEP_FAILED =
+            Key.live("RINGRIFT_WORK_KEEP_FAILED", KeepTimes.TYPE, "7d", "The same for failed work items.");
     public static final Key<Boolean> WORK_OUTPUT_ENABLED = Key.live(
             "RINGRIFT_WORK_OUTPUT_ENABLED",
             Values.BOOLEAN,
@@ -250,6 +257,8 @@ public final class Keys {
             BULLY_PRIORITY,
             BULLY_QUORUM,
             DATA_DIR,
+            WORK_KEEP_COMPLETED,
+            WORK_KEEP_FAILED,
             WORK_OUTPUT_ENABLED,
             WORK_OUTPUT_SIZE,
             AUTH_TOKEN,

@@ -70,6 +70,7 @@ final class ConfigParser {
                 new Bully(settings.value(Keys.BULLY_PRIORITY), settings.value(Keys.BULLY_QUORUM)),
                 raft,
                 fixed.dataDir(),
+                new AgentConfig.Keep(settings.value(Keys.WORK_KEEP_COMPLETED), settings.value(Keys.WORK_KEEP_FAILED)),
                 new AgentConfig.Output(settings.value(Keys.WORK_OUTPUT_ENABLED), settings.value(Keys.WORK_OUTPUT_SIZE)),
                 security(),
                 new Logging(settings.value(Keys.LOG_FORMAT), settings.value(Keys.LOG_LEVEL)));

@@ -112,6 +112,12 @@ final class ClaimLanes {
         return withheld;
     }
 
+    /** Whether a submitter that is behind waits for a claimable item of this type. */
+    boolean hasAwaited(String type) {
+        return uncollected.isUnderPressure()
+                && headsOf(type).stream().anyMatch(head -> uncollected.isBehind(head) && uncollected.isAwaited(head));
+    }
+
     /** The types that may have items which wait for their submitter. */
     Set<String> typesUnderPressure() {
         return uncollected.isUnderPressure() ? headsByType.keySet() : Set.of();

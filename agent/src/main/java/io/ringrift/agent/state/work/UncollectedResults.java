@@ -94,16 +94,21 @@ final class UncollectedResults {
         return isBehind(pending) && !isAwaited(pending);
     }
 
-    /** Whether the item can end with a result or error of this size. Many jobs may have begun before the pressure. */
-    boolean hasRoomFor(WorkItem held, int bytes) {
-        long room = space.resultRoom() + (isAwaited(held) ? budget.limit() / 8 : 0);
+    /**
+     * Whether the item can end with a result or error of this size. Many jobs may have begun before the pressure. The
+     * item that the submitter waits for gets extra space, and so does one whose worker is needed to run that item.
+     */
+    boolean hasRoomFor(WorkItem held, int bytes, boolean workerIsNeeded) {
+        long extra = workerIsNeeded ? budget.limit() / 16 : 0;
+        long room = space.resultRoom() + (isAwaited(held) ? budget.limit() / 8 : extra);
         return held.timeline().holdMillis() == 0
                 || bytes <= SMALL_RESULT
                 || budget.uncollected() == 0
                 || budget.uncollected() + bytes <= room;
     }
 
-    private boolean isAwaited(WorkItem item) {
+    /** Whether it comes before the first uncollected result of its sweep. */
+    boolean isAwaited(WorkItem item) {
         Sweep sweep = sweeps.get(sweep(item.id()));
         return sweep == null || BY_INDEX.compare(item, sweep.items.first()) < 0;
     }

@@ -84,7 +84,8 @@ public final class WorkRetention {
     }
 
     private void requireRoom(Optional<WorkItem> ending, int bytes) {
-        ending.filter(item -> item.status().isHeld() && !ended.uncollected.hasRoomFor(item, bytes))
+        ending.filter(item -> item.status().isHeld()
+                        && !ended.uncollected.hasRoomFor(item, bytes, table.lanes.hasAwaited(item.type())))
                 .ifPresent(item -> {
                     throw new Refused(
                             Answer.Code.LIMIT_EXCEEDED,
