@@ -4206,10 +4206,10 @@ spec:
                   \ scale-ins and node autoscalers."
                 properties:
                   finishWithin:
-                    description: "How long a roll or a scale-in waits for the work\
-                      \ of a pod, from when it stops giving the pod new work. At most\
-                      \ 30d. Unset: running work is interrupted. Lowering the stage\
-                      \ never waits."
+                    description: "How long a roll, a scale-in or, with holdDrains,\
+                      \ a node drain waits for the work of a pod, from when it stops\
+                      \ giving the pod new work. At most 30d. Unset: running work\
+                      \ is interrupted. Lowering the stage never waits."
                     maxLength: 24
                     type: "string"
                     x-kubernetes-validations:
@@ -4221,6 +4221,11 @@ spec:
                         \ 0.0) + (self.endsWith('d') ? 0.0 : double(duration(self.substring(self.indexOf('d')\
                         \ + 1)).getSeconds())) <= 2592000.0 : self.matches('^([0-9]{1,6}(\\\
                         \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) <= duration('720h')"
+                  holdDrains:
+                    description: "Make evictions wait for running work. Pods on an\
+                      \ unschedulable node get no new work, and go when they are idle\
+                      \ or finishWithin is over."
+                    type: "boolean"
                   protect:
                     default: false
                     description: "Annotate a pod that has held a work item for 10\
@@ -4228,6 +4233,10 @@ spec:
                       \ its node alone. Your own values of these annotations win."
                     type: "boolean"
                 type: "object"
+                x-kubernetes-validations:
+                - message: "holdDrains needs finishWithin beside it, such as 12h,\
+                    \ so that every drain ends"
+                  rule: "!has(self.holdDrains) || !self.holdDrains || has(self.finishWithin)"
               workloadRef:
                 description: "An existing workload in this namespace, instead of template.\
                   \ It gets the agent once its annotation ringrift.io/inject names\
@@ -4619,7 +4628,7 @@ spec:
                           description: "The pod's name."
                           type: "string"
                         reason:
-                          description: "Why it goes: Replacement or ScaleIn."
+                          description: "Why it goes: Replacement, ScaleIn or NodeDrain."
                           type: "string"
                         since:
                           description: "Since when it gets no new work; spec.work.finishWithin\

@@ -94,7 +94,8 @@ spec:
                         \ + 1)).getSeconds())) <= 2592000.0 : self.matches('^([0-9]{1,6}(\\\
                         \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) <= duration('720h')"
                   max:
-                    description: "The most pods, including those that are terminating."
+                    description: "The most pods, including those that are terminating,\
+                      \ but not those whose node is lost."
                     maximum: 1000.0
                     minimum: 0.0
                     type: "integer"
@@ -106,13 +107,14 @@ spec:
                     type: "integer"
                   workPerPod:
                     default: 1
-                    description: "How many work items one pod runs at a time."
+                    description: "How many work items one pod runs at a time. It must\
+                      \ match the worker's own setting."
                     maximum: 10000.0
                     minimum: 1.0
                     type: "integer"
                   workTypes:
-                    description: "The work types whose claimable and held items are\
-                      \ counted. The workers themselves decide which types they claim."
+                    description: "The work types whose claimable items are counted.\
+                      \ The workers themselves decide which types they claim."
                     items:
                       maxLength: 128
                       minLength: 1
@@ -3317,10 +3319,10 @@ spec:
                   \ pool."
                 properties:
                   finishWithin:
-                    description: "How long a roll or a scale-in waits for the work\
-                      \ of a pod, from when it stops giving the pod new work. At most\
-                      \ 30d. Unset: running work is interrupted. Lowering the stage\
-                      \ never waits."
+                    description: "How long a roll, a scale-in or, with holdDrains,\
+                      \ a node drain waits for the work of a pod, from when it stops\
+                      \ giving the pod new work. At most 30d. Unset: running work\
+                      \ is interrupted. Lowering the stage never waits."
                     maxLength: 24
                     type: "string"
                     x-kubernetes-validations:
@@ -3332,6 +3334,11 @@ spec:
                         \ 0.0) + (self.endsWith('d') ? 0.0 : double(duration(self.substring(self.indexOf('d')\
                         \ + 1)).getSeconds())) <= 2592000.0 : self.matches('^([0-9]{1,6}(\\\
                         \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) <= duration('720h')"
+                  holdDrains:
+                    description: "Make evictions wait for running work. Pods on an\
+                      \ unschedulable node get no new work, and go when they are idle\
+                      \ or finishWithin is over."
+                    type: "boolean"
                   protect:
                     default: false
                     description: "Annotate a pod that has held a work item for 10\
@@ -3339,6 +3346,10 @@ spec:
                       \ its node alone. Your own values of these annotations win."
                     type: "boolean"
                 type: "object"
+                x-kubernetes-validations:
+                - message: "holdDrains needs finishWithin beside it, such as 12h,\
+                    \ so that every drain ends"
+                  rule: "!has(self.holdDrains) || !self.holdDrains || has(self.finishWithin)"
             required:
             - "cluster"
             type: "object"
@@ -3419,7 +3430,7 @@ spec:
                       description: "The pod's name."
                       type: "string"
                     reason:
-                      description: "Why it goes: Replacement or ScaleIn."
+                      description: "Why it goes: Replacement, ScaleIn or NodeDrain."
                       type: "string"
                     since:
                       description: "Since when it gets no new work; spec.work.finishWithin\

@@ -68,6 +68,8 @@ rbac:
   # Lets the operator delete its own StatefulSets, and create, enlarge and delete its own volume claims. It does so only when spec.storage or
   # spec.volumeClaimTemplates change, and never deletes a claim that has a volume. Without this, volumes cannot be added or enlarged.
   correctStorage: true
+  # With watch.namespaces, adds a ClusterRole to list and watch nodes, which spec.work.holdDrains needs. Otherwise the operator has it anyway.
+  watchNodes: false
 
 logging:
   level: INFO                       # TRACE, DEBUG, INFO, WARN, ERROR

@@ -202,10 +202,10 @@ Where nobody can be asked (`helm template`, GitOps tools, which may well say wha
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get, create, patch]
-# It creates the pods of pools itself, and removes them by eviction.
+# It creates and deletes the pods of pools itself, as a ReplicaSet does.
 - apiGroups: [""]
   resources: [pods]
-  verbs: [get, list, watch, create, patch]
+  verbs: [get, list, watch, create, patch, delete]
 # Pods make way for a new template one by one, as far as disruption budgets allow.
 - apiGroups: [""]
   resources: [pods/eviction]

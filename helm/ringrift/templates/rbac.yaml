@@ -43,7 +43,9 @@ roleRef:
 subjects:
   {{- $subjects | nindent 2 }}
 ---
-# Nodes belong to no namespace. They are listed where two voters share one, to see whether one of them could move.
+{{- end }}
+{{- if or (not .Values.watch.namespaces) (dig "watchNodes" false .Values.rbac) }}
+# Nodes belong to no namespace. They show which pods are being drained, and whether a voter could move to another node.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -51,7 +53,7 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [nodes]
-    verbs: [list]
+    verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -1,6 +1,10 @@
 package cluster
 
-import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+import (
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
 
 // PoolPlural names the resource of pools.
 const PoolPlural = "ringriftpools"
@@ -21,8 +25,35 @@ type Pool struct {
 type PoolStatus struct {
 	Desired    int         `json:"desiredReplicas"`
 	Pods       int         `json:"replicas"`
+	Ready      int         `json:"readyReplicas"`
 	Busy       int         `json:"busy"`
 	Idle       int         `json:"idle"`
 	Decision   string      `json:"decision"`
 	Conditions []Condition `json:"conditions"`
+}
+
+// Concern says why the pool is not known to be well. Older operators call a pool that lacks pods "not degraded".
+func (p Pool) Concern() (reason, message string, found bool) {
+	if len(p.Status.Conditions) == 0 {
+		return "NoStatus", "The operator has not reported on it. Its log says why.", true
+	}
+	for _, c := range p.Status.Conditions {
+		if c.Type == "Degraded" && c.Status != "False" {
+			return c.Reason, c.Message, true
+		}
+	}
+	if p.Status.Ready < p.Status.Desired {
+		return "ScalingUp", fmt.Sprintf("%d of %d pods are ready.", p.Status.Ready, p.Status.Desired), true
+	}
+	return "", "", false
+}
+
+// HeldDrain says what a node drain waits for in this pool; it is empty if none does.
+func (p Pool) HeldDrain() string {
+	for _, c := range p.Status.Conditions {
+		if c.Type == "Ready" && c.Reason == "DrainHeld" {
+			return c.Message
+		}
+	}
+	return ""
 }

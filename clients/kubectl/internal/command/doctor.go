@@ -46,7 +46,11 @@ func facts(ctx context.Context, server *kube.Server, r *cluster.Resource, stage 
 	if err != nil {
 		return doctor.Facts{}, err
 	}
-	facts := doctor.Facts{Snapshot: show.Snapshot{Resource: r, Pods: pods, Now: time.Now()}, Stage: stage}
+	pools, err := server.PoolsOf(ctx, r.Name)
+	if err != nil {
+		return doctor.Facts{}, err
+	}
+	facts := doctor.Facts{Snapshot: show.Snapshot{Resource: r, Pods: pods, Pools: pools, Now: time.Now()}, Stage: stage}
 	var nodes []corev1.Node
 	var nodesError error
 	var group sync.WaitGroup

@@ -86,6 +86,7 @@ func Examine(facts Facts) []Finding {
 	e.memory()
 	e.reads()
 	e.credential()
+	e.pools()
 	slices.SortStableFunc(e.findings, func(a, b Finding) int {
 		return cmp.Compare(later(a, facts.Stage), later(b, facts.Stage))
 	})

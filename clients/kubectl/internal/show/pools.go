@@ -18,6 +18,8 @@ type Pool struct {
 	Busy     int    `json:"busy"`
 	Idle     int    `json:"idle"`
 	Decision string `json:"decision,omitempty"`
+	// Drain says what a node drain waits for.
+	Drain string `json:"drain,omitempty"`
 	// Workers are its pods that hold work or are cordoned.
 	Workers []OtherWorker `json:"workers,omitempty"`
 }
@@ -27,7 +29,7 @@ func pools(all []cluster.Pool, workers []OtherWorker) ([]Pool, []OtherWorker) {
 	var briefs []Pool
 	for _, pool := range all {
 		s := pool.Status
-		briefs = append(briefs, Pool{Name: pool.Name, Desired: s.Desired, Pods: s.Pods, Busy: s.Busy, Idle: s.Idle, Decision: s.Decision})
+		briefs = append(briefs, Pool{Name: pool.Name, Desired: s.Desired, Pods: s.Pods, Busy: s.Busy, Idle: s.Idle, Decision: s.Decision, Drain: pool.HeldDrain()})
 	}
 	var others []OtherWorker
 	for _, worker := range workers {
@@ -42,14 +44,12 @@ func pools(all []cluster.Pool, workers []OtherWorker) ([]Pool, []OtherWorker) {
 	return briefs, others
 }
 
-// poolAttention counts a degraded pool as a risk only, because the cluster itself works.
+// poolAttention counts a pool that is not well as a risk only, because the cluster itself works.
 func poolAttention(all []cluster.Pool) []Attention {
 	var found []Attention
 	for _, pool := range all {
-		for _, c := range pool.Status.Conditions {
-			if c.Type == "Degraded" && c.Status == "True" {
-				found = append(found, Attention{Risk: true, Type: "Pool " + pool.Name, Reason: c.Reason, Message: c.Message})
-			}
+		if reason, message, concerned := pool.Concern(); concerned {
+			found = append(found, Attention{Risk: true, Type: "Pool " + pool.Name, Reason: reason, Message: message})
 		}
 	}
 	return found
@@ -62,6 +62,9 @@ func poolList(all []Pool, most int, now time.Time) []text.Node {
 		node := text.Line(text.Span{Text: "pool "}, text.Span{Style: text.Strong, Text: pool.Name}, text.Span{Text: size})
 		if pool.Decision != "" {
 			node = node.With(text.Line(text.Span{Style: text.Dim, Text: "last decision: " + pool.Decision}))
+		}
+		if pool.Drain != "" {
+			node = node.With(text.Line(text.Span{Style: text.Warn, Text: pool.Drain}))
 		}
 		nodes = append(nodes, node.With(workerRows(pool.Workers, most, now)...))
 	}

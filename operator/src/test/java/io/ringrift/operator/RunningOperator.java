@@ -7,6 +7,7 @@ import io.ringrift.operator.agents.AgentSync;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.metrics.ClusterMetrics;
 import io.ringrift.operator.model.Platform;
+import io.ringrift.operator.node.io.NodeWatch;
 import io.ringrift.operator.pool.io.PoolController;
 import io.ringrift.operator.reconcile.RingRiftClusterReconciler;
 import io.ringrift.operator.rollout.hooks.Hooks;
@@ -28,6 +29,7 @@ final class RunningOperator implements AutoCloseable {
     private final KubernetesClient client;
     private final Operator operator;
     private final PoolController pools;
+    private final NodeWatch nodes;
 
     private RunningOperator(
             KubernetesClient client, String agentImage, Duration period, InstantSource clock, String... namespaces) {
@@ -35,9 +37,11 @@ final class RunningOperator implements AutoCloseable {
         this.operator = new Operator(
                 configuration -> configuration.withKubernetesClient(client).checkingCRDAndValidateLocalModel(false));
         var agents = new AgentSync(vertx, period);
+        this.nodes = new NodeWatch(client, clock);
         var reconciler = new RingRiftClusterReconciler(
                 client,
                 agents,
+                nodes,
                 new ClusterMetrics(agents::figures),
                 new Hooks(vertx, Set.of("localhost"), Optional.empty(), clock),
                 agentImage,
@@ -46,7 +50,7 @@ final class RunningOperator implements AutoCloseable {
                 clock);
         var clusters = operator.register(reconciler, override -> override.settingNamespaces(namespaces));
         operator.start();
-        this.pools = new PoolController(client, agents, () -> Platform.PLAIN, clock);
+        this.pools = new PoolController(client, agents, nodes, () -> Platform.PLAIN, clock);
         pools.start((Controller<RingRiftCluster>) clusters, () -> true);
     }
 
@@ -76,6 +80,7 @@ final class RunningOperator implements AutoCloseable {
     @Override
     public void close() {
         pools.close();
+        nodes.close();
         operator.stop();
         client.close();
         vertx.close().toCompletionStage().toCompletableFuture().join();

@@ -135,7 +135,7 @@ class ChartTest {
     }
 
     @Test
-    void mayEvictPodsAsFarAsBudgetsAllowAndNotDeleteThem() {
+    void mayEvictPodsAndDeleteThemOnlyOneByOne() {
         var rules = Rendered.of(EVERYTHING).rules();
 
         assertThat(rules)
@@ -146,8 +146,17 @@ class ChartTest {
         assertThat(rules)
                 .filteredOn(rule -> Rendered.texts(rule.path("resources")).contains("pods"))
                 .isNotEmpty()
-                .allSatisfy(rule ->
-                        assertThat(Rendered.texts(rule.path("verbs"))).doesNotContain("delete", "deletecollection"));
+                .allSatisfy(
+                        rule -> assertThat(Rendered.texts(rule.path("verbs"))).doesNotContain("deletecollection"));
+    }
+
+    @Test
+    void anOperatorOfSomeNamespacesSeesNodesOnlyIfAskedTo() {
+        assertThat(Rendered.of("watch: {namespaces: [a]}").rules().toString()).doesNotContain("nodes");
+        assertThat(Rendered.of("{watch: {namespaces: [a]}, rbac: {watchNodes: true}}")
+                        .rules()
+                        .toString())
+                .contains("nodes");
     }
 
     @Test

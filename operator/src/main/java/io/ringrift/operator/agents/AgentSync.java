@@ -205,9 +205,9 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
         return onLoop(cluster, sync -> sync.syncQueue(cordons, now));
     }
 
-    /** Makes a pool's request of a cluster's work queue. The message of a failure is a phrase for the status. */
-    public <T> CompletionStage<T> atQueue(ResourceID cluster, Function<PoolRequests, Future<T>> request) {
-        return onLoop(cluster, sync -> sync.atQueue(request));
+    /** Makes a request of a cluster's work queue. The message of a failure is a phrase for the status. */
+    public <T> CompletionStage<T> atQueue(ResourceID cluster, Instant now, Function<QueueClient, Future<T>> request) {
+        return onLoop(cluster, sync -> sync.atQueue(now, request));
     }
 
     private <T> CompletionStage<T> onLoop(ResourceID cluster, Function<ClusterSync, Future<T>> request) {

@@ -222,25 +222,25 @@ final class ClusterSync {
 
     /** Reads the work queue and keeps these cordons, through the leader if it answers, or else through any agent. */
     Future<QueueObservation> syncQueue(Map<String, String> cordons, Instant now) {
-        return queueAgent()
-                .map(agent ->
-                        new QueueSync(client, agent, wanted.get(agent.member()).token(), cordons, endpoints, now).run())
-                .orElseGet(() -> Future.succeededFuture(new QueueObservation.Unreadable("no agent answers")));
+        return atQueue(now, queue -> new MemberCordons(queue, cordons, endpoints).sync())
+                .otherwise(failure -> new QueueObservation.Unreadable(failure.getMessage()));
     }
 
-    /** Makes a pool's request of the work queue. */
-    <T> Future<T> atQueue(Function<PoolRequests, Future<T>> request) {
+    /** Makes a request of the work queue. */
+    <T> Future<T> atQueue(Instant now, Function<QueueClient, Future<T>> request) {
         return queueAgent()
-                .map(agent -> request.apply(new PoolRequests(
-                        client, agent, wanted.get(agent.member()).token())))
+                .map(agent -> request.apply(new QueueClient(
+                        client, agent, wanted.get(agent.member()).token(), now)))
                 .orElseGet(() -> Future.failedFuture(new AgentException("no agent answers")));
     }
 
+    /** A leader whose node has crashed still counts as answering for some seconds, but it has missed a request. */
     private Optional<AgentEndpoint> queueAgent() {
         return endpoints.values().stream()
                 .filter(endpoint ->
                         replies.get(endpoint.member()) instanceof Reported && wanted.containsKey(endpoint.member()))
-                .min(Comparator.comparing((AgentEndpoint endpoint) -> !isLeader(endpoint.member()))
+                .min(Comparator.comparing((AgentEndpoint endpoint) -> misses.containsKey(endpoint.member()))
+                        .thenComparing(endpoint -> !isLeader(endpoint.member()))
                         .thenComparing(AgentEndpoint::member));
     }
 

@@ -1,7 +1,8 @@
 package io.ringrift.operator.agents;
 
+import io.ringrift.operator.observation.Demand;
 import io.ringrift.operator.observation.HeldWork;
-import io.ringrift.operator.observation.QueueLoad;
+import io.ringrift.operator.observation.MemberStates;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.HttpURLConnection;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -47,9 +49,10 @@ final class QueueDocuments {
     /**
      * The answer of {@code GET /members/work}.
      *
-     * @param unfinished how many items are pending or held
+     * @param takesCordons false for older agents. The first cordon makes the log unreadable for those, so a cluster
+     *     without work and cordons is spared it too
      */
-    record Overview(List<Node> nodes, long unfinished) {}
+    record Overview(List<Node> nodes, boolean takesCordons) {}
 
     /**
      * One page of {@code GET /work}.
@@ -65,7 +68,8 @@ final class QueueDocuments {
                         objects(json.getJsonArray("nodes"))
                                 .map(node -> node(node, now))
                                 .toList(),
-                        json.getLong("unfinished")));
+                        json.getLong("unfinished") > 0
+                                || !json.getJsonArray("nodes").isEmpty()));
     }
 
     static Node node(AgentClient.Answer answer, Instant now) {
@@ -83,7 +87,7 @@ final class QueueDocuments {
     }
 
     /** Sums up these work types in the answer of {@code GET /work/stats?by=type}. */
-    static QueueLoad.Demand demand(AgentClient.Answer answer, List<String> workTypes) {
+    static Demand demand(AgentClient.Answer answer, List<String> workTypes) {
         return read(
                 answer,
                 json -> workTypes.stream()
@@ -91,23 +95,50 @@ final class QueueDocuments {
                         .map(json.getJsonObject("types")::getJsonObject)
                         .filter(Objects::nonNull)
                         .map(QueueDocuments::demand)
-                        .reduce(QueueLoad.Demand.NONE, QueueLoad.Demand::plus));
+                        .reduce(Demand.NONE, Demand::plus));
     }
 
-    private static QueueLoad.Demand demand(JsonObject type) {
+    private static Demand demand(JsonObject type) {
         long held = type.getLong("held");
         long allowed = type.getBoolean("paused")
                 ? 0
                 : Objects.requireNonNullElse(type.getLong("limit"), Long.MAX_VALUE) - held;
-        return new QueueLoad.Demand(
+        return new Demand(
                 Math.clamp(allowed, 0, type.getLong("claimable").longValue()),
                 held,
                 type.getLong("completed") + type.getLong("failed"));
     }
 
-    /** True for a successful answer; any other is a {@link BadAnswerException}. */
-    static boolean isDone(AgentClient.Answer answer) {
-        return read(answer, json -> true);
+    /** Reads the answer of {@code GET /members}. */
+    static MemberStates members(AgentClient.Answer answer) {
+        return read(answer, json -> {
+            Map<Boolean, List<JsonObject>> inPool = objects(json.getJsonArray("members"))
+                    .collect(Collectors.partitioningBy(member -> member.getString("pool") != null));
+            List<JsonObject> pools = inPool.get(true);
+            List<JsonObject> others = inPool.get(false);
+            return new MemberStates(
+                    ids(pools, "ALIVE", "SUSPECTED"),
+                    ids(pools, "FAILED"),
+                    ids(pools, "LEFT"),
+                    ids(others, "ALIVE").size()
+                            > ids(others, "SUSPECTED", "FAILED").size());
+        });
+    }
+
+    private static Set<String> ids(List<JsonObject> members, String... states) {
+        return members.stream()
+                .filter(member -> List.of(states).contains(member.getString("state")))
+                .map(member -> member.getString("node_id"))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Reads the answer of {@code POST /members/ID/evicted}. */
+    static List<String> workIds(AgentClient.Answer answer) {
+        return read(
+                answer,
+                json -> json.getJsonArray("work_ids").stream()
+                        .map(String.class::cast)
+                        .toList());
     }
 
     static boolean hasCode(AgentClient.Answer answer, String code) {

@@ -18,7 +18,7 @@ public record DrainingPod(
 
         @JsonPropertyDescription("The pod's uid.") String uid,
 
-        @JsonPropertyDescription("Why it goes: Replacement or ScaleIn.")
+        @JsonPropertyDescription("Why it goes: Replacement, ScaleIn or NodeDrain.")
         String reason,
 
         @JsonPropertyDescription("Since when it gets no new work; spec.work.finishWithin counts from here.")
@@ -37,4 +37,7 @@ public record DrainingPod(
 
     /** The reason of a pod whose ordinal is beyond {@code spec.replicas}. */
     public static final String SCALE_IN = "ScaleIn";
+
+    /** The reason of a pod whose node is unschedulable. */
+    public static final String NODE_DRAIN = "NodeDrain";
 }

@@ -63,6 +63,13 @@ public record RingRiftPoolStatus(
         conditions = conditions == null ? List.of() : List.copyOf(conditions);
     }
 
+    /** The condition Degraded, if it is true. */
+    public Optional<Condition> degradation() {
+        return conditions.stream()
+                .filter(condition -> "Degraded".equals(condition.getType()) && "True".equals(condition.getStatus()))
+                .findFirst();
+    }
+
     /** The condition Ready, whose reason sums up the pool. */
     public Optional<Condition> readiness() {
         return conditions.stream()

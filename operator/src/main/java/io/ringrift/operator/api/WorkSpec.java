@@ -14,23 +14,37 @@ import java.util.Optional;
  *
  * @param finishWithin null: a roll or a scale-in does not wait for work
  * @param protect never null
+ * @param holdDrains null: an eviction does not wait for work
  */
+@ValidationRule(
+        value = "!has(self.holdDrains) || !self.holdDrains || has(self.finishWithin)",
+        message = "holdDrains needs finishWithin beside it, such as 12h, so that every drain ends")
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record WorkSpec(
         @JsonPropertyDescription(
-                "How long a roll or a scale-in waits for the work of a pod, from when it stops giving the pod new work. At most 30d. Unset: running work is interrupted. Lowering the stage never waits.")
-        @Size(max = 24) @ValidationRule(value = Rules.FINISH_WITHIN, message = Rules.FINISH_WITHIN_MESSAGE)
+                "How long a roll, a scale-in or, with holdDrains, a node drain waits for the work of a pod, from when it stops giving the pod new work. At most 30d. Unset: running work is interrupted. Lowering the stage never waits.")
+        @Size(max = 24)
+        @ValidationRule(value = Rules.FINISH_WITHIN, message = Rules.FINISH_WITHIN_MESSAGE)
         String finishWithin,
 
         @JsonPropertyDescription(
                 "Annotate a pod that has held a work item for 10 seconds, so that Karpenter and the cluster autoscaler leave its node alone. Your own values of these annotations win.")
         @Default("false")
-        Boolean protect) {
-    static final WorkSpec UNSET = new WorkSpec(null, null);
+        Boolean protect,
+
+        @JsonPropertyDescription(
+                "Make evictions wait for running work. Pods on an unschedulable node get no new work, and go when they are idle or finishWithin is over.")
+        Boolean holdDrains) {
+    static final WorkSpec UNSET = new WorkSpec(null, null, null);
 
     public WorkSpec {
         protect = protect != null && protect;
+    }
+
+    /** Whether evictions wait for work. Without a deadline they never do. */
+    public boolean holdsDrains() {
+        return Boolean.TRUE.equals(holdDrains) && finishWithin != null;
     }
 
     /** How long a pod that is to go may keep working; empty if it may not. */

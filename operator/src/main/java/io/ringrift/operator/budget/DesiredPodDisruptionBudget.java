@@ -28,7 +28,7 @@ import java.util.Set;
 public final class DesiredPodDisruptionBudget {
 
     /** Kubernetes puts it on every pod of a StatefulSet: the only label that tells members apart. */
-    private static final String POD_NAME = "statefulset.kubernetes.io/pod-name";
+    static final String POD_NAME = "statefulset.kubernetes.io/pod-name";
 
     private static final String UNREADY_MAY_GO = "AlwaysAllow";
 
@@ -63,6 +63,13 @@ public final class DesiredPodDisruptionBudget {
         }
         return Optional.of(
                 keeping(new LabelSelectorBuilder().withMatchLabels(labels).build(), electorate));
+    }
+
+    /** A budget under which none of the named pods can be evicted, ready or not. */
+    public static PodDisruptionBudgetSpec keepingAll(
+            Map<String, String> labels, String nameLabel, Collection<String> pods) {
+        LabelSelector among = new LabelSelectorBuilder().withMatchLabels(labels).build();
+        return budget(byLabel(among, nameLabel, "In", pods), pods.size(), UNREADY_STAY);
     }
 
     /** Kubernetes counts neither a pod that is not ready nor its eviction, though its agent may be part of the majority. */
@@ -102,9 +109,13 @@ public final class DesiredPodDisruptionBudget {
     }
 
     private static LabelSelector byName(LabelSelector among, String operator, Collection<String> pods) {
+        return byLabel(among, POD_NAME, operator, pods);
+    }
+
+    private static LabelSelector byLabel(LabelSelector among, String key, String operator, Collection<String> pods) {
         return new LabelSelectorBuilder(among)
                 .addNewMatchExpression()
-                .withKey(POD_NAME)
+                .withKey(key)
                 .withOperator(operator)
                 .withValues(pods.stream().sorted().toList())
                 .endMatchExpression()

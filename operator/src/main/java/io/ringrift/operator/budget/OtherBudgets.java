@@ -37,7 +37,7 @@ public final class OtherBudgets {
         return budget.getMetadata().getName().equals(model.name()) && Ownership.isOurs(model, budget);
     }
 
-    private static boolean selects(PodDisruptionBudget budget, Pod pod) {
+    public static boolean selects(PodDisruptionBudget budget, Pod pod) {
         LabelSelector selector = budget.getSpec().getSelector();
         Map<String, String> labels =
                 Objects.requireNonNullElse(pod.getMetadata().getLabels(), Map.of());

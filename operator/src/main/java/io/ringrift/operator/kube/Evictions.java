@@ -1,5 +1,6 @@
 package io.ringrift.operator.kube;
 
+import io.fabric8.kubernetes.api.model.DeleteOptions;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.Eviction;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
@@ -31,6 +32,21 @@ public final class Evictions {
      */
     public Optional<String> evict(ResourceID cluster, String pod, String uid, Runnable evicted) {
         return request(cluster, pod, uid, false, evicted);
+    }
+
+    /** Deletes the pod, whatever budgets say, and evicts it if that is forbidden. Otherwise as {@link #evict}. */
+    public Optional<String> deleteOrEvict(ResourceID cluster, String pod, String uid, Runnable gone) {
+        String namespace = cluster.getNamespace().orElseThrow();
+        DeleteOptions options = eviction(namespace, pod, uid).getDeleteOptions();
+        try {
+            client.call(once -> once.raw("/api/v1/namespaces/" + namespace + "/pods/" + pod, "DELETE", options));
+            gone.run();
+            return Optional.empty();
+        } catch (KubernetesClientException e) {
+            return e.getCode() == HttpURLConnection.HTTP_FORBIDDEN
+                    ? evict(cluster, pod, uid, gone)
+                    : Optional.of(refusal(pod, e));
+        }
     }
 
     /** Returns why the pod would not be evicted now, as a clause; empty if it would. */

@@ -1,6 +1,7 @@
 package io.ringrift.operator.metrics;
 
 import io.prometheus.client.Collector;
+import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.GaugeMetricFamily;
 import io.ringrift.operator.api.RingRiftPool;
 import io.ringrift.operator.api.RingRiftPoolStatus;
@@ -23,6 +24,7 @@ public final class PoolMetrics extends Collector {
         var desired = family("desired_pods", "The pods that the pool wants.");
         var claimable = family("claimable", "Items of the pool's work types that could be claimed now.");
         var state = family("status", "1, with the reason of the pool's condition Ready.", "reason");
+        var degraded = family("degraded", "1 while the pool's condition Degraded is true, otherwise 0.");
         var decision = family("decision", "1, with the reason for the last change of size.", "reason");
         for (RingRiftPool pool : pools.get()) {
             RingRiftPoolStatus status = pool.knownStatus();
@@ -32,10 +34,11 @@ public final class PoolMetrics extends Collector {
             add(pods, pool, status.idle(), "idle");
             add(desired, pool, status.desiredReplicas());
             add(claimable, pool, status.claimable());
+            add(degraded, pool, status.degradation().isPresent() ? 1 : 0);
             status.readiness().ifPresent(ready -> add(state, pool, 1, ready.getReason()));
             Optional.ofNullable(status.decisionReason()).ifPresent(reason -> add(decision, pool, 1, reason));
         }
-        return Stream.<MetricFamilySamples>of(pods, desired, claimable, state, decision)
+        return Stream.<MetricFamilySamples>of(pods, desired, claimable, state, degraded, decision)
                 .filter(family -> !family.samples.isEmpty())
                 .toList();
     }

@@ -18,6 +18,12 @@ public final class Labels {
     /** On the pods of a pool: the name of its cluster. */
     public static final String POOL_OF = "ringrift.io/pool-of";
 
+    /** On the pods of a pool: the pod's own name, by which a disruption budget selects it. */
+    public static final String POD = "ringrift.io/pod";
+
+    /** On a pool's pod whose node is gone. New pods keep away from that node for as long as this pod exists. */
+    public static final String LOST = "ringrift.io/lost";
+
     /** On the leader's pod, kept up to date by the operator; never part of a template. */
     public static final String ROLE = "ringrift.io/role";
 

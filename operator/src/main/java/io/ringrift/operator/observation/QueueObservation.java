@@ -1,5 +1,6 @@
 package io.ringrift.operator.observation;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
@@ -30,27 +31,40 @@ public sealed interface QueueObservation {
     /**
      * The queue as it was a moment ago.
      *
+     * @param demand of the work types that were asked for
      * @param held by node; idle nodes are not in it
-     * @param cordonedByOthers nodes that somebody else has cordoned
-     * @param prepared uids of the pods that the operator had asked to cordon before this was read
-     * @param cordoned those of them that have the cordon; older agents have none, and an empty queue gets none
+     * @param cordons how long each of the reader's own cordons still lasts, by node
+     * @param cordonedByOthers nodes that have any other cordon
+     * @param prepared uids of the members' pods that the operator had asked to cordon before this was read. They may
+     *     lack the cordon all the same: older agents have none, and an empty queue gets none
      */
-    record Read(Map<String, HeldWork> held, Set<String> cordonedByOthers, Set<String> prepared, Set<String> cordoned)
+    record Read(
+            Demand demand,
+            Map<String, HeldWork> held,
+            Map<String, Duration> cordons,
+            Set<String> cordonedByOthers,
+            Set<String> prepared)
             implements QueueObservation {
         public Read {
             held = Map.copyOf(held);
+            cordons = Map.copyOf(cordons);
             cordonedByOthers = Set.copyOf(cordonedByOthers);
             prepared = Set.copyOf(prepared);
-            cordoned = Set.copyOf(cordoned);
         }
 
-        /** The same without the cordons of any other pods than these: those are being released. */
+        public Read(
+                Demand demand,
+                Map<String, HeldWork> held,
+                Map<String, Duration> cordons,
+                Set<String> cordonedByOthers) {
+            this(demand, held, cordons, cordonedByOthers, Set.of());
+        }
+
+        /** The same with no other prepared pods than these: the cordons of the others are being released. */
         public Read retaining(Collection<String> uids) {
             Set<String> stillPrepared = new HashSet<>(prepared);
             stillPrepared.retainAll(Set.copyOf(uids));
-            Set<String> stillCordoned = new HashSet<>(cordoned);
-            stillCordoned.retainAll(stillPrepared);
-            return new Read(held, cordonedByOthers, stillPrepared, stillCordoned);
+            return new Read(demand, held, cordons, cordonedByOthers, stillPrepared);
         }
     }
 }

@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 
 /** Whether a pool may have pods in its cluster. Pure. */
 public sealed interface Admission {
+    /** The reason of a pool that is held although nothing may be wrong. */
+    String WAITING = "WaitingForCluster";
+
     /** The pool is scaled, and its new pods get this agent. */
     record Granted(RingRiftCluster cluster, String agentImage) implements Admission {}
 
@@ -62,7 +65,7 @@ public sealed interface Admission {
                 .filter(any -> !reports.isEmpty())
                 .or(() -> Optional.ofNullable(pool.knownStatus().agentImage()));
         if (image.isEmpty()) {
-            return held("WaitingForCluster", name + " has no running agents yet, or is replacing its pods.");
+            return held(WAITING, name + " has no running agents yet, or is replacing its pods.");
         }
         return conflict(pool, neighbours)
                 .orElseGet(() -> replies.isEmpty() ? new Undecided() : new Granted(cluster.get(), image.get()));

@@ -3,7 +3,11 @@ package io.ringrift.operator.pool;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.ringrift.operator.model.Labels;
+import io.ringrift.operator.model.VolumeRestore;
+import io.ringrift.operator.observation.PodFailure;
 import io.ringrift.operator.observation.PodObservation;
+import io.ringrift.operator.workload.AgentContainer;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -16,26 +20,30 @@ import java.util.stream.Stream;
  * One pod of a pool.
  *
  * @param template the digest of the template that it was made from
- * @param until when a pod that has ended may be replaced, or one that is leaving no longer counts
+ * @param until from when a pod that is leaving no longer counts
  * @param trouble why it does not run, as a clause
+ * @param lost its node is taken to be gone, so it does not count, whatever Kubernetes says of it
  */
+@RecordBuilder
 public record PoolPod(
-        String name, State state, String template, Instant created, Instant until, Optional<String> trouble) {
-
+        String name,
+        State state,
+        String template,
+        Instant created,
+        Instant until,
+        Optional<String> trouble,
+        boolean lost,
+        Details details)
+        implements PoolPodBuilder.With {
     /** A pod on a dead node never finishes terminating, and must not hold its place for ever. */
-    private static final Duration OVERDUE = Duration.ofMinutes(5);
-
-    /** A pod that has ended is replaced only at this age, so that pods which end at once cause no fast loop. */
-    private static final Duration SHORTEST_LIFE = Duration.ofMinutes(1);
-
-    private static final Duration SHORTEST_LIFE_IF_NEVER_READY = Duration.ofMinutes(5);
+    static final Duration OVERDUE = Duration.ofMinutes(5);
 
     /** Where a pod is in its life. Of two idle pods, the one whose state comes first here is removed first. */
     public enum State {
         /** The kubelet has given it up, for instance by an eviction. */
         ENDED,
-        /** Its node does not answer. Kubernetes takes minutes to give such a pod up. */
-        LOST,
+        /** Its kubelet does not report to Kubernetes. Its workers may run all the same. */
+        UNREACHABLE,
         UNSCHEDULED,
         STARTING,
         READY,
@@ -44,30 +52,62 @@ public record PoolPod(
         LEAVING
     }
 
+    /**
+     * What else Kubernetes says of a pod.
+     *
+     * @param accepted a kubelet has reported on it
+     * @param agentUp its agent has started and runs
+     * @param ran it was ready, or ran long enough to exceed its limits
+     * @param restoring a backup tool fills its volumes
+     * @param failure why its work is to lose an attempt
+     * @param disruption why Kubernetes takes it away
+     * @param waitsFor what is missing for it to be ready, as a clause
+     */
+    @RecordBuilder
+    public record Details(
+            Optional<String> node,
+            boolean accepted,
+            boolean agentUp,
+            boolean ran,
+            boolean crashLooping,
+            boolean restoring,
+            Optional<PodFailure> failure,
+            Optional<String> disruption,
+            Optional<String> waitsFor)
+            implements PoolPodDetailsBuilder.With {
+        static final Details NONE = PoolPodDetailsBuilder.builder().build();
+    }
+
+    /** A pod of which nothing else is known. */
+    public PoolPod(
+            String name, State state, String template, Instant created, Instant until, Optional<String> trouble) {
+        this(name, state, template, created, until, trouble, false, Details.NONE);
+    }
+
     public static PoolPod of(Pod pod) {
         PodObservation seen = PodObservation.of(pod);
-        String template = pod.getMetadata().getAnnotations().getOrDefault(Labels.TEMPLATE, "");
-        var running = new PoolPod(seen.name(), state(seen), template, seen.created(), Instant.MAX, seen.trouble());
         PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
+        var running = new PoolPod(
+                seen.name(),
+                state(seen),
+                pod.getMetadata().getAnnotations().getOrDefault(Labels.TEMPLATE, ""),
+                seen.created(),
+                Instant.MAX,
+                seen.trouble(),
+                pod.getMetadata().getLabels().containsKey(Labels.LOST),
+                details(pod, status, seen));
         if (seen.leaving()) {
             return running.leavingAt(seen.endsBy().orElseThrow());
         }
-        if (!"Failed".equals(status.getPhase()) && !"Succeeded".equals(status.getPhase())) {
-            return isLost(pod, status)
-                    ? new PoolPod(
-                            seen.name(),
-                            State.LOST,
-                            template,
-                            seen.created(),
-                            Instant.MAX,
-                            Optional.of("its node does not answer"))
-                    : running;
+        if ("Failed".equals(status.getPhase()) || "Succeeded".equals(status.getPhase())) {
+            String why = Stream.of("has ended", status.getReason(), status.getMessage())
+                    .filter(Objects::nonNull)
+                    .collect(Collectors.joining(": "));
+            return running.withState(State.ENDED).withTrouble(Optional.of(why));
         }
-        Instant until = seen.created().plus(seen.everReady() ? SHORTEST_LIFE : SHORTEST_LIFE_IF_NEVER_READY);
-        String why = Stream.of("has ended", status.getReason(), status.getMessage())
-                .filter(Objects::nonNull)
-                .collect(Collectors.joining(": "));
-        return new PoolPod(seen.name(), State.ENDED, template, seen.created(), until, Optional.of(why));
+        return isUnreachable(pod, status)
+                ? running.withState(State.UNREACHABLE).withTrouble(Optional.of("its node does not answer"))
+                : running;
     }
 
     public static PoolPod expected(String name, String template, Instant now) {
@@ -76,20 +116,25 @@ public record PoolPod(
 
     /** The same pod once it is terminating and should be gone at that time. */
     public PoolPod leavingAt(Instant end) {
-        return new PoolPod(name, State.LEAVING, template, created, end.plus(OVERDUE), Optional.empty());
+        return new PoolPod(name, State.LEAVING, template, created, end.plus(OVERDUE), Optional.empty(), lost, details);
     }
 
     public boolean isReady() {
-        return state == State.READY;
+        return state == State.READY && !lost;
     }
 
     public boolean isLeaving() {
         return state == State.LEAVING;
     }
 
+    /** Whether it is part of the pool's present size. */
+    public boolean counts() {
+        return !isLeaving() && !lost;
+    }
+
     /** Whether it counts against the pool's maximum. */
     public boolean takesPlace(Instant now) {
-        return !isLeaving() || now.isBefore(until);
+        return !lost && (!isLeaving() || now.isBefore(until));
     }
 
     /** Whether a worker may be running in it. */
@@ -97,8 +142,26 @@ public record PoolPod(
         return state != State.ENDED && state != State.UNSCHEDULED;
     }
 
+    private static Details details(Pod pod, PodStatus status, PodObservation seen) {
+        Optional<PodFailure> eviction = PodFailure.ofEviction(pod);
+        boolean agentUp = Stream.concat(
+                        status.getInitContainerStatuses().stream(), status.getContainerStatuses().stream())
+                .anyMatch(container ->
+                        AgentContainer.NAME.equals(container.getName()) && Boolean.TRUE.equals(container.getStarted()));
+        return new Details(
+                seen.node(),
+                status.getStartTime() != null || seen.ready(),
+                agentUp,
+                seen.everReady() || eviction.isPresent(),
+                PodFailure.isCrashLooping(pod),
+                VolumeRestore.isUnderWay(pod),
+                eviction.or(() -> PodFailure.ofCrashLoop(pod)),
+                PodFailure.disruption(pod),
+                seen.waitsFor());
+    }
+
     /** For a silent node, Kubernetes withdraws the pod's readiness and leaves what the kubelet said of its containers. */
-    private static boolean isLost(Pod pod, PodStatus status) {
+    private static boolean isUnreachable(Pod pod, PodStatus status) {
         Set<String> conditions = status.getConditions().stream()
                 .map(condition -> condition.getType() + "=" + condition.getStatus())
                 .collect(Collectors.toSet());

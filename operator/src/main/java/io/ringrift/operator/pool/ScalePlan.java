@@ -8,7 +8,7 @@ import java.util.Optional;
  * What the scaler has decided.
  *
  * @param create how many pods to create
- * @param remove the pods to evict now
+ * @param remove the pods to remove now
  * @param draining the pods that get no new work, and go once they hold none
  * @param release the nodes whose cordon is no longer wanted
  */
@@ -21,11 +21,14 @@ public record ScalePlan(
         ABOVE_MAXIMUM,
         OUTDATED,
         ENDED,
+        LOST,
+        CRASHING,
+        NODE_DRAIN,
         CLOSING
     }
 
     /**
-     * A pod to evict.
+     * A pod to remove.
      *
      * @param ifIdle it may go only once the queue has granted a cordon on the condition that it holds nothing
      */

@@ -1,6 +1,9 @@
 package io.ringrift.operator.pool;
 
-import io.ringrift.operator.observation.QueueLoad;
+import io.ringrift.operator.node.NodeState;
+import io.ringrift.operator.observation.Demand;
+import io.ringrift.operator.observation.HeldWork;
+import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.pool.ScalePlan.Cause;
 import io.ringrift.operator.pool.ScalePlan.Drain;
 import io.ringrift.operator.pool.ScalePlan.Removal;
@@ -21,13 +24,19 @@ public final class Scaler {
     /** The status lists this many draining pods, and their deadlines must survive a restart of the operator. */
     static final int MOST_REPLACED_AT_ONCE = 100;
 
+    /** A pod that has ended is replaced only at this age, so that pods which end at once cause no fast loop. */
+    private static final Duration SHORTEST_LIFE = Duration.ofSeconds(5);
+
+    /** That age doubles so many times while kubelets keep rejecting the pods. */
+    private static final int MOST_DOUBLINGS = 5;
+
     private final PoolGoal goal;
-    private final QueueLoad queue;
+    private final QueueObservation queue;
     private final ScalerMemory memory;
     private final Instant now;
 
     /** Empty of facts unless the queue was read. */
-    private final QueueLoad.Read read;
+    private final QueueObservation.Read read;
 
     /** The pods that no step has taken yet, with the least useful first. */
     private final List<PoolPod> staying;
@@ -35,38 +44,53 @@ public final class Scaler {
     private final List<Removal> remove = new ArrayList<>();
     private final List<Drain> draining = new ArrayList<>();
 
-    private Scaler(PoolGoal goal, List<PoolPod> pods, QueueLoad queue, ScalerMemory memory, Instant now) {
+    private Scaler(PoolGoal goal, List<PoolPod> pods, QueueObservation queue, ScalerMemory memory, Instant now) {
         this.goal = goal;
         this.queue = queue;
         this.memory = memory;
         this.now = now;
-        this.read = queue instanceof QueueLoad.Read known
+        this.read = queue instanceof QueueObservation.Read known
                 ? known
-                : new QueueLoad.Read(QueueLoad.Demand.NONE, Map.of(), Map.of(), Set.of());
-        this.staying = new ArrayList<>(pods.stream()
-                .filter(pod -> !pod.isLeaving())
-                .sorted(leastUsefulFirst())
-                .toList());
+                : new QueueObservation.Read(Demand.NONE, Map.of(), Map.of(), Set.of());
+        this.staying = new ArrayList<>(
+                pods.stream().filter(PoolPod::counts).sorted(leastUsefulFirst()).toList());
     }
 
-    public static ScalePlan plan(PoolGoal goal, List<PoolPod> pods, QueueLoad queue, ScalerMemory memory, Instant now) {
+    public static ScalePlan plan(
+            PoolGoal goal, List<PoolPod> pods, QueueObservation queue, ScalerMemory memory, Instant now) {
         return new Scaler(goal, pods, queue, memory, now).decide(pods);
     }
 
     private ScalePlan decide(List<PoolPod> pods) {
-        int desired = desired();
+        int desired = desired(pods);
         long places = pods.stream().filter(pod -> pod.takesPlace(now)).count();
         int create = (int)
                 Math.max(0, Math.min(desired - staying.size(), goal.sizing().max() - places));
         boolean anyBusy = isRead() ? staying.stream().anyMatch(this::isBusy) : memory.anyBusy() && !staying.isEmpty();
-        Map<String, Duration> spare = advance(memory.spare(), sparePods(desired));
+        boolean othersBusy =
+                read.demand().held() > pods.stream().mapToLong(this::heldCount).sum();
+        Map<String, Duration> spare = advance(memory.spare(), sparePods(desired, othersBusy));
         Map<String, Duration> starved =
                 advance(memory.starved(), staying.stream().filter(this::isStarved));
         int readyInRoll = staying.stream().anyMatch(this::isOutdated) ? Math.max(memory.readyInRoll(), ready()) : 0;
 
+        Set<String> worked = staying.stream()
+                .filter(pod -> isBusy(pod) || memory.worked().contains(pod.name()))
+                .map(PoolPod::name)
+                .collect(Collectors.toUnmodifiableSet());
+
+        pods.stream()
+                .filter(pod -> pod.lost() && !pod.isLeaving())
+                .forEach(pod -> remove.add(new Removal(pod.name(), Cause.LOST, false)));
+        // The warning that a job gets on a terminating node waits for nothing.
+        take(pod -> goal.toVacate().get(pod.name()) == NodeState.TERMINATING)
+                .forEach(pod -> remove.add(new Removal(pod.name(), Cause.NODE_DRAIN, false)));
         goal.closingSince().ifPresent(this::close);
-        take(pod -> pod.state() == PoolPod.State.ENDED && (isOutdated(pod) || !now.isBefore(pod.until())))
-                .forEach(pod -> remove.add(new Removal(pod.name(), Cause.ENDED, false)));
+        int rejections = removeEnded();
+        take(pod -> goal.toVacate().containsKey(pod.name())).forEach(this::vacate);
+        // A new pod starts sooner than the kubelet restarts this one. If it never gets to work, a third would not help.
+        take(pod -> pod.details().crashLooping() && worked.contains(pod.name()) && isRead() && !isBusy(pod))
+                .forEach(pod -> remove.add(new Removal(pod.name(), Cause.CRASHING, true)));
         removeAboveMaximum();
         if (isRead()) {
             take(pod -> spare.containsKey(pod.name())
@@ -82,37 +106,34 @@ public final class Scaler {
                 .filter(read.cordons()::containsKey)
                 .toList();
         Optional<ScalerMemory.Reading> reading = Optional.of(
-                        new ScalerMemory.Reading(now, read.demand().finished()))
+                        new ScalerMemory.Reading(now, read.demand().finished(), othersBusy))
                 .filter(any -> isRead());
-        var next = new ScalerMemory(desired, anyBusy, drainingSince(), spare, starved, reading, readyInRoll);
+        var next = new ScalerMemory(
+                desired, anyBusy, drainingSince(), spare, starved, reading, readyInRoll, worked, rejections);
         return new ScalePlan(create, List.copyOf(remove), List.copyOf(draining), release, next);
     }
 
-    private int desired() {
+    private int desired(List<PoolPod> pods) {
+        Sizing sizing = goal.sizing();
         if (!isRead()) {
-            return goal.sizing().bounded(memory.desired());
+            return sizing.bounded(memory.desired());
         }
-        QueueLoad.Demand demand = read.demand();
-        long needed = goal.sizing().podsFor(demand.claimable() + demand.held());
-        if (demand.claimable() > 0) {
-            // A cordoned or lost pod takes none of the waiting work, however much room it has.
+        long items = read.demand().claimable() + sizing.heldBy(pods.stream(), queue);
+        long needed = sizing.podsFor(items);
+        if (read.demand().claimable() > 0) {
+            // A cordoned or unreachable pod takes none of the waiting work, however much room it has.
             List<PoolPod> blocked = staying.stream()
-                    .filter(pod -> isCordoned(pod) || pod.state() == PoolPod.State.LOST)
+                    .filter(pod -> isCordoned(pod) || pod.state() == PoolPod.State.UNREACHABLE)
                     .toList();
-            long heldThere = blocked.stream()
-                    .filter(this::isBusy)
-                    .mapToLong(pod -> read.held().get(pod.name()).count())
-                    .sum();
-            long others = goal.sizing().podsFor(demand.claimable() + Math.max(0, demand.held() - heldThere));
-            needed = Math.max(needed, blocked.size() + others);
+            needed = Math.max(needed, blocked.size() + sizing.podsFor(items - sizing.heldBy(blocked.stream(), queue)));
         }
-        return goal.sizing().bounded(needed);
+        return sizing.bounded(needed);
     }
 
-    private Stream<PoolPod> sparePods(int desired) {
-        // Items that start and finish between two readings show only in this count.
+    private Stream<PoolPod> sparePods(int desired, boolean othersBusy) {
+        // Items that start and finish between two readings show only in this count, which all workers add to.
         boolean worked = memory.lastReading()
-                .filter(last -> read.demand().finished() > last.finished())
+                .filter(last -> read.demand().finished() > last.finished() && !last.othersBusy() && !othersBusy)
                 .isPresent();
         int needed = Math.max(desired, worked ? 1 : 0);
         return staying.stream().limit(Math.max(0, staying.size() - needed)).filter(pod -> !isBusy(pod));
@@ -133,6 +154,25 @@ public final class Scaler {
                         name -> clocks.containsKey(name) ? clocks.get(name).plus(passed) : Duration.ZERO));
     }
 
+    /** Returns how often in a row pods have ended before they ran. */
+    private int removeEnded() {
+        boolean allReady = !staying.isEmpty() && staying.stream().allMatch(PoolPod::isReady);
+        List<PoolPod> ended = take(pod -> pod.state() == PoolPod.State.ENDED && (isOutdated(pod) || isOldEnough(pod)));
+        ended.forEach(pod -> remove.add(new Removal(pod.name(), Cause.ENDED, false)));
+        boolean rejected = ended.stream().anyMatch(pod -> !pod.details().ran());
+        return allReady ? 0 : Math.min(MOST_DOUBLINGS, memory.rejections() + (rejected ? 1 : 0));
+    }
+
+    private boolean isOldEnough(PoolPod ended) {
+        int doublings = ended.details().ran() ? 0 : memory.rejections();
+        return !now.isBefore(ended.created().plus(SHORTEST_LIFE.multipliedBy(1L << doublings)));
+    }
+
+    private void vacate(PoolPod pod) {
+        Instant since = memory.drainingSince().getOrDefault(pod.name(), now);
+        retire(pod, Cause.NODE_DRAIN, Optional.of(since), goal.finishWithin().map(since::plus));
+    }
+
     private void close(Instant since) {
         Optional<Instant> deadline = goal.finishWithin().map(since::plus);
         take(pod -> true).forEach(pod -> retire(pod, Cause.CLOSING, Optional.of(since), deadline));
@@ -140,8 +180,8 @@ public final class Scaler {
 
     /** Without a queue nothing confirms that a pod is idle. Then only a fixed size is enforced, if all pods were. */
     private void removeAboveMaximum() {
-        boolean mayChoose =
-                isRead() || (queue instanceof QueueLoad.Off && !goal.sizing().followsQueue());
+        boolean mayChoose = isRead()
+                || (queue instanceof QueueObservation.Off && !goal.sizing().followsQueue());
         int excess = Math.max(0, staying.size() - goal.sizing().max());
         Set<PoolPod> chosen = Set.copyOf(staying.subList(0, excess));
         take(pod -> chosen.contains(pod) && (mayChoose || !pod.mayWork()))
@@ -152,14 +192,14 @@ public final class Scaler {
     private void replaceOutdated(int keepReady) {
         take(pod -> isOutdated(pod) && memory.drainingSince().containsKey(pod.name()))
                 .forEach(pod -> replace(pod, memory.drainingSince().get(pod.name())));
-        if (queue instanceof QueueLoad.Unreadable) {
+        if (queue instanceof QueueObservation.Unreadable) {
             return;
         }
         int ready = ready();
         long replacing = drainingSince().size();
         for (PoolPod pod : List.copyOf(staying)) {
             boolean mayGo = replacing < MOST_REPLACED_AT_ONCE && (!pod.isReady() || ready > keepReady);
-            if (mayGo && isOutdated(pod) && pod.state() != PoolPod.State.EXPECTED) {
+            if (mayGo && isOutdated(pod) && isRemovable(pod)) {
                 staying.remove(pod);
                 replace(pod, now);
                 ready -= pod.isReady() ? 1 : 0;
@@ -175,7 +215,7 @@ public final class Scaler {
 
     private void retire(PoolPod pod, Cause cause, Optional<Instant> since, Optional<Instant> deadline) {
         boolean overdue = deadline.filter(time -> !now.isBefore(time)).isPresent();
-        boolean wasIdle = queue instanceof QueueLoad.Off && !memory.anyBusy();
+        boolean wasIdle = queue instanceof QueueObservation.Off && !memory.anyBusy();
         if (isRead() && !isBusy(pod)) {
             remove.add(new Removal(pod.name(), cause, true));
         } else if (overdue || wasIdle || !pod.mayWork()) {
@@ -189,18 +229,30 @@ public final class Scaler {
     private Map<String, Instant> drainingSince() {
         return Stream.concat(
                         draining.stream()
-                                .filter(drain -> drain.cause() == Cause.OUTDATED)
+                                .filter(drain -> hasOwnDeadline(drain.cause()))
                                 .map(Drain::pod),
                         remove.stream()
-                                .filter(removal -> removal.cause() == Cause.OUTDATED)
+                                .filter(removal -> hasOwnDeadline(removal.cause()))
                                 .map(Removal::pod))
                 .collect(Collectors.toMap(
                         pod -> pod, pod -> memory.drainingSince().getOrDefault(pod, now)));
     }
 
-    /** Takes the matching pods out of those that stay. A pod that the watch has not shown yet cannot be evicted. */
+    static boolean hasOwnDeadline(Cause cause) {
+        return cause == Cause.OUTDATED || cause == Cause.NODE_DRAIN;
+    }
+
+    /** A pod that the watch has not shown yet cannot be removed, and a restore would be lost with its pod. */
+    private boolean isRemovable(PoolPod pod) {
+        boolean restoring = pod.details().restoring()
+                && pod.mayWork()
+                && goal.closingSince().isEmpty();
+        return pod.state() != PoolPod.State.EXPECTED && !restoring;
+    }
+
+    /** Takes the matching pods out of those that stay. */
     private List<PoolPod> take(Predicate<PoolPod> matches) {
-        Predicate<PoolPod> goes = matches.and(pod -> pod.state() != PoolPod.State.EXPECTED);
+        Predicate<PoolPod> goes = matches.and(this::isRemovable);
         List<PoolPod> taken = staying.stream().filter(goes).toList();
         staying.removeIf(goes);
         return taken;
@@ -224,7 +276,7 @@ public final class Scaler {
     }
 
     private boolean isRead() {
-        return queue instanceof QueueLoad.Read;
+        return queue instanceof QueueObservation.Read;
     }
 
     private boolean isBusy(PoolPod pod) {
@@ -239,7 +291,15 @@ public final class Scaler {
         return !pod.template().equals(goal.template());
     }
 
+    private int heldCount(PoolPod pod) {
+        return queue.heldBy(pod.name()).map(HeldWork::count).orElse(0);
+    }
+
+    /** A pod that runs short items has room in many readings, but it claims all the time. */
     private boolean isStarved(PoolPod pod) {
-        return read.demand().claimable() > 0 && pod.isReady() && !isBusy(pod) && !isCordoned(pod);
+        boolean hasRoom = queue.heldBy(pod.name())
+                .map(work -> work.count() < goal.sizing().workPerPod() && work.isLasting(now))
+                .orElse(true);
+        return read.demand().claimable() > 0 && pod.isReady() && hasRoom && !isCordoned(pod);
     }
 }

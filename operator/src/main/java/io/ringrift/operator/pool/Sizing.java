@@ -2,8 +2,10 @@ package io.ringrift.operator.pool;
 
 import io.ringrift.operator.api.Durations;
 import io.ringrift.operator.api.RingRiftPoolSpec;
+import io.ringrift.operator.observation.QueueObservation;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The bounds of a pool's size. A fixed size has equal bounds and no work types.
@@ -34,6 +36,13 @@ public record Sizing(List<String> workTypes, int min, int max, int workPerPod, D
 
     long podsFor(long workItems) {
         return Math.ceilDiv(workItems, workPerPod);
+    }
+
+    /** The items that these pods hold. A pod that runs more than {@code workPerPod} still needs no second one. */
+    long heldBy(Stream<PoolPod> pods, QueueObservation queue) {
+        return pods.flatMap(pod -> queue.heldBy(pod.name()).stream())
+                .mapToLong(work -> Math.min(work.count(), workPerPod))
+                .sum();
     }
 
     int bounded(long pods) {

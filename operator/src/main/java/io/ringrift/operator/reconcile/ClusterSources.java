@@ -10,7 +10,6 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.config.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
 import io.javaoperatorsdk.operator.api.config.informer.InformerEventSourceConfiguration;
@@ -33,7 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -66,7 +65,7 @@ final class ClusterSources {
 
     /** @param changedPods is told of each at once, on the informer's thread, before any reconciliation is */
     static List<EventSource<?, RingRiftCluster>> informers(
-            EventSourceContext<RingRiftCluster> context, Consumer<Pod> changedPods) {
+            EventSourceContext<RingRiftCluster> context, BiConsumer<Pod, Pod> changedPods) {
         List<EventSource<?, RingRiftCluster>> sources = new ArrayList<>();
         // A workload of somebody else that has the agent carries the label too, but is not managed by us.
         ClusterObjects.WATCHED.stream()
@@ -125,7 +124,8 @@ final class ClusterSources {
                 packed(PodDisruptionBudget.class, context, UnaryOperator.identity())
                         .withSecondaryToPrimaryMapper(budget -> {
                             Set<ResourceID> ours = cluster(budget);
-                            return ours.isEmpty() ? neighbours(budget, context) : ours;
+                            boolean ofPool = budget.getMetadata().getLabels().containsKey(Labels.POOL);
+                            return ours.isEmpty() && !ofPool ? neighbours(budget, context) : ours;
                         })
                         // Its status counts pods all day.
                         .withOnUpdateFilter((now, before) -> !now.getSpec().equals(before.getSpec())
@@ -147,7 +147,7 @@ final class ClusterSources {
 
     /** Of all that changes in a pod only that which we look at. */
     private static EventSource<Pod, RingRiftCluster> pods(
-            EventSourceContext<RingRiftCluster> context, Consumer<Pod> changed) {
+            EventSourceContext<RingRiftCluster> context, BiConsumer<Pod, Pod> changed) {
         return new InformerEventSource<>(
                 packed(Pod.class, context, ClusterSources::withoutTemplate)
                         .withLabelSelector(Labels.CLUSTER)
@@ -159,7 +159,7 @@ final class ClusterSources {
                 context) {
             @Override
             public void onUpdate(Pod before, Pod now) {
-                changed.accept(now);
+                changed.accept(before, now);
                 super.onUpdate(before, now);
             }
         };

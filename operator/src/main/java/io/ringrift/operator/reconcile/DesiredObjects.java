@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.ringrift.operator.budget.DesiredPodDisruptionBudget;
+import io.ringrift.operator.budget.DrainHold;
 import io.ringrift.operator.budget.Electorate;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Obstacle;
@@ -40,6 +41,7 @@ public record DesiredObjects(
 
     /**
      * @param electorate what the disruption budget protects; empty while that is not known: then a budget stays as it is
+     * @param hold the members that the budget keeps for their work
      * @param runtime the configuration to hand out
      * @param secrets decided from the stored ones
      * @param podMonitors whether the API server knows {@code monitoring.coreos.com/v1} PodMonitors
@@ -47,6 +49,7 @@ public record DesiredObjects(
     public static DesiredObjects of(
             ClusterModel model,
             Optional<Electorate> electorate,
+            DrainHold hold,
             RuntimeDocuments runtime,
             ClusterSecrets secrets,
             boolean podMonitors) {
@@ -66,7 +69,7 @@ public record DesiredObjects(
                     .endMetadata()
                     .build());
         }
-        budget(model, electorate, wanted, unwanted);
+        budget(model, electorate, hold, wanted, unwanted);
         // An outdated one is on its way out, and would make pods of the new template with the old claims.
         if (ours && StorageOrigin.outdatedWorkload(model).isEmpty()) {
             wanted.add(DesiredStatefulSet.of(model));
@@ -81,17 +84,22 @@ public record DesiredObjects(
     public static DesiredObjects upkeep(ClusterModel model, Optional<Electorate> electorate, ClusterSecrets secrets) {
         var wanted = new ArrayList<HasMetadata>(secrets.secrets(model));
         var unwanted = new ArrayList<HasMetadata>();
-        budget(model, electorate, wanted, unwanted);
+        budget(model, electorate, DrainHold.NONE, wanted, unwanted);
         return new DesiredObjects(wanted, unwanted, secrets.corrections(), secrets.obstacles());
     }
 
     private static void budget(
-            ClusterModel model, Optional<Electorate> electorate, List<HasMetadata> wanted, List<HasMetadata> unwanted) {
-        boolean budget = DesiredPodDisruptionBudget.isWanted(model);
+            ClusterModel model,
+            Optional<Electorate> electorate,
+            DrainHold hold,
+            List<HasMetadata> wanted,
+            List<HasMetadata> unwanted) {
+        boolean budget = DesiredPodDisruptionBudget.isWanted(model)
+                || model.spec().knownWork().holdsDrains();
         if (!budget || electorate.isPresent()) {
             electorate
                     .filter(known -> budget)
-                    .flatMap(known -> DesiredPodDisruptionBudget.of(model, known))
+                    .flatMap(known -> hold.budget(model, known))
                     .ifPresentOrElse(
                             wanted::add,
                             () -> unwanted.add(new PodDisruptionBudgetBuilder()

@@ -5,6 +5,7 @@ import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.backup.BackupReport;
 import io.ringrift.operator.backup.io.BackupJobs;
+import io.ringrift.operator.budget.DrainHold;
 import io.ringrift.operator.budget.Electorate;
 import io.ringrift.operator.budget.io.BudgetGuards;
 import io.ringrift.operator.events.EventRecorder;
@@ -23,6 +24,7 @@ import io.ringrift.operator.storage.VolumeReport;
 import io.ringrift.operator.storage.io.StorageCorrector;
 import io.ringrift.operator.storage.io.StorageCorrector.Volumes;
 import io.ringrift.operator.storage.io.VolumeChanger;
+import io.ringrift.operator.work.io.WorkGuard;
 import io.ringrift.operator.workload.io.PodMonitors;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -36,6 +38,7 @@ final class ObjectActor {
     private final ClusterObjects objects;
     private final AgentActor agents;
     private final BudgetGuards budgets;
+    private final WorkGuard work;
     private final PodMonitors podMonitors;
     private final SidecarInjector injector;
     private final StorageCorrector storage;
@@ -49,6 +52,7 @@ final class ObjectActor {
             ClusterObjects objects,
             AgentActor agents,
             BudgetGuards budgets,
+            WorkGuard work,
             PodMonitors podMonitors,
             SidecarInjector injector,
             StorageCorrector storage,
@@ -58,6 +62,7 @@ final class ObjectActor {
         this.objects = objects;
         this.agents = agents;
         this.budgets = budgets;
+        this.work = work;
         this.podMonitors = podMonitors;
         this.injector = injector;
         this.storage = storage;
@@ -97,9 +102,12 @@ final class ObjectActor {
         if (pushFirst) {
             agents.push(observed, plan.documents(), secrets);
         }
+        Optional<DrainHold> hold = work.hold(model, plan.status().work(), plan.pods(), observed.pods());
         DesiredObjects desired = DesiredObjects.of(
                 OrphanedPods.asWorkloadOf(model, observed.pods()),
-                plan.electorate().map(electorate -> budgets.guard(model, electorate, context)),
+                hold.flatMap(
+                        known -> plan.electorate().map(electorate -> budgets.guard(model, electorate, known, context))),
+                hold.orElse(DrainHold.NONE),
                 plan.documents(),
                 secrets,
                 podMonitors.supported(model.namespace()));
@@ -137,7 +145,7 @@ final class ObjectActor {
             Context<RingRiftCluster> context) {
         Map<String, Secret> stored = objects.secrets(model).get();
         ClusterSecrets secrets = secrets(cluster, model, stored, seen, now);
-        Optional<Electorate> guarded = electorate.map(known -> budgets.guard(model, known, context));
+        Optional<Electorate> guarded = electorate.map(known -> budgets.guard(model, known, DrainHold.NONE, context));
         List<Obstacle> obstacles =
                 objects.apply(model, DesiredObjects.upkeep(model, guarded, secrets), stored, context);
         announce(cluster, secrets, obstacles);

@@ -30,9 +30,14 @@ import java.util.Optional;
  * @param status what has to be recorded before anybody acts on the decision
  * @param documents the configuration of each agent
  * @param electorate what the disruption budget protects; empty until every agent has been asked
+ * @param pods the members' pods as a roll sees them
  */
 record Plan(
-        Decision decision, RingRiftClusterStatus status, RuntimeDocuments documents, Optional<Electorate> electorate) {
+        Decision decision,
+        RingRiftClusterStatus status,
+        RuntimeDocuments documents,
+        Optional<Electorate> electorate,
+        RollView pods) {
 
     static Plan decide(Observation observed) {
         RingRiftCluster cluster = observed.cluster();
@@ -56,7 +61,8 @@ record Plan(
                 RolledOutCondition.beforeRoll(decided, cluster, pods.progress(), now)
                         .withProtectReadsByDefault(model.platform().protectReads() ? true : null),
                 RolloutPlanner.documents(model, decision.assignment()),
-                observed.complete() ? Optional.of(electorate(model, stage, seen, pods)) : Optional.empty());
+                observed.complete() ? Optional.of(electorate(model, stage, seen, pods)) : Optional.empty(),
+                pods);
     }
 
     /** The budget must not keep pods of another cluster's name, since they can only go together. */

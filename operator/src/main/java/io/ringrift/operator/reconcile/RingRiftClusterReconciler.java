@@ -31,6 +31,7 @@ import io.ringrift.operator.kube.Refusals;
 import io.ringrift.operator.kube.UnansweredException;
 import io.ringrift.operator.metrics.ClusterMetrics;
 import io.ringrift.operator.model.Platform;
+import io.ringrift.operator.node.io.NodeWatch;
 import io.ringrift.operator.podupdate.io.LeaderDrainer;
 import io.ringrift.operator.podupdate.io.PodRoller;
 import io.ringrift.operator.podupdate.io.VoterMoves;
@@ -44,6 +45,8 @@ import io.ringrift.operator.storage.io.ClaimPatcher;
 import io.ringrift.operator.storage.io.StorageCorrector;
 import io.ringrift.operator.storage.io.VolumeChanger;
 import io.ringrift.operator.validation.SpecValidator;
+import io.ringrift.operator.work.io.MemberEndings;
+import io.ringrift.operator.work.io.NodeVacator;
 import io.ringrift.operator.work.io.QueueWatcher;
 import io.ringrift.operator.work.io.WorkGuard;
 import io.ringrift.operator.workload.io.PodMonitors;
@@ -81,6 +84,7 @@ public final class RingRiftClusterReconciler
     private final InstantSource clock;
     private final BudgetGuards budgets;
     private final QueueWatcher queues;
+    private final EventRecorder events;
     private final SidecarInjector injector;
     private final StatusRecorder statuses;
     private final PlanRecorder recorder;
@@ -97,6 +101,7 @@ public final class RingRiftClusterReconciler
     public RingRiftClusterReconciler(
             KubernetesClient client,
             AgentSync agents,
+            NodeWatch nodes,
             ClusterMetrics metrics,
             Hooks hooks,
             @ConfigProperty(name = "ringrift.agent-image") String agentImage,
@@ -108,10 +113,10 @@ public final class RingRiftClusterReconciler
         this.metrics = metrics;
         this.formerClusters = formerClusters;
         this.clock = clock;
-        var events = new EventRecorder(client, clock, hooks::tell);
+        this.events = new EventRecorder(client, clock, hooks::tell);
         var writer = new StatusWriter(client, ObjectApplier.FIELD_MANAGER, clock);
         this.budgets = new BudgetGuards(client);
-        this.queues = new QueueWatcher(agents, clock);
+        this.queues = new QueueWatcher(agents, nodes, clock);
         this.injector = new SidecarInjector(client, clock);
         this.statuses = new StatusRecorder(writer, events, metrics, formerClusters, clock);
         this.recorder = new PlanRecorder(statuses, formerClusters, injector);
@@ -121,19 +126,25 @@ public final class RingRiftClusterReconciler
         var observer = new ClusterObserver(
                 objects, agents, hooks, new PodFailures(client, clock), platform, agentImage, clock);
         var leaderActor = new LeaderActor(observer, new LeaderDrainer(agents, clock), patcher, events);
+        var work = new WorkGuard(queues, nodes, patcher, clock);
         var objectActor = new ObjectActor(
                 objects,
                 new AgentActor(agents),
                 budgets,
+                work,
                 new PodMonitors(client, clock),
                 injector,
                 new StorageCorrector(client, clock),
                 new VolumeChanger(client, clock),
                 new BackupJobs(client, clock),
                 events);
-        var work = new WorkGuard(queues, patcher, clock);
-        var rollActor =
-                new RollActor(observer, work, new PodRoller(client, agents, clock), new VoterMoves(client, clock));
+
+        var rollActor = new RollActor(
+                observer,
+                work,
+                new PodRoller(client, agents, clock),
+                new NodeVacator(client, clock),
+                new VoterMoves(client, clock));
         var podActor = new PodActor(
                 observer, patcher, new ClaimPatcher(client, clock), rollActor, work, injector, events, clock);
         this.resumer = new Resumer(client, observer, objectActor, statuses, clock);
@@ -153,7 +164,11 @@ public final class RingRiftClusterReconciler
     @Override
     public List<EventSource<?, RingRiftCluster>> prepareEventSources(EventSourceContext<RingRiftCluster> context) {
         metrics.follow(() -> context.getPrimaryCache().keys().collect(Collectors.toSet()));
-        List<EventSource<?, RingRiftCluster>> sources = ClusterSources.informers(context, budgets::saw);
+        var endings = new MemberEndings(context.getPrimaryCache(), queues, agents, events, clock);
+        List<EventSource<?, RingRiftCluster>> sources = ClusterSources.informers(context, (before, now) -> {
+            budgets.saw(now);
+            endings.changed(before, now);
+        });
         sources.add(budgets);
         sources.add(agents);
         sources.add(queues);

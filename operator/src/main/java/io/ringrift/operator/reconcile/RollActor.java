@@ -14,6 +14,7 @@ import io.ringrift.operator.podupdate.io.PodRoller;
 import io.ringrift.operator.podupdate.io.PodRolls;
 import io.ringrift.operator.podupdate.io.VoterMoves;
 import io.ringrift.operator.work.DrainPlan;
+import io.ringrift.operator.work.io.NodeVacator;
 import io.ringrift.operator.work.io.WorkGuard;
 import java.time.Duration;
 import java.util.List;
@@ -21,17 +22,19 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Takes the next step of a roll or a scale-in: cordons the pods that are about to go, and evicts one that may. */
+/** Takes the next step of a roll, a scale-in or a node drain: cordons the pods that are about to go, and evicts one that may. */
 final class RollActor {
     private final ClusterObserver observer;
     private final WorkGuard work;
     private final PodRoller roller;
+    private final NodeVacator vacator;
     private final VoterMoves voterMoves;
 
-    RollActor(ClusterObserver observer, WorkGuard work, PodRoller roller, VoterMoves voterMoves) {
+    RollActor(ClusterObserver observer, WorkGuard work, PodRoller roller, NodeVacator vacator, VoterMoves voterMoves) {
         this.observer = observer;
         this.work = work;
         this.roller = roller;
+        this.vacator = vacator;
         this.voterMoves = voterMoves;
     }
 
@@ -40,12 +43,14 @@ final class RollActor {
      *
      * @param placement where Raft's voters run; empty if Raft does not decide
      * @param work what the status has to say of draining pods; empty if the cluster has no queue
+     * @param problem why {@code spec.work.holdDrains} has no effect
      * @param recheck when the next step may be due
      */
     record Result(
             RollProgress progress,
             Optional<Placement> placement,
             Optional<WorkStatus> work,
+            Optional<String> problem,
             Optional<Duration> recheck) {}
 
     /** Reads the StatefulSet and its pods again, because the template may have been applied since the observe step. */
@@ -68,7 +73,8 @@ final class RollActor {
                 .withMisplaced(misplaced);
 
         DrainPlan drains = work.drain(model, plan.status().work(), view, pods, roller.isStalled(observed.id()));
-        drains.interruptions().forEach(news);
+        drains.events().forEach(news);
+        Optional<Duration> vacating = vacator.vacate(observed.id(), view, drains.vacate());
         PodRoller.Outcome rolled = roller.roll(observed.id(), view.withWork(drains.gate()), transition -> {
             news.accept(transition);
             if (misplaced.isPresent() && transition.reason().equals(PodRoller.EVICTED)) {
@@ -79,7 +85,9 @@ final class RollActor {
                 rolled.progress().scalingIn(drains.scaleIn()),
                 placement,
                 drains.status(),
-                Stream.concat(rolled.recheck().stream(), drains.recheck().stream())
+                work.problem(model),
+                Stream.of(rolled.recheck(), drains.recheck(), vacating)
+                        .flatMap(Optional::stream)
                         .min(Duration::compareTo));
     }
 }

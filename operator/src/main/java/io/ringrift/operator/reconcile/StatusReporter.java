@@ -103,6 +103,7 @@ final class StatusReporter {
                 .toList();
         List<String> warnings = new ArrayList<>(objects.secrets().problems());
         pods.stuck().ifPresent(warnings::add);
+        pods.roll().problem().ifPresent(warnings::add);
         objects.volumeChange().problem().ifPresent(warnings::add);
         objects.backups().flatMap(BackupReport::problem).ifPresent(warnings::add);
         warnings.addAll(PlatformProblems.of(observed.model(), observed.workload()));

@@ -52,6 +52,27 @@ final class Ascent {
         return Assignment.everybody(setting, move.generation());
     }
 
+    /** Whether the voters change because the owner of the workload has removed some of their pods. Going back would not help then. */
+    boolean followsScaleIn(RolloutState state, Move move) {
+        return spec.foreignWorkload() && changesVoters(move) && !spec.nodes().containsAll(state.voters());
+    }
+
+    /** After such a scale-in no new voter needs the log, and the first phase would wait for the pods that are gone. */
+    Move withoutNeedlessStep(RolloutState state, Move move, Instant now) {
+        return followsScaleIn(state, move) && state.voters().containsAll(move.voters())
+                ? move.atStep(PREPARE + 1, now)
+                : move;
+    }
+
+    /** The way out if the change does not end, as a clause. */
+    String afterScaleIn(RolloutState state) {
+        return "the workload was scaled in, and the voters can change only while "
+                + (state.voters().size() / 2 + 1)
+                + " of " + String.join(", ", state.voters())
+                + " run: scale it up again, and keep its autoscaler's minimum at "
+                + state.voters().size();
+    }
+
     boolean isLast(Move move) {
         return isTwoPhase(move)
                 ? move.step() == PHASES - 1

@@ -359,7 +359,8 @@ public final class RolloutEngine {
     private RolloutState changeVoters(RolloutState state) {
         String change = "voters " + String.join(", ", state.voters()) + " become " + String.join(", ", spec.voters());
         transitions.add(progress("VotersChanging", change, state.stage(), state.stage()));
-        return begin(state, Direction.UP, state.stage(), Optional.empty(), spec.voters());
+        RolloutState begun = begin(state, Direction.UP, state.stage(), Optional.empty(), spec.voters());
+        return begun.withMove(begun.move().map(move -> ascent.withoutNeedlessStep(state, move, now)));
     }
 
     private RolloutState begin(
@@ -384,6 +385,10 @@ public final class RolloutEngine {
         Move judged = move.judged(since(passing, move.passingSince()), since(answers.failing(), move.failingSince()));
         RolloutState seen = state.withMove(Optional.of(judged));
         Optional<String> failure = failure(judged, answers);
+        if (failure.isPresent() && ascent.followsScaleIn(state, judged)) {
+            String message = describe(move, answers, spec.verify()) + "; " + ascent.afterScaleIn(state);
+            return decision(seen, assignment, Phase.PENDING, message, answers, Optional.empty());
+        }
         if (failure.isPresent()) {
             return fail(seen, failure.get(), answers);
         }

@@ -12,6 +12,7 @@ import io.ringrift.operator.agents.AgentSync;
 import io.ringrift.operator.metrics.ClusterMetrics;
 import io.ringrift.operator.metrics.PoolMetrics;
 import io.ringrift.operator.model.Platform;
+import io.ringrift.operator.node.io.NodeWatch;
 import io.ringrift.operator.pool.io.PoolController;
 import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.status.io.FormerClusters;
@@ -60,13 +61,24 @@ final class OperatorBeans {
 
     @Produces
     @Singleton
+    NodeWatch nodes(KubernetesClient client, InstantSource clock) {
+        return new NodeWatch(client, clock);
+    }
+
+    void closeNodes(@Disposes NodeWatch nodes) {
+        nodes.close();
+    }
+
+    @Produces
+    @Singleton
     PoolController pools(
             KubernetesClient client,
             AgentSync agents,
+            NodeWatch nodes,
             Supplier<Platform> platform,
             InstantSource clock,
             PrometheusMeterRegistry registry) {
-        var pools = new PoolController(client, agents, platform, clock);
+        var pools = new PoolController(client, agents, nodes, platform, clock);
         new PoolMetrics(pools::pools).register(registry.getPrometheusRegistry());
         return pools;
     }

@@ -2,6 +2,7 @@ package io.ringrift.operator.work;
 
 import io.ringrift.operator.api.DrainingPod;
 import io.ringrift.operator.model.Transition;
+import io.ringrift.operator.node.NodeState;
 import io.ringrift.operator.observation.HeldWork;
 import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.podupdate.RollPod;
@@ -38,11 +39,15 @@ record Drain(DrainView view, RollPod pod, String reason, Instant since, Optional
 
     private static boolean isCordoned(DrainView view, RollPod pod) {
         return view.queue() instanceof QueueObservation.Read read
-                && read.cordoned().contains(pod.uid());
+                && read.prepared().contains(pod.uid())
+                && read.cordons().containsKey(pod.name());
     }
 
     Optional<Instant> deadline() {
-        return view.finishWithin().map(since::plus);
+        // The warning that a job gets on a terminating node waits for nothing.
+        return view.toVacate().get(pod.name()) == NodeState.TERMINATING
+                ? Optional.of(since.minusSeconds(1))
+                : view.finishWithin().map(since::plus);
     }
 
     /** Whether it may hold work and has time left for it. */
@@ -90,8 +95,11 @@ record Drain(DrainView view, RollPod pod, String reason, Instant since, Optional
                 + (claims ? ", and still gets new work, because not all voters support cordons" : ""));
     }
 
-    /** The Event for a pod that goes while it holds work. */
+    /** The Event for a pod that goes while it holds work. In a node drain it is published when the pod has gone. */
     Optional<Transition> interruption() {
+        if (reason.equals(DrainingPod.NODE_DRAIN)) {
+            return Optional.empty();
+        }
         String why = deadline()
                 .map(time -> "spec.work.finishWithin ran out at " + time + ".")
                 .orElse("set spec.work.finishWithin to let work finish.");
@@ -99,6 +107,13 @@ record Drain(DrainView view, RollPod pod, String reason, Instant since, Optional
                 .heldBy(pod.name())
                 .map(work -> new Transition(
                         true, "WorkInterrupted", pod.name() + " goes while it holds " + work.describe() + ": " + why));
+    }
+
+    /** The Event for a node drain that has to wait, when that is first seen. */
+    Optional<Transition> announcement() {
+        return waitsFor()
+                .filter(any -> recorded.isEmpty() && isFinishing())
+                .map(words -> new Transition(false, "DrainHeld", "A node drain waits: " + words + "."));
     }
 
     DrainingPod status() {

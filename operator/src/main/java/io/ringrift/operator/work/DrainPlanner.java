@@ -3,6 +3,7 @@ package io.ringrift.operator.work;
 import io.ringrift.operator.api.DrainingPod;
 import io.ringrift.operator.api.WorkStatus;
 import io.ringrift.operator.observation.QueueObservation;
+import io.ringrift.operator.podupdate.RollPlanner;
 import io.ringrift.operator.podupdate.RollPod;
 import io.ringrift.operator.podupdate.WorkGate;
 import java.time.Duration;
@@ -17,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides which pods get no new work because a roll or a scale-in is about to take them, and which of them may go.
+ * Decides which pods get no new work because a roll, a scale-in or a node drain is about to take them, and which of them may go.
  * A pod may go once it was seen idle after its cordon was set, or once its deadline has passed. Pure: planning again
  * with the result as the recorded status keeps every deadline.
  */
@@ -43,13 +44,24 @@ public final class DrainPlanner {
             // The agents have yet to start Raft, or have stopped it already.
             var status = new WorkStatus(view.replicas(), List.of());
             return new DrainPlan(
-                    Optional.of(status), WorkGate.OPEN, Optional.empty(), List.of(), watch, Optional.empty());
+                    Optional.of(status),
+                    WorkGate.OPEN,
+                    Optional.empty(),
+                    List.of(),
+                    List.of(),
+                    watch,
+                    Optional.empty());
         }
         List<Drain> surplus = view.surplus().stream()
                 .map(pod -> drain(pod, DrainingPod.SCALE_IN))
                 .toList();
-        List<Drain> drains =
-                Stream.concat(replacements().stream(), surplus.stream()).toList();
+        List<Drain> vacating = view.staying().stream()
+                .filter(view::mustVacate)
+                .map(pod -> drain(pod, DrainingPod.NODE_DRAIN))
+                .toList();
+        List<Drain> drains = Stream.of(replacements(), vacating, surplus)
+                .flatMap(List::stream)
+                .toList();
 
         // A StatefulSet can drop only its highest ordinals, so the highest pod that must stay keeps all below it.
         Optional<Drain> highestKept =
@@ -63,9 +75,16 @@ public final class DrainPlanner {
                 Optional.of(new WorkStatus(members, draining)),
                 gate(drains),
                 highestKept.filter(Drain::isFinishing).flatMap(Drain::waitsFor),
-                surplus.stream()
-                        .filter(drain -> ordinal(drain) >= members && ordinal(drain) < keptBefore)
-                        .flatMap(drain -> drain.interruption().stream())
+                Stream.concat(
+                                surplus.stream()
+                                        .filter(drain -> ordinal(drain) >= members && ordinal(drain) < keptBefore)
+                                        .flatMap(drain -> drain.interruption().stream()),
+                                vacating.stream().flatMap(drain -> drain.announcement().stream()))
+                        .toList(),
+                vacating.stream()
+                        .filter(drain -> drain.isOver() && !view.roll().holdsOnlyCopy(drain.pod()))
+                        .map(Drain::pod)
+                        .sorted(Comparator.comparing(view::mayBeBusy).thenComparing(RollPlanner.order(view.roll())))
                         .toList(),
                 watch,
                 drains.stream().map(this::recheck).min(Comparator.naturalOrder()));
@@ -84,7 +103,7 @@ public final class DrainPlanner {
     /** A roll does not take over from a scale-in that was taken back: that may have cordoned almost every pod. */
     private Drain drain(RollPod pod, String reason) {
         Optional<DrainingPod> before = Optional.ofNullable(recorded.get(pod.uid()))
-                .filter(known -> reason.equals(known.reason()) || reason.equals(DrainingPod.SCALE_IN));
+                .filter(known -> reason.equals(known.reason()) || !reason.equals(DrainingPod.REPLACEMENT));
         return Drain.of(view, pod, reason, before);
     }
 

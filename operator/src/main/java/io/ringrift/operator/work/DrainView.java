@@ -1,6 +1,7 @@
 package io.ringrift.operator.work;
 
 import io.ringrift.operator.api.WorkStatus;
+import io.ringrift.operator.node.NodeState;
 import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.podupdate.MisplacedVoter;
 import io.ringrift.operator.podupdate.RollPlanner;
@@ -9,6 +10,7 @@ import io.ringrift.operator.podupdate.RollView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -21,6 +23,7 @@ import java.util.stream.Stream;
  * @param finishWithin how long work is waited for; empty if it is not
  * @param recorded what the status says
  * @param stalled the roll has been unable to evict a pod for minutes, for other reasons than work
+ * @param toVacate the members that must leave their node, with its state
  * @param now wall-clock time
  */
 public record DrainView(
@@ -31,6 +34,7 @@ public record DrainView(
         QueueObservation queue,
         WorkStatus recorded,
         boolean stalled,
+        Map<String, NodeState> toVacate,
         Instant now) {
 
     /** The pods of the members that stay, in the order of their ordinals. */
@@ -59,14 +63,19 @@ public record DrainView(
                 .map(MisplacedVoter::member);
         return staying().stream()
                 .filter(pod -> pod.outdated() || toMove.equals(Optional.of(pod.name())))
-                .filter(pod -> !roll.holdsOnlyCopy(pod))
+                .filter(pod -> !roll.holdsOnlyCopy(pod) && !mustVacate(pod))
                 .toList();
+    }
+
+    boolean mustVacate(RollPod pod) {
+        return toVacate.containsKey(pod.name());
     }
 
     /** Whether a pod is about to go, or may go out of turn because it was never ready, or has a cordon to release. */
     boolean dependsOnQueue() {
         return !toReplace().isEmpty()
                 || !surplus().isEmpty()
+                || !toVacate.isEmpty()
                 || !recorded.draining().isEmpty()
                 || (!roll.paused() && staying().stream().anyMatch(pod -> pod.outdated() && !pod.everReady()));
     }
@@ -82,6 +91,7 @@ public record DrainView(
     /** Whether the pod takes new work if the operator does not cordon it. */
     boolean canClaim(RollPod pod) {
         return pod.readySince().isPresent()
+                && !mustVacate(pod)
                 && !(queue instanceof QueueObservation.Read read
                         && read.cordonedByOthers().contains(pod.name()));
     }

@@ -89,6 +89,7 @@ public final class RulesCorpus {
                 new Good(
                         "metadata and a Service's type",
                         "{stage: 0, commonMetadata: {labels: {team: ml}}, service: {type: NodePort}}"),
+                new Good("drains that wait", "{stage: 3, work: {finishWithin: 12h, holdDrains: true}}"),
                 new Good("work that is waited for", "{stage: 3, work: {finishWithin: 1h30m, protect: true}}"),
                 new Good(
                         "protected work of somebody else", "{stage: 3, workloadRef: {name: a}, work: {protect: true}}"),

@@ -8,7 +8,8 @@ import io.ringrift.operator.api.RingRiftPoolStatus;
 import io.ringrift.operator.metrics.PoolMetrics;
 import io.ringrift.operator.model.Clusters;
 import io.ringrift.operator.model.Transition;
-import io.ringrift.operator.observation.QueueLoad;
+import io.ringrift.operator.observation.Demand;
+import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.page.PoolBrief;
 import io.ringrift.operator.pool.PoolPod.State;
 import java.time.Duration;
@@ -21,10 +22,8 @@ import org.junit.jupiter.api.Test;
 
 class PoolReportTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
-    private static final PoolGoal GOAL =
-            PoolGoal.of(new Sizing(List.of("train"), 0, 1, 1, Duration.ZERO), "a", Optional.empty());
-    private static final QueueLoad WAITING =
-            new QueueLoad.Read(new QueueLoad.Demand(3, 0, 0), Map.of(), Map.of(), Set.of());
+    private PoolGoal goal = PoolGoal.of(new Sizing(List.of("train"), 0, 1, 1, Duration.ZERO), "a", Optional.empty());
+    private QueueObservation queue = new QueueObservation.Read(new Demand(3, 0, 0), Map.of(), Map.of(), Set.of());
 
     private final RingRiftPool pool = Serialization.unmarshal(
             "metadata: {namespace: games, name: gpu, generation: 1}\nspec: {cluster: demo}", RingRiftPool.class);
@@ -82,15 +81,79 @@ class PoolReportTest {
                         null));
     }
 
-    /** Updates the pool's status, and returns the warning that is due. */
+    @Test
+    void aPoolBelowItsSizeNeverSaysThatNothingIsWrong() {
+        report(0, State.STARTING, Optional.empty());
+        assertThat(degraded()).isEqualTo("Unknown ScalingUp: 0 of 1 pod are ready.");
+        report(301, State.STARTING, Optional.empty());
+        assertThat(degraded()).startsWith("True PodsNotReady").contains("p is not ready");
+        report(302, State.READY, Optional.empty());
+        assertThat(degraded()).isEqualTo("False AsExpected: Nothing is wrong.");
+    }
+
+    @Test
+    void aPodThatKeepsThePoolAtItsMaximumIsNamedWithTheCommand() {
+        PoolPod terminating = pod(State.READY, Optional.empty()).leavingAt(START.plusSeconds(30));
+        report(10, List.of(terminating));
+        assertThat(degraded()).startsWith("Unknown ScalingUp").contains("p counts against max");
+        report(60, List.of(terminating));
+        assertThat(degraded()).startsWith("True PodsTerminating").endsWith("kubectl delete pod -n games p --force");
+        report(61, List.of(terminating.withLost(true)));
+        assertThat(degraded()).startsWith("True PodLost").endsWith("kubectl delete pod -n games p --force");
+    }
+
+    @Test
+    void anUnreadableQueueIsNoProofOfHealthAndTroubleAfterAMinute() {
+        queue = new QueueObservation.Unreadable("it waits until a backup is restored");
+        report(0, State.READY, Optional.empty());
+        assertThat(degraded()).startsWith("Unknown QueueUnreadable");
+        report(61, State.READY, Optional.empty());
+        assertThat(degraded()).startsWith("True QueueUnreadable");
+    }
+
+    @Test
+    void anItemThatWaitsBelowTheMaximumBlamesWorkPerPod() {
+        goal = PoolGoal.of(new Sizing(List.of("train"), 0, 3, 2, Duration.ZERO), "a", Optional.empty());
+        queue = ScalerTest.queue(1, "p");
+        report(10, State.READY, Optional.empty());
+        assertThat(report(40, State.READY, Optional.empty()).orElseThrow().message())
+                .contains("runs 1 of 2 items", "workPerPod");
+    }
+
+    @Test
+    void aFailedPassShowsInTheStatusAndTheMetrics() {
+        report(0, State.READY, Optional.empty());
+        pool.setStatus(PoolReport.failed(pool, pool.getStatus(), new Reason("ReconcileFailed", "No."), START));
+        assertThat(degraded()).isEqualTo("True ReconcileFailed: No.");
+        assertThat(new PoolMetrics(() -> List.of(pool)).collect().stream().flatMap(family -> family.samples.stream()))
+                .anyMatch(sample -> sample.name.equals("ringrift_cluster_pool_degraded") && sample.value == 1);
+    }
+
+    private String degraded() {
+        return pool.getStatus().conditions().stream()
+                .filter(condition -> condition.getType().equals("Degraded"))
+                .map(condition -> condition.getStatus() + " " + condition.getReason() + ": " + condition.getMessage())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static PoolPod pod(State state, Optional<String> trouble) {
+        return new PoolPod("p", state, "a", START, Instant.MAX, trouble);
+    }
+
     private Optional<Transition> report(int second, State state, Optional<String> trouble) {
+        return report(second, List.of(pod(state, trouble)));
+    }
+
+    /** Updates the pool's status, and returns the warning that is due. */
+    private Optional<Transition> report(int second, List<PoolPod> pods) {
         Instant now = START.plusSeconds(second);
-        List<PoolPod> pods = List.of(new PoolPod("p", state, "a", START, Instant.MAX, trouble));
-        ScalePlan plan = Scaler.plan(GOAL, pods, WAITING, memory, now);
+        ScalePlan plan = Scaler.plan(goal, pods, queue, memory, now);
         memory = plan.memory();
         RingRiftPoolStatus before = pool.knownStatus();
         pool.setStatus(
-                new PoolReport(pool, GOAL, pods, WAITING, plan, Optional.empty(), 0, List.of(), now).status(before));
+                new PoolReport(pool, goal, pods, queue, plan, Optional.empty(), Optional.empty(), 0, List.of(), now)
+                        .status(before));
         return PoolReport.warning(before, pool.getStatus());
     }
 }

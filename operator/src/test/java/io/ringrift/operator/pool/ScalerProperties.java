@@ -3,8 +3,9 @@ package io.ringrift.operator.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.operator.api.RingRiftPoolStatusBuilder;
+import io.ringrift.operator.observation.Demand;
 import io.ringrift.operator.observation.HeldWork;
-import io.ringrift.operator.observation.QueueLoad;
+import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.pool.PoolPod.State;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,7 +73,7 @@ class ScalerProperties {
                 new Sizing(List.of("train"), 0, max, 1, IDLE_FOR),
                 "t" + template,
                 Optional.of(Duration.ofSeconds(2 * LONGEST_JOB)));
-        QueueLoad queue = readable ? read() : new QueueLoad.Unreadable("no leader");
+        QueueObservation queue = readable ? read() : new QueueObservation.Unreadable("no leader");
         ScalePlan plan = Scaler.plan(goal, List.copyOf(pods.values()), queue, memory, now);
         memory = plan.memory();
         // Workers also claim between the reading and the operator's next request.
@@ -130,10 +131,10 @@ class ScalerProperties {
         }
     }
 
-    private QueueLoad read() {
+    private QueueObservation read() {
         secondsLeft.keySet().forEach(pod -> lastBusy.put(pod, now));
         Map<String, HeldWork> held = secondsLeft.keySet().stream()
                 .collect(Collectors.toMap(pod -> pod, pod -> new HeldWork(1, "of-" + pod, now)));
-        return new QueueLoad.Read(new QueueLoad.Demand(claimable, held.size(), 0), held, Map.copyOf(cordons), Set.of());
+        return new QueueObservation.Read(new Demand(claimable, held.size(), 0), held, Map.copyOf(cordons), Set.of());
     }
 }

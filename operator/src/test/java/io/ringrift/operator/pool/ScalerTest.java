@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringrift.operator.api.RingRiftPoolStatusBuilder;
+import io.ringrift.operator.node.NodeState;
+import io.ringrift.operator.observation.Demand;
 import io.ringrift.operator.observation.HeldWork;
-import io.ringrift.operator.observation.QueueLoad;
+import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.pool.PoolPod.State;
 import io.ringrift.operator.pool.ScalePlan.Cause;
 import io.ringrift.operator.pool.ScalePlan.Drain;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 class ScalerTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
-    private static final QueueLoad UNREADABLE = new QueueLoad.Unreadable("no leader");
+    private static final QueueObservation UNREADABLE = new QueueObservation.Unreadable("no leader");
 
     private final List<PoolPod> pods = new ArrayList<>();
     private PoolGoal goal = goal(0, 4, 1, "a");
@@ -55,7 +57,7 @@ class ScalerTest {
         at(0, queue(0, "q"));
         assertThat(at(59, queue(0, "q")).remove()).isEmpty();
         assertThat(at(100, UNREADABLE).remove()).isEmpty();
-        assertThat(at(200, new QueueLoad.Off()).remove()).isEmpty();
+        assertThat(at(200, new QueueObservation.Off()).remove()).isEmpty();
         assertThat(at(300, queue(0, "q")).remove()).isEmpty();
         assertThat(at(301, queue(0, "q")).remove())
                 .containsExactly(new Removal("p", Cause.IDLE, true), new Removal("r", Cause.IDLE, true));
@@ -77,7 +79,7 @@ class ScalerTest {
     void workThatFinishesBetweenTwoReadingsKeepsAPod() {
         add(State.READY, "p");
         for (int second = 0; second < 200; second++) {
-            var queue = new QueueLoad.Read(new QueueLoad.Demand(0, 0, second), Map.of(), Map.of(), Set.of());
+            var queue = new QueueObservation.Read(new Demand(0, 0, second), Map.of(), Map.of(), Set.of());
             assertThat(at(second, queue).remove()).isEmpty();
         }
     }
@@ -86,8 +88,8 @@ class ScalerTest {
     void aCordonedPodDoesNotCountAsRoomForWaitingWork() {
         goal = goal(0, 4, 8, "a");
         add(State.READY, "p");
-        QueueLoad.Read busy = queue(1, "p");
-        assertThat(at(0, new QueueLoad.Read(busy.demand(), busy.held(), Map.of(), Set.of("p")))
+        QueueObservation.Read busy = queue(1, "p");
+        assertThat(at(0, new QueueObservation.Read(busy.demand(), busy.held(), Map.of(), Set.of("p")))
                         .create())
                 .isEqualTo(1);
     }
@@ -109,14 +111,14 @@ class ScalerTest {
         assertThat(at(0, queue(0, "q")).remove()).containsExactly(new Removal("p", Cause.ABOVE_MAXIMUM, true));
         pods.removeFirst();
         assertThat(at(86_400, queue(0, "q")).draining()).extracting(Drain::pod).containsExactly("q");
-        assertThat(at(86_401, new QueueLoad.Off()).remove()).isEmpty();
+        assertThat(at(86_401, new QueueObservation.Off()).remove()).isEmpty();
     }
 
     @Test
     void aNewTemplateDrainsHalfOfThePodsUntilTheirDeadline() {
         add(State.READY, "p", "q", "r", "s");
         goal = goal(0, 4, 1, "b");
-        QueueLoad busy = queue(0, "p", "q", "r", "s");
+        QueueObservation busy = queue(0, "p", "q", "r", "s");
         assertThat(at(0, busy).draining()).extracting(Drain::pod).containsExactly("p", "q");
         assertThat(at(599, busy).remove()).isEmpty();
         assertThat(at(600, busy).remove())
@@ -139,7 +141,7 @@ class ScalerTest {
         add(State.READY, "p");
         assertThat(at(9_999, queue(5, "p")).remove()).isEmpty();
         assertThat(at(10_000, UNREADABLE).remove()).isEmpty();
-        assertThat(at(10_001, new QueueLoad.Off()).remove()).isEmpty();
+        assertThat(at(10_001, new QueueObservation.Off()).remove()).isEmpty();
         assertThat(at(10_002, queue(5)).remove()).containsExactly(new Removal("p", Cause.CLOSING, true));
     }
 
@@ -147,22 +149,23 @@ class ScalerTest {
     void withoutAQueueADeletedPoolGoesAtItsDeadlineOrAtOnceIfItWasIdle() {
         add(State.READY, "p");
         goal = PoolGoal.closing(Optional.of(Duration.ofMinutes(1)), START);
-        assertThat(at(0, new QueueLoad.Off()).remove()).containsExactly(new Removal("p", Cause.CLOSING, false));
+        assertThat(at(0, new QueueObservation.Off()).remove()).containsExactly(new Removal("p", Cause.CLOSING, false));
         at(1, queue(0, "p"));
-        assertThat(at(59, new QueueLoad.Off()).remove()).isEmpty();
-        assertThat(at(60, new QueueLoad.Off()).remove()).containsExactly(new Removal("p", Cause.CLOSING, false));
+        assertThat(at(59, new QueueObservation.Off()).remove()).isEmpty();
+        assertThat(at(60, new QueueObservation.Off()).remove()).containsExactly(new Removal("p", Cause.CLOSING, false));
     }
 
     @Test
     void aPauseReleasesOutdatedPodsButDoesNotHoldScaling() {
         add(State.READY, "p");
         goal = goal(0, 4, 1, "b");
-        QueueLoad.Read busy = queue(1, "p");
+        QueueObservation.Read busy = queue(1, "p");
         assertThat(at(0, busy).draining()).hasSize(1);
 
         goal = goal.withPaused(true);
-        ScalePlan plan =
-                at(9_999, new QueueLoad.Read(busy.demand(), busy.held(), Map.of("p", Duration.ofMinutes(1)), Set.of()));
+        ScalePlan plan = at(
+                9_999,
+                new QueueObservation.Read(busy.demand(), busy.held(), Map.of("p", Duration.ofMinutes(1)), Set.of()));
         assertThat(plan.remove()).isEmpty();
         assertThat(plan.release()).containsExactly("p");
         assertThat(plan.create()).isEqualTo(1);
@@ -174,10 +177,106 @@ class ScalerTest {
     @Test
     void podsThatVanishWithoutAQueueComeBack() {
         at(0, queue(3));
-        assertThat(at(1, new QueueLoad.Off()).create()).isEqualTo(3);
+        assertThat(at(1, new QueueObservation.Off()).create()).isEqualTo(3);
     }
 
-    private ScalePlan at(int second, QueueLoad queue) {
+    @Test
+    void aLostPodIsReplacedEvenAtTheMaximumAndWhileItTerminates() {
+        goal = goal(0, 1, 1, "a");
+        add(State.READY, "p");
+        pods.replaceAll(pod -> pod.withLost(true));
+        ScalePlan plan = at(0, queue(1));
+        assertThat(plan.create()).isOne();
+        assertThat(plan.remove()).containsExactly(new Removal("p", Cause.LOST, false));
+
+        pods.replaceAll(pod -> pod.leavingAt(START));
+        assertThat(at(1, queue(1)).create()).isOne();
+        add(State.EXPECTED, "q");
+        assertThat(at(2, queue(1)).create()).isZero();
+    }
+
+    @Test
+    void workThatOthersHoldStartsNoPodButWorkThatWaitsForThemDoes() {
+        assertThat(at(0, queue(0, "demo-0", "laptop")).create()).isZero();
+        assertThat(at(1, queue(1, "demo-0", "laptop")).create()).isOne();
+    }
+
+    @Test
+    void workThatOthersFinishKeepsNoPod() {
+        add(State.READY, "p");
+        Map<String, HeldWork> held = queue(0, "laptop").held();
+        at(0, new QueueObservation.Read(new Demand(0, 1, 0), held, Map.of(), Set.of()));
+        assertThat(at(60, new QueueObservation.Read(new Demand(0, 1, 50), held, Map.of(), Set.of()))
+                        .remove())
+                .containsExactly(new Removal("p", Cause.IDLE, true));
+    }
+
+    @Test
+    void aPodThatRunsMoreThanWorkPerPodKeepsNoIdleOneBesideIt() {
+        add(State.READY, "p", "q");
+        var both = new QueueObservation.Read(
+                new Demand(0, 2, 0), Map.of("p", new HeldWork(2, "j", START)), Map.of(), Set.of());
+        at(0, both);
+        assertThat(at(60, both).remove()).containsExactly(new Removal("q", Cause.IDLE, true));
+    }
+
+    @Test
+    void podsThatRanAreReplacedAtOnceAndRejectedOnesEverMoreSlowly() {
+        assertThat(lifetimesOfEndedPods(true)).containsOnly(5);
+        assertThat(lifetimesOfEndedPods(false)).containsExactly(5, 10, 20, 40, 80, 160, 160);
+        add(State.READY, "p");
+        at(9_999, queue(1));
+        assertThat(memory.rejections()).isZero();
+    }
+
+    @Test
+    void aCrashLoopingPodIsReplacedOnlyIfItHasWorkedAndHoldsNothing() {
+        add(State.STARTING, "worked", "broken");
+        pods.replaceAll(pod -> pod.withDetails(pod.details().withCrashLooping(true)));
+        assertThat(at(0, queue(1, "worked")).remove()).isEmpty();
+        assertThat(at(1, queue(2)).remove()).containsExactly(new Removal("worked", Cause.CRASHING, true));
+    }
+
+    @Test
+    void podsOnADrainingNodeGoWhenIdleOrAtTheirDeadline() {
+        add(State.READY, "busy", "idle", "elsewhere");
+        goal = goal.vacating(Map.of("busy", NodeState.DRAINING, "idle", NodeState.DRAINING));
+        ScalePlan plan = at(0, queue(0, "busy", "elsewhere"));
+        assertThat(plan.remove()).containsExactly(new Removal("idle", Cause.NODE_DRAIN, true));
+        assertThat(plan.draining())
+                .containsExactly(
+                        new Drain("busy", Cause.NODE_DRAIN, Optional.of(START), Optional.of(START.plusSeconds(600))));
+        pods.remove(1);
+        assertThat(at(599, UNREADABLE).remove()).isEmpty();
+        assertThat(at(600, UNREADABLE).remove()).containsExactly(new Removal("busy", Cause.NODE_DRAIN, false));
+    }
+
+    @Test
+    void aBusyPodOnATerminatingNodeGoesAtOnce() {
+        add(State.READY, "p");
+        goal = goal.vacating(Map.of("p", NodeState.TERMINATING));
+        assertThat(at(0, queue(0, "p")).remove()).containsExactly(new Removal("p", Cause.NODE_DRAIN, false));
+    }
+
+    /** Lets seven pods in a row end at once, and returns after how many seconds each was removed. */
+    private List<Integer> lifetimesOfEndedPods(boolean ran) {
+        List<Integer> lifetimes = new ArrayList<>();
+        int second = 0;
+        while (lifetimes.size() < 7) {
+            int created = second;
+            add(State.ENDED, "p");
+            pods.replaceAll(pod -> pod.withCreated(START.plusSeconds(created))
+                    .withDetails(pod.details().withRan(ran)));
+            while (at(second, queue(1)).remove().isEmpty()) {
+                second++;
+            }
+            lifetimes.add(second - created);
+            pods.clear();
+        }
+        return lifetimes;
+    }
+
+    private ScalePlan at(int second, QueueObservation queue) {
         ScalePlan plan = Scaler.plan(goal, pods, queue, memory, START.plusSeconds(second));
         memory = plan.memory();
         return plan;
@@ -194,9 +293,9 @@ class ScalerTest {
         return PoolGoal.of(sizing, template, Optional.of(Duration.ofMinutes(10)));
     }
 
-    private static QueueLoad.Read queue(int claimable, String... busy) {
+    static QueueObservation.Read queue(int claimable, String... busy) {
         Map<String, HeldWork> held =
                 Stream.of(busy).collect(Collectors.toMap(pod -> pod, pod -> new HeldWork(1, "of-" + pod, START)));
-        return new QueueLoad.Read(new QueueLoad.Demand(claimable, busy.length, 0), held, Map.of(), Set.of());
+        return new QueueObservation.Read(new Demand(claimable, busy.length, 0), held, Map.of(), Set.of());
     }
 }

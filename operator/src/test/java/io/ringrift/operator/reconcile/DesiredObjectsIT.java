@@ -10,6 +10,7 @@ import io.javaoperatorsdk.operator.api.config.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.processing.dependent.kubernetes.SSABasedGenericKubernetesResourceMatcher;
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.budget.DrainHold;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Clusters;
 import io.ringrift.operator.rollout.config.RuntimeConfig;
@@ -157,7 +158,7 @@ class DesiredObjectsIT {
         var runtime = RuntimeDocuments.of(
                 new RuntimeConfig(1, RuntimeConfig.keysAt(model, model.spec().modesAt(0), model.voters())));
         List<HasMetadata> wanted = DesiredObjects.of(
-                        model, Optional.of(Clusters.electorate(model, 0)), runtime, secrets, false)
+                        model, Optional.of(Clusters.electorate(model, 0)), DrainHold.NONE, runtime, secrets, false)
                 .wanted();
         List<HasMetadata> first = wanted.stream().map(DesiredObjectsIT::apply).toList();
         List<HasMetadata> second = wanted.stream().map(DesiredObjectsIT::apply).toList();

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.budget.DrainHold;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Clusters;
 import io.ringrift.operator.model.Labels;
@@ -157,7 +158,12 @@ class DesiredObjectsTest {
         var runtime = RuntimeDocuments.of(
                 new RuntimeConfig(1, RuntimeConfig.keysAt(model, model.spec().modesAt(0), model.voters())));
         return DesiredObjects.of(
-                model, Optional.of(Clusters.electorate(model, 0)), runtime, Clusters.secrets(model), podMonitors);
+                model,
+                Optional.of(Clusters.electorate(model, 0)),
+                DrainHold.NONE,
+                runtime,
+                Clusters.secrets(model),
+                podMonitors);
     }
 
     private static List<String> names(List<HasMetadata> objects) {

@@ -21,6 +21,7 @@ final class Script {
     int target;
     long specGeneration = 1;
     long scalings;
+    List<String> nodes = NODES;
     Map<String, String> absent = Map.of();
     String content = "plain";
     List<String> voters = List.of("n-0", "n-1", "n-2");
@@ -47,7 +48,7 @@ final class Script {
                 raftHasRun,
                 neverRan,
                 foreignWorkload,
-                NODES,
+                nodes,
                 absent,
                 agents.epoch,
                 soak,
@@ -60,7 +61,7 @@ final class Script {
     }
 
     Decision step() {
-        lastReports = NODES.stream()
+        lastReports = nodes.stream()
                 .filter(node -> !absent.containsKey(node))
                 .map(agents::report)
                 .toList();

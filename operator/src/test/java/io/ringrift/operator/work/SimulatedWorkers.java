@@ -1,7 +1,11 @@
 package io.ringrift.operator.work;
 
 import io.ringrift.operator.api.WorkStatus;
+import io.ringrift.operator.budget.DrainHold;
+import io.ringrift.operator.budget.Electorate;
 import io.ringrift.operator.model.Transition;
+import io.ringrift.operator.node.NodeState;
+import io.ringrift.operator.observation.Demand;
 import io.ringrift.operator.observation.HeldWork;
 import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.podupdate.RollPlanner;
@@ -52,6 +56,10 @@ final class SimulatedWorkers {
     boolean brokenTemplate;
     boolean operatorRuns = true;
 
+    /** The pods whose node is unschedulable. Their successors run on other nodes. */
+    final Map<String, NodeState> toVacate = new HashMap<>();
+
+    boolean holdDrains;
     final Set<String> cordonedByUser = new HashSet<>();
     final List<String> evicted = new ArrayList<>();
     final List<String> interrupted = new ArrayList<>();
@@ -67,6 +75,7 @@ final class SimulatedWorkers {
     private Map<String, String> cordons = Map.of();
     private Instant cordonsEnd = START;
     private QueueObservation seen = new QueueObservation.Pending();
+    private DrainHold hold = DrainHold.NONE;
     private int template;
     private int serial;
 
@@ -200,13 +209,14 @@ final class SimulatedWorkers {
     }
 
     private void end(Worker pod) {
+        toVacate.remove(pod.name);
         pod.work.ifPresent(work -> interrupted.add(work.oldest()));
         pod.work = Optional.empty();
         pod.endsAt = Optional.of(now.plusSeconds(SECONDS_TO_END));
     }
 
     private void poll() {
-        if (!plan.watch()) {
+        if (!plan.watch() && !holdDrains) {
             cordons = Map.of();
             seen = new QueueObservation.Pending();
             return;
@@ -219,27 +229,67 @@ final class SimulatedWorkers {
         cordonsEnd = now.plusSeconds(120);
         Map<String, HeldWork> work = new HashMap<>();
         pods.forEach((name, pod) -> pod.work.ifPresent(item -> work.put(name, item)));
+        Map<String, Duration> own = new HashMap<>();
+        cordons.keySet().forEach(name -> own.put(name, Duration.ofMinutes(2)));
         seen = new QueueObservation.Read(
-                work, cordonedByUser, Set.copyOf(plan.cordons().values()), Set.copyOf(cordons.values()));
+                Demand.NONE,
+                work,
+                own,
+                cordonedByUser,
+                Set.copyOf(plan.cordons().values()));
     }
 
     private void reconcile() {
         RollView roll = view();
         Set<String> uids = pods.values().stream().map(pod -> pod.uid).collect(Collectors.toSet());
-        plan = DrainPlanner.plan(new DrainView(roll, replicas, uids, finishWithin, seen, status, stalled, now));
+        var view = new DrainView(roll, replicas, uids, finishWithin, seen, status, stalled, Map.copyOf(toVacate), now);
+        if (holdDrains) {
+            HoldPlanner.plan(view, pod -> toVacate.get(pod) != NodeState.TERMINATING)
+                    .ifPresent(known -> hold = known);
+        }
+        plan = DrainPlanner.plan(view);
         status = plan.status().orElse(new WorkStatus(null, null));
         if (seen instanceof QueueObservation.Read read) {
             seen = read.retaining(plan.cordons().values());
         }
-        events.addAll(plan.interruptions());
+        events.addAll(plan.events());
         step = RollPlanner.next(roll.withWork(plan.gate()), now);
         if (step instanceof RollStep.Evict evict) {
             for (RollPod pod : evict.pods()) {
-                evicted.add(pod.name());
-                plan.gate().of(pod.name()).interruption().ifPresent(events::add);
-                end(pods.get(pod.name()));
+                if (evict(pod.name())) {
+                    plan.gate().of(pod.name()).interruption().ifPresent(events::add);
+                }
             }
         }
+        plan.vacate().forEach(pod -> evict(pod.name()));
+    }
+
+    /** Evicts as the API server does, under the cluster's budget if drains are held. */
+    boolean evict(String name) {
+        Worker pod = pods.get(name);
+        if (pod == null || pod.endsAt.isPresent() || (holdDrains && isKept(name))) {
+            return false;
+        }
+        evicted.add(name);
+        end(pod);
+        return true;
+    }
+
+    private boolean isKept(String name) {
+        Set<String> absent = voters.stream().filter(voter -> !isReady(voter)).collect(Collectors.toSet());
+        if (hold.busy().isEmpty()) {
+            return voters.contains(name) && isReady(name) && !absent.isEmpty();
+        }
+        return hold.kept(new Electorate(List.copyOf(voters), absent, Set.of(), List.of(), true, false, false))
+                .contains(name);
+    }
+
+    long readyVoters() {
+        return voters.stream().filter(this::isReady).count();
+    }
+
+    private boolean isReady(String name) {
+        return pods.containsKey(name) && pods.get(name).isReady();
     }
 
     /** Every voter that runs has caught up, and the leader was asked to hand over long ago. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.ringrift.operator.observation.Demand;
 import io.ringrift.operator.observation.HeldWork;
 import io.ringrift.operator.observation.QueueObservation;
 import java.time.Instant;
@@ -16,9 +17,11 @@ import org.junit.jupiter.api.Test;
 class WorkProtectionTest {
     private static final String KARPENTER = "karpenter.sh/do-not-disrupt";
     private static final String AUTOSCALER = "cluster-autoscaler.kubernetes.io/safe-to-evict";
-    private static final QueueObservation IDLE = new QueueObservation.Read(Map.of(), Set.of(), Set.of(), Set.of());
+    private static final QueueObservation IDLE = new QueueObservation.Read(Demand.NONE, Map.of(), Map.of(), Set.of());
 
     private final Map<String, String> annotations = new HashMap<>();
+    private Map<String, String> unprotected = Map.of();
+    private boolean terminating;
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
     @Test
@@ -82,9 +85,31 @@ class WorkProtectionTest {
         assertThat(annotations).isEmpty();
     }
 
+    @Test
+    void aPodOnANodeThatGoesRegardlessLosesItsProtectionEvenWithoutAQueue() {
+        patch(true, busyFor(60));
+        terminating = true;
+        patch(true, new QueueObservation.Unreadable("no agent answers"));
+        assertThat(annotations).isEmpty();
+        assertThat(patch(true, busyFor(70))).isZero();
+    }
+
+    @Test
+    void aPoolPodIsSafeToEvictExceptWhileItIsProtected() {
+        unprotected = Map.of(AUTOSCALER, "true");
+        patch(false, IDLE);
+        assertThat(annotations).isEqualTo(unprotected);
+        patch(true, busyFor(60));
+        assertThat(annotations).containsEntry(AUTOSCALER, "false");
+        patch(true, IDLE);
+        assertThat(annotations).isEqualTo(unprotected);
+        annotations.put(AUTOSCALER, "false");
+        assertThat(patch(true, IDLE)).isZero();
+    }
+
     private QueueObservation busyFor(int seconds) {
         return new QueueObservation.Read(
-                Map.of("w-0", new HeldWork(1, "j", now.minusSeconds(seconds))), Set.of(), Set.of(), Set.of());
+                Demand.NONE, Map.of("w-0", new HeldWork(1, "j", now.minusSeconds(seconds))), Map.of(), Set.of());
     }
 
     /** Applies what is due, and returns the number of patches. */
@@ -95,7 +120,8 @@ class WorkProtectionTest {
                 .withAnnotations(annotations)
                 .endMetadata()
                 .build();
-        List<WorkProtection.Change> changes = WorkProtection.changes(List.of(pod), protect, queue, now);
+        List<WorkProtection.Change> changes =
+                WorkProtection.changes(List.of(pod), protect, queue, any -> terminating, unprotected, now);
         changes.forEach(change -> change.annotations()
                 .forEach((key, value) -> annotations.compute(key, (any, old) -> value.orElse(null))));
         return changes.size();

@@ -88,7 +88,7 @@ class StageNeverRestartsPropertyTest {
                         shape.ports(),
                         shape.disruptionBudget(),
                         shape.awaitReadiness(),
-                        new WorkSpec(soak, stage % 2 == 0),
+                        new WorkSpec(soak, stage % 2 == 0, stage % 2 == 1),
                         new BackupSpec("0 3 * * *", null, 1 + stage, "backups", RestorePolicy.IF_EMPTY),
                         null,
                         null,

@@ -6,6 +6,7 @@ import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.budget.DesiredPodDisruptionBudget;
+import io.ringrift.operator.budget.DrainHold;
 import io.ringrift.operator.budget.Electorate;
 import io.ringrift.operator.kube.LifecycleSource;
 import io.ringrift.operator.logging.LoggerNames;
@@ -29,9 +30,10 @@ public final class BudgetGuards extends LifecycleSource {
      *
      * @return the electorate without pods that have left since it was seen: a budget for the old one would undo what a guard has written
      */
-    public Electorate guard(ClusterModel model, Electorate seen, Context<RingRiftCluster> context) {
+    public Electorate guard(ClusterModel model, Electorate seen, DrainHold hold, Context<RingRiftCluster> context) {
         var id = new ResourceID(model.name(), model.namespace());
-        if (seen.unready().isEmpty() || !DesiredPodDisruptionBudget.isWanted(model)) {
+        // A budget that holds drains allows no eviction, so there is nothing to count.
+        if (seen.unready().isEmpty() || !hold.busy().isEmpty() || !DesiredPodDisruptionBudget.isWanted(model)) {
             guards.remove(id);
             return seen;
         }

@@ -45,6 +45,20 @@ final class PodStore implements ItemStore<Pod> {
         }
     }
 
+    /** Notes a verdict whose label the watch has not shown yet. */
+    synchronized void lost(ResourceID pool, String name) {
+        if (pools.containsKey(pool)) {
+            pools.get(pool).computeIfPresent(name, (any, pod) -> pod.withLost(true));
+        }
+    }
+
+    /** Whether any pool of the namespace has a lost pod. */
+    synchronized boolean anyLost(String namespace) {
+        return pools.entrySet().stream()
+                .filter(pool -> pool.getKey().getNamespace().equals(Optional.of(namespace)))
+                .anyMatch(pool -> pool.getValue().values().stream().anyMatch(PoolPod::lost));
+    }
+
     synchronized void evicted(ResourceID pool, String name, Instant now) {
         if (pools.containsKey(pool)) {
             pools.get(pool).computeIfPresent(name, (any, pod) -> pod.isLeaving() ? pod : pod.leavingAt(now));
@@ -122,6 +136,7 @@ final class PodStore implements ItemStore<Pod> {
                 .withDeletionTimestamp(all.getDeletionTimestamp())
                 .withLabels(all.getLabels())
                 .withAnnotations(all.getAnnotations())
+                .withOwnerReferences(all.getOwnerReferences())
                 .endMetadata()
                 .build();
     }

@@ -6,8 +6,7 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
-import io.ringrift.operator.agents.AgentSync;
-import io.ringrift.operator.agents.PoolRequests;
+import io.ringrift.operator.api.RingRiftPool;
 import io.ringrift.operator.kube.Evictions;
 import io.ringrift.operator.kube.ObjectApplier;
 import io.ringrift.operator.kube.ObjectWrites;
@@ -15,9 +14,8 @@ import io.ringrift.operator.kube.OneTry;
 import io.ringrift.operator.kube.Refusals;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.Obstacle;
+import io.ringrift.operator.model.QuotaAdvice;
 import io.ringrift.operator.observation.PodObservation;
-import io.ringrift.operator.observation.QueueLoad;
-import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.pool.PoolObjects;
 import io.ringrift.operator.pool.PoolPod;
 import io.ringrift.operator.pool.Reason;
@@ -26,35 +24,30 @@ import io.ringrift.operator.work.WorkProtection;
 import io.ringrift.operator.workload.io.PodMonitors;
 import io.ringrift.operator.workload.io.PodPatch;
 import io.ringrift.operator.workload.io.PodPatcher;
-import io.vertx.core.Future;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Makes the changes that one pool needs: pods, cordons and other objects. Used by the pool's thread alone. */
+/** Makes the changes that one pool needs to its pods, NetworkPolicies and PodMonitor. Used by the pool's thread alone. */
 final class PoolActor {
     /** The rest follow in the next pass, which starts from a fresh reading of the queue. */
-    private static final int MOST_AT_ONCE = 50;
+    static final int MOST_AT_ONCE = 50;
 
-    private static final Duration AFTER_REFUSAL = Duration.ofSeconds(10);
     private static final Duration CHECK_OBJECTS = Duration.ofMinutes(2);
-    private static final Duration RENEW_BELOW =
-            PoolRequests.CORDON_TTL.multipliedBy(2).dividedBy(3);
-
     /** Without digits no name can be that of a member, and without vowels none is a word. */
     private static final String LETTERS = "bcdfghjklmnpqrstvwxz";
 
@@ -64,71 +57,44 @@ final class PoolActor {
     private final String namespace;
     private final KubernetesClient client;
     private final OneTry once;
-    private final AgentSync agents;
+
     private final PodStore store;
     private final Evictions evictions;
     private final PodPatcher patcher;
     private final ObjectApplier applier;
     private final PodMonitors podMonitors;
     private final InstantSource clock;
-    private final Backoff creating = new Backoff();
-    private final Backoff applying = new Backoff();
-    private final Backoff monitoring = new Backoff();
-    private final Backoff annotating = new Backoff();
-    private final Backoff cordoning = new Backoff();
+    private final Backoff creating;
+    private final Backoff applying;
+    private final Backoff monitoring;
+    private final Backoff annotating;
     private final Map<String, Backoff> evicting = new HashMap<>();
     private List<NetworkPolicy> applied = List.of();
     private Instant appliedAt = Instant.MIN;
     private Instant monitoredAt = Instant.MIN;
 
-    /** Remembers a refusal, so that the same request is not repeated with every pass. */
-    private final class Backoff {
-        private Optional<Reason> problem = Optional.empty();
-        private Instant until = Instant.MIN;
-
-        boolean isWaiting() {
-            return clock.instant().isBefore(until);
-        }
-
-        void refused(String reason, String message) {
-            problem = Optional.of(new Reason(reason, message));
-            until = clock.instant().plus(AFTER_REFUSAL);
-        }
-
-        void reset() {
-            problem = Optional.empty();
-            until = Instant.MIN;
-        }
-    }
-
-    PoolActor(
-            ResourceID pool,
-            KubernetesClient client,
-            AgentSync agents,
-            PodStore store,
-            PodMonitors podMonitors,
-            InstantSource clock) {
+    PoolActor(ResourceID pool, KubernetesClient client, PodStore store, PodMonitors podMonitors, InstantSource clock) {
         this.pool = pool;
         this.namespace = pool.getNamespace().orElseThrow();
         this.client = client;
         this.once = new OneTry(client, ObjectWrites.TIMEOUT);
-        this.agents = agents;
+
         this.store = store;
         this.evictions = new Evictions(client, clock);
         this.patcher = new PodPatcher(client, clock);
         this.applier = new ObjectApplier(client);
         this.podMonitors = podMonitors;
         this.clock = clock;
+        this.creating = new Backoff(clock);
+        this.applying = new Backoff(clock);
+        this.monitoring = new Backoff(clock);
+        this.annotating = new Backoff(clock);
     }
 
     /** What the API server has refused, and is still needed. */
     Optional<Reason> refusal() {
-        if (!cordoning.isWaiting()) {
-            cordoning.reset();
-        }
-        return Stream.concat(
-                        Stream.of(applying, creating, cordoning, annotating, monitoring), evicting.values().stream())
-                .flatMap(backoff -> backoff.problem.stream())
+        return Stream.concat(Stream.of(applying, creating, annotating, monitoring), evicting.values().stream())
+                .flatMap(backoff -> backoff.problem().stream())
                 .findFirst();
     }
 
@@ -191,10 +157,13 @@ final class PoolActor {
             creating.reset();
         }
         int created = 0;
+        boolean afterLoss = count > 0 && store.anyLost(namespace);
         // Without its policies a pod could not gossip with the members, and its ports would be open.
-        while (created < Math.min(count, MOST_AT_ONCE) && !creating.isWaiting() && applying.problem.isEmpty()) {
+        while (created < Math.min(count, MOST_AT_ONCE)
+                && !creating.isWaiting()
+                && applying.problem().isEmpty()) {
             String name = newName();
-            Pod pod = objects.pod(name, generation);
+            Pod pod = objects.pod(name, generation, afterLoss);
             store.expect(pool, PoolPod.expected(name, objects.digest(), clock.instant()));
             try {
                 once.call(api -> api.resource(pod).create());
@@ -206,30 +175,14 @@ final class PoolActor {
                     store.unexpect(pool, name);
                 }
                 String words = Refusals.words(e).replace(name, pool.getName() + "-...");
-                creating.refused("PodsRefused", "A pod cannot be created: " + words);
+                creating.refused("PodsRefused", "A pod cannot be created: " + QuotaAdvice.addTo(words));
             }
         }
         return created;
     }
 
-    /** Cordons the draining pods, and releases those that stay after all. */
-    void cordon(ResourceID cluster, ScalePlan plan, List<PoolPod> pods, QueueLoad.Read queue) {
-        Function<String, Duration> left = pod -> queue.cordons().getOrDefault(pod, Duration.ZERO);
-        plan.release().stream().limit(MOST_AT_ONCE).forEach(pod -> ask(cluster, at -> at.release(pod)));
-        // A grace period may outlast a cordon, and a worker that ignores SIGTERM would then claim again.
-        Stream<String> terminating = pods.stream()
-                .filter(pod -> pod.isLeaving() && pod.takesPlace(clock.instant()))
-                .map(PoolPod::name)
-                .filter(queue.cordons()::containsKey);
-        Stream.concat(plan.draining().stream().map(ScalePlan.Drain::pod), terminating)
-                .filter(pod -> left.apply(pod).compareTo(RENEW_BELOW) < 0)
-                .sorted(Comparator.comparing(left))
-                .limit(MOST_AT_ONCE)
-                .forEach(pod -> ask(cluster, at -> at.cordon(pod, false)));
-    }
-
-    /** Returns the removals that were made. One that needs a cordon is left out if the pod has taken work meanwhile. */
-    List<ScalePlan.Removal> remove(ResourceID cluster, List<ScalePlan.Removal> removals) {
+    /** Returns the removals that were made. Each is put to {@code allowed} at the last moment. */
+    List<ScalePlan.Removal> remove(List<ScalePlan.Removal> removals, Predicate<ScalePlan.Removal> allowed) {
         evicting.keySet()
                 .retainAll(removals.stream().map(ScalePlan.Removal::pod).collect(Collectors.toSet()));
         List<ScalePlan.Removal> due = removals.stream()
@@ -239,8 +192,7 @@ final class PoolActor {
                 .toList();
         List<ScalePlan.Removal> removed = new ArrayList<>();
         for (ScalePlan.Removal removal : due) {
-            boolean mayGo = !removal.ifIdle() || ask(cluster, at -> at.cordon(removal.pod(), true));
-            if (mayGo && evict(removal.pod())) {
+            if (allowed.test(removal) && remove(removal.pod())) {
                 removed.add(removal);
             }
         }
@@ -248,17 +200,69 @@ final class PoolActor {
     }
 
     /** Sets and removes the annotations that hold off node autoscalers. */
-    void protect(List<PoolPod> pods, boolean protect, QueueLoad queue) {
-        QueueObservation observation = switch (queue) {
-            case QueueLoad.Read read -> new QueueObservation.Read(read.held(), Set.of(), Set.of(), Set.of());
-            case QueueLoad.Off _ -> new QueueObservation.Off();
-            case QueueLoad.Unreadable(String reason) -> new QueueObservation.Unreadable(reason);
-        };
-        patch(WorkProtection.changes(metadata(pods).toList(), protect, observation, clock.instant()).stream()
+    void protect(PoolView view) {
+        if (view.work().isEmpty()) {
+            return;
+        }
+        Set<String> exposed = view.pods().stream()
+                .filter(pod -> view.nodes().mayGoRegardless(pod.details().node()))
+                .map(PoolPod::name)
+                .collect(Collectors.toSet());
+        patch(WorkProtection.changes(
+                        metadata(view.pods()).toList(),
+                        view.work().get().protect(),
+                        view.queue(),
+                        pod -> exposed.contains(pod.getMetadata().getName()),
+                        PoolObjects.unprotectedAnnotations(
+                                view.pool(), view.cluster().orElseThrow()),
+                        clock.instant())
+                .stream()
                 .map(change -> new PodPatch.Annotate(
                         PodObservation.of(change.pod()),
                         change.pod().getMetadata().getResourceVersion(),
                         change.annotations())));
+    }
+
+    /** Labels the lost pods, which keeps new ones off their nodes and tells the next operator. */
+    void markLost(List<PoolPod> pods) {
+        List<String> lost =
+                pods.stream().filter(PoolPod::lost).map(PoolPod::name).toList();
+        lost.forEach(name -> store.lost(pool, name));
+        label(lost, Labels.LOST, name -> "true");
+    }
+
+    /** Gives pods of an older operator the label by which the budget selects them. */
+    void labelWithName(Set<String> pods) {
+        label(pods, Labels.POD, name -> name);
+    }
+
+    private void label(Collection<String> pods, String key, UnaryOperator<String> value) {
+        patch(pods.stream()
+                .flatMap(name -> store.metadata(pool, name).stream())
+                .filter(pod -> !pod.getMetadata().getLabels().containsKey(key))
+                .map(pod -> new PodPatch.Label(
+                        PodObservation.of(pod),
+                        key,
+                        value.apply(pod.getMetadata().getName()))));
+    }
+
+    /**
+     * A deletion in the foreground takes the pool from its pods' owners, and kubectl drain refuses pods without a
+     * controller. Once the garbage collector has finished with the pool, it leaves a new reference alone.
+     */
+    void adopt(RingRiftPool deleted, List<PoolPod> pods) {
+        if (deleted.hasFinalizer("foregroundDeletion") || deleted.hasFinalizer("orphan")) {
+            return;
+        }
+        patch(metadata(pods)
+                .filter(pod -> pod.getMetadata().getOwnerReferences().stream()
+                        .noneMatch(owner -> Boolean.TRUE.equals(owner.getController())))
+                .map(pod -> new PodPatch.SetOwners(
+                        PodObservation.of(pod),
+                        Stream.concat(
+                                        Stream.of(PoolObjects.controller(deleted)),
+                                        pod.getMetadata().getOwnerReferences().stream())
+                                .toList())));
     }
 
     /** Brings the cluster's {@code spec.commonMetadata} to the pods that run. */
@@ -282,33 +286,22 @@ final class PoolActor {
         }
     }
 
-    private Stream<Pod> metadata(List<PoolPod> pods) {
+    Stream<Pod> metadata(List<PoolPod> pods) {
         return pods.stream().filter(pod -> !pod.isLeaving()).flatMap(pod -> store.metadata(pool, pod.name()).stream());
     }
 
-    private boolean evict(String name) {
+    /** Deletes as a ReplicaSet does, so that no disruption budget freezes the pool. Older roles allow only evictions. */
+    private boolean remove(String name) {
         Optional<Pod> pod = store.metadata(pool, name);
         if (pod.isEmpty()) {
             return false;
         }
-        Optional<String> refusal = evictions.evict(
-                pool, name, pod.get().getMetadata().getUid(), () -> store.evicted(pool, name, clock.instant()));
-        refusal.ifPresent(why -> evicting.computeIfAbsent(name, any -> new Backoff())
+        Runnable removed = () -> store.evicted(pool, name, clock.instant());
+        Optional<String> refusal =
+                evictions.deleteOrEvict(pool, name, pod.get().getMetadata().getUid(), removed);
+        refusal.ifPresent(why -> evicting.computeIfAbsent(name, any -> new Backoff(clock))
                 .refused("EvictionRefused", "A pod cannot be removed yet: " + why));
         return refusal.isEmpty();
-    }
-
-    /** False if the queue says no or does not answer. After a failure the other requests wait too. */
-    private boolean ask(ResourceID cluster, Function<PoolRequests, Future<Boolean>> request) {
-        try {
-            return !cordoning.isWaiting()
-                    && agents.atQueue(cluster, request).toCompletableFuture().join();
-        } catch (CompletionException failure) {
-            cordoning.refused(
-                    "CordonRefused",
-                    "A pod cannot be cordoned: " + failure.getCause().getMessage());
-            return false;
-        }
     }
 
     private String newName() {

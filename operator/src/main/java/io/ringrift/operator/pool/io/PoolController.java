@@ -4,13 +4,13 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.processing.Controller;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
-import io.javaoperatorsdk.operator.processing.event.source.Cache;
 import io.ringrift.operator.agents.AgentSync;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftPool;
 import io.ringrift.operator.events.EventRecorder;
 import io.ringrift.operator.kube.Refusals;
 import io.ringrift.operator.model.Platform;
+import io.ringrift.operator.node.NodeView;
 import io.ringrift.operator.workload.io.PodMonitors;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -39,17 +39,25 @@ public final class PoolController implements AutoCloseable {
 
     private final KubernetesClient client;
     private final AgentSync agents;
+    private final Supplier<NodeView> nodes;
     private final Supplier<Platform> platform;
     private final InstantSource clock;
     private final EventRecorder events;
     private final PodMonitors podMonitors;
     private final Set<PoolWatch> watches = ConcurrentHashMap.newKeySet();
     private final Map<String, Thread> reconcilers = new ConcurrentHashMap<>();
+    private final Map<String, PoolRecorder> recorders = new ConcurrentHashMap<>();
     private final List<Thread> supervisors = new CopyOnWriteArrayList<>();
 
-    public PoolController(KubernetesClient client, AgentSync agents, Supplier<Platform> platform, InstantSource clock) {
+    public PoolController(
+            KubernetesClient client,
+            AgentSync agents,
+            Supplier<NodeView> nodes,
+            Supplier<Platform> platform,
+            InstantSource clock) {
         this.client = client;
         this.agents = agents;
+        this.nodes = nodes;
         this.platform = platform;
         this.clock = clock;
         this.events = new EventRecorder(client, clock, (cluster, transition) -> {});
@@ -68,14 +76,21 @@ public final class PoolController implements AutoCloseable {
                 : configuration.getEffectiveNamespaces().stream()
                         .map(Optional::of)
                         .toList();
-        Cache<RingRiftCluster> cache = clusters.getEventSourceManager().getControllerEventSource();
-        scopes.forEach(
-                scope -> supervisors.add(Thread.ofVirtual().name("pools").start(() -> supervise(scope, cache, works))));
+        scopes.forEach(scope ->
+                supervisors.add(Thread.ofVirtual().name("pools").start(() -> supervise(scope, clusters, works))));
     }
 
     /** All pools that are watched, with their last status. */
     public List<RingRiftPool> pools() {
-        return watches.stream().flatMap(watch -> watch.pools().stream()).toList();
+        return watches.stream()
+                .flatMap(watch -> watch.pools().stream())
+                .map(this::shown)
+                .toList();
+    }
+
+    private RingRiftPool shown(RingRiftPool stored) {
+        PoolRecorder recorder = recorders.get(stored.getMetadata().getUid());
+        return recorder == null ? stored : recorder.shown(stored);
     }
 
     @Override
@@ -84,13 +99,13 @@ public final class PoolController implements AutoCloseable {
         reconcilers.values().forEach(Thread::interrupt);
     }
 
-    private void supervise(Optional<String> scope, Cache<RingRiftCluster> clusters, BooleanSupplier works) {
+    private void supervise(Optional<String> scope, Controller<RingRiftCluster> clusters, BooleanSupplier works) {
         try {
             while (!works.getAsBoolean()) {
                 Thread.sleep(TICK);
             }
             while (!Thread.currentThread().isInterrupted()) {
-                follow(open(scope), clusters);
+                follow(open(scope), ClusterCaches.of(clusters));
             }
         } catch (InterruptedException ending) {
             Thread.currentThread().interrupt();
@@ -117,7 +132,7 @@ public final class PoolController implements AutoCloseable {
         }
     }
 
-    private void follow(PoolWatch watch, Cache<RingRiftCluster> clusters) throws InterruptedException {
+    private void follow(PoolWatch watch, ClusterCaches clusters) throws InterruptedException {
         watches.add(watch);
         try (watch) {
             do {
@@ -133,14 +148,18 @@ public final class PoolController implements AutoCloseable {
         }
     }
 
-    private void reconcile(RingRiftPool first, PoolWatch watch, Cache<RingRiftCluster> clusters) {
+    private void reconcile(RingRiftPool first, PoolWatch watch, ClusterCaches clusters) {
         ResourceID id = ResourceID.fromResource(first);
         String uid = first.getMetadata().getUid();
         try {
+            var recorder = new PoolRecorder(first, client, events, clock);
+            recorders.put(uid, recorder);
             var reconciler = new PoolReconciler(
-                    new PoolObserver(client, agents, clusters, watch, clock),
-                    new PoolActor(id, client, agents, watch.pods(), podMonitors, clock),
-                    new PoolRecorder(first, client, events, clock),
+                    new PoolObserver(client, agents, clusters, nodes, watch, clock),
+                    new PoolActor(id, client, watch.pods(), podMonitors, clock),
+                    new QueueActor(agents, clock),
+                    new BudgetActor(client, clock),
+                    recorder,
                     platform,
                     clock);
             while (watch.isRunning() && !Thread.currentThread().isInterrupted()) {
@@ -155,6 +174,7 @@ public final class PoolController implements AutoCloseable {
         } catch (InterruptedException ending) {
             Thread.currentThread().interrupt();
         } finally {
+            recorders.remove(uid);
             reconcilers.remove(uid);
         }
     }

@@ -1,28 +1,42 @@
 package io.ringrift.operator.pool.io;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
-import io.javaoperatorsdk.operator.processing.event.source.Cache;
 import io.ringrift.operator.agents.AgentSync;
+import io.ringrift.operator.agents.QueueClient;
 import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.api.RingRiftPool;
+import io.ringrift.operator.api.RingRiftPoolSpec;
 import io.ringrift.operator.api.RolloutStatus;
 import io.ringrift.operator.model.ClusterModel;
-import io.ringrift.operator.observation.QueueLoad;
+import io.ringrift.operator.node.NodeView;
+import io.ringrift.operator.observation.AgentReply;
+import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.MemberStates;
+import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.pool.Admission;
+import io.ringrift.operator.pool.LossDetector;
 import io.ringrift.operator.pool.PoolPod;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
+import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Collects what a pass over one pool needs to know. Used by the pool's thread alone. */
@@ -30,22 +44,37 @@ final class PoolObserver {
     /** An expected pod that the watch has not shown after this time is looked up. */
     private static final Duration WATCH_LAG = Duration.ofSeconds(30);
 
+    private static final Duration LIST_BUDGETS = Duration.ofSeconds(2);
+
+    /** The list of members grows with the pool, so a large pool reads it less often. */
+    private static final Duration READ_MEMBERS = Duration.ofSeconds(1);
+
+    private static final Duration READ_MEMBERS_PER_POD = Duration.ofMillis(2);
+
     private final KubernetesClient client;
     private final AgentSync agents;
-    private final Cache<RingRiftCluster> clusters;
+    private final ClusterCaches caches;
+    private final Supplier<NodeView> nodes;
     private final PoolWatch watch;
     private final InstantSource clock;
+    private final LossDetector losses = new LossDetector();
     private long configuration;
+    private List<PodDisruptionBudget> budgets = List.of();
+    private Instant budgetsListed = Instant.MIN;
+    private Optional<MemberStates> members = Optional.empty();
+    private Instant membersRead = Instant.MIN;
 
     PoolObserver(
             KubernetesClient client,
             AgentSync agents,
-            Cache<RingRiftCluster> clusters,
+            ClusterCaches caches,
+            Supplier<NodeView> nodes,
             PoolWatch watch,
             InstantSource clock) {
         this.client = client;
         this.agents = agents;
-        this.clusters = clusters;
+        this.caches = caches;
+        this.nodes = nodes;
         this.watch = watch;
         this.clock = clock;
     }
@@ -69,7 +98,8 @@ final class PoolObserver {
     /** A missing cluster costs the pool its pods, so a cache that is still filling is not taken at its word. */
     Optional<RingRiftCluster> cluster(RingRiftPool pool, boolean hasPods) {
         return pool.clusterName()
-                .flatMap(name -> clusters.get(new ResourceID(name, namespace(pool)))
+                .flatMap(name -> caches.clusters()
+                        .get(new ResourceID(name, namespace(pool)))
                         .or(() -> Optional.ofNullable(
                                 hasPods
                                         ? client.resources(RingRiftCluster.class)
@@ -106,18 +136,69 @@ final class PoolObserver {
         return configuration;
     }
 
-    QueueLoad queue(RingRiftCluster cluster, List<String> workTypes, boolean hasPods) {
+    /** Reads the queue, the nodes and the budgets, and marks the pods that are lost. */
+    PoolView view(RingRiftPool pool, Optional<RingRiftCluster> cluster, List<String> workTypes, List<PoolPod> pods) {
+        QueueObservation queue =
+                cluster.map(known -> queue(known, workTypes, !pods.isEmpty())).orElseGet(QueueObservation.Off::new);
+        NodeView seenNodes = nodes.get();
+        boolean pinned = Optional.ofNullable(pool.getSpec())
+                .map(RingRiftPoolSpec::template)
+                .map(PodTemplateSpec::getSpec)
+                .map(PodSpec::getNodeName)
+                .isPresent();
+        var evidence =
+                new LossDetector.Evidence(cluster.flatMap(known -> members(known, pods)), queue, seenNodes, pinned);
+        if (clock.instant().isAfter(budgetsListed.plus(LIST_BUDGETS))) {
+            budgets = caches.budgetsIn(namespace(pool));
+            budgetsListed = clock.instant();
+        }
+        return new PoolView(pool, cluster, losses.judge(pods, evidence, clock.instant()), queue, seenNodes, budgets);
+    }
+
+    private Optional<MemberStates> members(RingRiftCluster cluster, List<PoolPod> pods) {
+        if (pods.stream().allMatch(PoolPod::lost)) {
+            return Optional.empty();
+        }
+        Duration period = READ_MEMBERS_PER_POD
+                .multipliedBy(pods.size())
+                .plus(losses.hasSuspects() ? Duration.ZERO : READ_MEMBERS);
+        if (clock.instant().isAfter(membersRead.plus(period))) {
+            members = ask(cluster, QueueClient::members)
+                    .thenApply(Optional::of)
+                    .exceptionally(unknown -> Optional.empty())
+                    .join();
+            membersRead = clock.instant();
+        }
+        return members;
+    }
+
+    private QueueObservation queue(RingRiftCluster cluster, List<String> workTypes, boolean hasPods) {
         if (!mayHaveQueue(cluster)) {
-            return new QueueLoad.Off();
+            return new QueueObservation.Off();
+        }
+        if (awaitsRestore(cluster)) {
+            return new QueueObservation.Unreadable("it waits until a backup is restored");
         }
         try {
-            Instant now = clock.instant();
-            return agents.atQueue(ResourceID.fromResource(cluster), queue -> queue.load(workTypes, hasPods, now))
-                    .toCompletableFuture()
-                    .join();
+            return ask(cluster, queue -> queue.load(workTypes, hasPods)).join();
         } catch (CompletionException failure) {
-            return new QueueLoad.Unreadable(failure.getCause().getMessage());
+            return new QueueObservation.Unreadable(failure.getCause().getMessage());
         }
+    }
+
+    /** Newer agents also refuse the reading; older ones would answer with an empty queue. */
+    private boolean awaitsRestore(RingRiftCluster cluster) {
+        return agents.replies(ResourceID.fromResource(cluster)).orElse(Map.of()).values().stream()
+                .anyMatch(reply -> reply instanceof AgentReply.Reported(AgentReport report)
+                        && report.leadsByRaft()
+                        && report.raft()
+                                .flatMap(AgentReport.RaftPeer::awaitsRestore)
+                                .orElse(false));
+    }
+
+    private <T> CompletableFuture<T> ask(RingRiftCluster cluster, Function<QueueClient, Future<T>> request) {
+        return agents.atQueue(ResourceID.fromResource(cluster), clock.instant(), request)
+                .toCompletableFuture();
     }
 
     /** While the stage changes, the agents are asked. */

@@ -1,15 +1,15 @@
 package io.ringrift.operator.pool.io;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.javaoperatorsdk.operator.processing.event.ResourceID;
-import io.ringrift.operator.api.Durations;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftPool;
-import io.ringrift.operator.api.WorkSpec;
+import io.ringrift.operator.api.RingRiftPoolStatus;
 import io.ringrift.operator.kube.Refusals;
 import io.ringrift.operator.model.Platform;
-import io.ringrift.operator.observation.QueueLoad;
 import io.ringrift.operator.pool.Admission;
+import io.ringrift.operator.pool.ForeignBudget;
+import io.ringrift.operator.pool.InterruptionTracker;
+import io.ringrift.operator.pool.NodeDrains;
 import io.ringrift.operator.pool.PoolGoal;
 import io.ringrift.operator.pool.PoolObjects;
 import io.ringrift.operator.pool.PoolPod;
@@ -25,8 +25,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -46,27 +46,40 @@ final class PoolReconciler {
     /** A cluster's resource may be deleted and applied again while its agents, and the pool's jobs, keep running. */
     private static final Duration WAIT_FOR_CLUSTER = Duration.ofMinutes(10);
 
+    /** An operator that starts needs some time to ask the agents of many clusters. */
+    private static final Duration WAIT_FOR_AGENTS = Duration.ofMinutes(2);
+
     private final PoolObserver observer;
     private final PoolActor actor;
+    private final QueueActor queue;
+    private final BudgetActor budget;
     private final PoolRecorder recorder;
     private final Supplier<Platform> platform;
     private final InstantSource clock;
+    private final NodeDrains drains = new NodeDrains();
+    private final InterruptionTracker interruptions = new InterruptionTracker();
     private ScalerMemory memory;
     private String lastFailure = "";
     private Instant clusterSeen;
+    private Instant decided;
 
     PoolReconciler(
             PoolObserver observer,
             PoolActor actor,
+            QueueActor queue,
+            BudgetActor budget,
             PoolRecorder recorder,
             Supplier<Platform> platform,
             InstantSource clock) {
         this.observer = observer;
         this.actor = actor;
+        this.queue = queue;
+        this.budget = budget;
         this.recorder = recorder;
         this.platform = platform;
         this.clock = clock;
         this.clusterSeen = clock.instant();
+        this.decided = clock.instant();
         this.memory = ScalerMemory.of(recorder.status());
     }
 
@@ -77,9 +90,9 @@ final class PoolReconciler {
             lastFailure = "";
             return pause;
         } catch (KubernetesClientException e) {
-            warn(pool, Refusals.words(e), null);
+            failed(pool, Refusals.words(e), null);
         } catch (RuntimeException e) {
-            warn(pool, e.toString(), e);
+            failed(pool, e.toString(), e);
         }
         return AFTER_FAILURE;
     }
@@ -89,29 +102,36 @@ final class PoolReconciler {
         Optional<RingRiftCluster> cluster = observer.cluster(pool, !pods.isEmpty());
         Admission admission = observer.admission(pool, cluster);
         if (pool.isMarkedForDeletion()) {
-            return drain(pool, cluster.filter(any -> !(admission instanceof Admission.Revoked)), pods);
+            return drain(observer.view(
+                    pool, cluster.filter(any -> !(admission instanceof Admission.Revoked)), List.of(), pods));
         }
-        switch (heldIfClusterMayReturn(admission, cluster.isPresent())) {
+        switch (heldIfUndecidedForLong(heldIfClusterMayReturn(admission, cluster.isPresent()))) {
             case Admission.Granted granted -> {
                 if (recorder.hold(pool) && scale(pool, granted, pods).isHalfDone()) {
                     return Duration.ZERO;
                 }
                 return pool.getSpec().scaling() == null ? SLOW_POLL : POLL;
             }
-            case Admission.Held(Reason problem) -> {
-                memory = ScalerMemory.of(recorder.status());
-                cluster.ifPresent(known -> followConfiguration(known, pods));
-                recorder.record(
-                        pool, PoolReport.held(pool, recorder.status(), pods, problem, clock.instant()), List.of());
-            }
+            case Admission.Held(Reason problem) -> keep(observer.view(pool, cluster, List.of(), pods), problem);
             case Admission.Revoked(Reason problem) -> {
                 PoolGoal goal = PoolGoal.closing(AT_ONCE, clock.instant());
-                PoolReport report = act(pool, goal, pods, new QueueLoad.Off(), plan -> 0, Optional.of(problem));
+                PoolView view = observer.view(pool, Optional.empty(), List.of(), pods);
+                PoolReport report = act(view, goal, plan -> 0, Optional.of(problem));
                 recorder.record(pool, report.status(recorder.status()).withAgentImage(null), report.news());
             }
             case Admission.Undecided _ -> {}
         }
         return SLOW_POLL;
+    }
+
+    private Admission heldIfUndecidedForLong(Admission admission) {
+        if (!(admission instanceof Admission.Undecided)) {
+            decided = clock.instant();
+        }
+        return clock.instant().isAfter(decided.plus(WAIT_FOR_AGENTS))
+                ? new Admission.Held(
+                        new Reason(Admission.WAITING, "The operator has not heard from the cluster's agents."))
+                : admission;
     }
 
     private Admission heldIfClusterMayReturn(Admission admission, boolean clusterExists) {
@@ -128,64 +148,93 @@ final class PoolReconciler {
     private PoolReport scale(RingRiftPool pool, Admission.Granted granted, List<PoolPod> pods) {
         RingRiftCluster cluster = granted.cluster();
         var objects = new PoolObjects(pool, cluster, granted.agentImage(), platform.get());
-        WorkSpec work = work(pool, cluster);
-        var goal = PoolGoal.of(Sizing.of(pool.getSpec()), objects.digest(), work.patience())
-                .withPaused(RolloutAnnotation.pauses(cluster));
+        Sizing sizing = Sizing.of(pool.getSpec());
         actor.applyPolicies(objects.networkPolicies());
         long generation = followConfiguration(cluster, pods);
-        QueueLoad queue = observer.queue(cluster, goal.sizing().workTypes(), !pods.isEmpty());
-        PoolReport report = act(
-                pool, goal, pods, queue, plan -> actor.create(objects, plan.create(), generation), Optional.empty());
-        actor.protect(pods, work.protect(), queue);
+        PoolView view = observer.view(pool, Optional.of(cluster), sizing.workTypes(), pods);
+        var goal = PoolGoal.of(sizing, objects.digest(), view.finishWithin())
+                .withPaused(RolloutAnnotation.pauses(cluster));
+        PoolReport report = act(view, goal, plan -> actor.create(objects, plan.create(), generation), Optional.empty());
+        actor.protect(view);
         actor.applyPodMonitor(objects);
         actor.relabel(pods, objects);
         recorder.record(pool, report.status(recorder.status()).withAgentImage(granted.agentImage()), report.news());
         return report;
     }
 
-    /** The cluster is empty if there is none whose queue could be waited for. */
-    private Duration drain(RingRiftPool pool, Optional<RingRiftCluster> cluster, List<PoolPod> pods) {
+    /** Leaves the size as it is. A mistake in a spec may stand for days, so drains are still held, and still end. */
+    private void keep(PoolView view, Reason problem) {
+        memory = ScalerMemory.of(recorder.status());
+        view.cluster().ifPresent(known -> followConfiguration(known, view.pods()));
+        var goal = PoolGoal.of(Sizing.fixed(view.pods().size()), "", view.finishWithin())
+                .withPaused(true);
+        PoolReport report = act(view, goal, plan -> 0, Optional.of(problem));
+        actor.protect(view);
+        RingRiftPoolStatus status = PoolReport.held(
+                        view.pool(), recorder.status(), view.pods(), problem, clock.instant())
+                .withDraining(report.draining());
+        memory = ScalerMemory.of(status);
+        recorder.record(view.pool(), status, report.news());
+    }
+
+    private Duration drain(PoolView view) {
+        RingRiftPool pool = view.pool();
         if (!recorder.isHeld(pool)) {
             return POLL;
         }
-        if (pods.stream().noneMatch(pod -> pod.takesPlace(clock.instant()))) {
+        if (view.pods().stream().noneMatch(pod -> pod.takesPlace(clock.instant()) || !pod.isLeaving())) {
+            budget.keep(view, Set.of());
             actor.deletePolicies();
             recorder.letGo(pool);
             return POLL;
         }
-        Optional<Duration> finishWithin = cluster.isEmpty()
-                ? AT_ONCE
-                : cluster.filter(known -> known.getSpec() != null)
-                        .map(known -> work(pool, known).finishWithin())
-                        .map(Durations::parse);
-        PoolGoal goal =
-                PoolGoal.closing(finishWithin, Instant.parse(pool.getMetadata().getDeletionTimestamp()));
-        cluster.ifPresent(known -> followConfiguration(known, pods));
-        QueueLoad queue =
-                cluster.map(known -> observer.queue(known, List.of(), true)).orElseGet(QueueLoad.Off::new);
-        PoolReport report = act(pool, goal, pods, queue, plan -> 0, Optional.empty());
+        PoolGoal goal = PoolGoal.closing(
+                view.cluster().isEmpty() ? AT_ONCE : view.finishWithin(),
+                Instant.parse(pool.getMetadata().getDeletionTimestamp()));
+        view.cluster().ifPresent(known -> followConfiguration(known, view.pods()));
+        PoolReport report = act(view, goal, plan -> 0, Optional.empty());
+        actor.protect(view);
+        actor.adopt(pool, view.pods());
         recorder.record(pool, report.status(recorder.status()), report.news());
         return report.isHalfDone() ? Duration.ZERO : POLL;
     }
 
-    private PoolReport act(
-            RingRiftPool pool,
-            PoolGoal goal,
-            List<PoolPod> pods,
-            QueueLoad queue,
-            ToIntFunction<ScalePlan> create,
-            Optional<Reason> problem) {
+    private PoolReport act(PoolView view, PoolGoal wanted, ToIntFunction<ScalePlan> create, Optional<Reason> problem) {
         Instant now = clock.instant();
-        ScalePlan plan = Scaler.plan(goal, pods, queue, memory, now);
+        RingRiftPool pool = view.pool();
+        List<PoolPod> pods = view.pods();
+        List<ForeignBudget> others = ForeignBudget.among(
+                view.budgets(),
+                pool.getMetadata().getName(),
+                actor.metadata(pods).toList());
+        var drainView = new NodeDrains.View(pods, view.queue(), view.nodes(), view.holdsDrains(), others, now);
+        PoolGoal goal =
+                wanted.vacating(NodeDrains.toVacate(drainView, recorder.status().draining()));
+        ScalePlan plan = Scaler.plan(goal, pods, view.queue(), memory, now);
         memory = plan.memory();
+
+        // The scheduler must see the label of a lost pod before it sees the replacement.
+        actor.markLost(pods);
+        recorder.publish(pool, queue.reportFailures(view));
         int created = create.applyAsInt(plan);
-        var cluster =
-                new ResourceID(pool.clusterName().orElse(""), pool.getMetadata().getNamespace());
-        if (queue instanceof QueueLoad.Read read) {
-            actor.cordon(cluster, plan, pods, read);
-        }
-        List<ScalePlan.Removal> removed = actor.remove(cluster, plan.remove());
-        return new PoolReport(pool, goal, pods, queue, plan, problem.or(actor::refusal), created, removed, now);
+        Set<String> held = drains.toHold(drainView, plan);
+        actor.labelWithName(held);
+        budget.keep(view, held);
+        queue.cordon(view, plan);
+        List<ScalePlan.Removal> removed = actor.remove(plan.remove(), removal -> queue.allows(view, removal));
+        recorder.publish(pool, interruptions.next(pods, view.queue(), removed));
+
+        return new PoolReport(
+                pool,
+                goal,
+                pods,
+                view.queue(),
+                plan,
+                problem.or(actor::refusal).or(queue::refusal),
+                budget.refusal().or(() -> NodeDrains.warning(drainView)),
+                created,
+                removed,
+                now);
     }
 
     /** Has the pods read their configuration if it is new, and returns its generation. */
@@ -195,17 +244,17 @@ final class PoolReconciler {
         return generation;
     }
 
-    private static WorkSpec work(RingRiftPool pool, RingRiftCluster cluster) {
-        return Objects.requireNonNullElse(
-                pool.getSpec().work(), cluster.getSpec().knownWork());
-    }
-
-    private void warn(RingRiftPool pool, String failure, RuntimeException defect) {
-        if (!failure.equals(lastFailure) && !Thread.currentThread().isInterrupted()) {
+    private void failed(RingRiftPool pool, String failure, RuntimeException defect) {
+        if (Thread.currentThread().isInterrupted()) {
+            return;
+        }
+        if (!failure.equals(lastFailure)) {
             String name =
                     pool.getMetadata().getNamespace() + "/" + pool.getMetadata().getName();
             LOG.log(Level.WARNING, "The pool " + name + " cannot be reconciled now: " + failure, defect);
         }
         lastFailure = failure;
+        recorder.recordFailure(
+                pool, new Reason("ReconcileFailed", "The operator cannot reconcile the pool: " + failure));
     }
 }

@@ -12,15 +12,17 @@ import io.ringrift.operator.kube.ObjectWrites;
 import io.ringrift.operator.kube.OneTry;
 import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.pool.PoolReport;
+import io.ringrift.operator.pool.Reason;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Writes one pool's status, finalizer and Events. Used by the pool's thread alone. */
+/** Writes one pool's status, finalizer and Events. Used by the pool's thread alone, apart from {@link #shown}. */
 final class PoolRecorder {
     /** Keeps a deleted pool until its pods are drained. */
     private static final String FINALIZER = RingRiftCluster.GROUP + "/drain";
@@ -35,6 +37,9 @@ final class PoolRecorder {
     private RingRiftPoolStatus status;
     private Instant writtenAt = Instant.MIN;
 
+    /** Present from a failed pass until the next good one. */
+    private volatile Optional<RingRiftPoolStatus> failure = Optional.empty();
+
     PoolRecorder(RingRiftPool pool, KubernetesClient client, EventRecorder events, InstantSource clock) {
         this.client = client;
         this.once = new OneTry(client, ObjectWrites.TIMEOUT);
@@ -48,8 +53,41 @@ final class PoolRecorder {
         return status;
     }
 
-    void record(RingRiftPool pool, RingRiftPoolStatus next, List<Transition> news) {
+    /** The pool as metrics and the page are to show it. The failure may be that its status cannot be written. */
+    RingRiftPool shown(RingRiftPool stored) {
+        return failure.map(failed -> {
+                    var pool = new RingRiftPool();
+                    pool.setMetadata(stored.getMetadata());
+                    pool.setSpec(stored.getSpec());
+                    pool.setStatus(failed);
+                    return pool;
+                })
+                .orElse(stored);
+    }
+
+    void publish(RingRiftPool pool, List<Transition> news) {
         news.forEach(transition -> events.publish(pool, transition));
+    }
+
+    void record(RingRiftPool pool, RingRiftPoolStatus next, List<Transition> news) {
+        publish(pool, news);
+        store(pool, next);
+        failure = Optional.empty();
+    }
+
+    /** Throws nothing. */
+    void recordFailure(RingRiftPool pool, Reason reason) {
+        RingRiftPoolStatus failed = PoolReport.failed(pool, failure.orElse(status), reason, clock.instant());
+        failure = Optional.of(failed);
+        writtenAt = Instant.MIN;
+        try {
+            store(pool, failed);
+        } catch (RuntimeException alsoRefused) {
+            // The log has the first failure, and the metrics show it.
+        }
+    }
+
+    private void store(RingRiftPool pool, RingRiftPoolStatus next) {
         PoolReport.warning(status, next).ifPresent(warning -> events.publish(pool, warning));
         status = next;
         if (!next.equals(pool.knownStatus()) && !clock.instant().isBefore(writtenAt.plus(BETWEEN_WRITES))) {

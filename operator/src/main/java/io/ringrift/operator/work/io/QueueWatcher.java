@@ -5,6 +5,8 @@ import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.agents.AgentSync;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.kube.LifecycleSource;
+import io.ringrift.operator.node.NodeView;
+import io.ringrift.operator.observation.HeldWork;
 import io.ringrift.operator.observation.QueueObservation;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,14 +14,14 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
- * Polls the work queues that a roll, a scale-in or {@code spec.work.protect} depends on, keeps their cordons, and wakes
+ * Polls the work queues that a roll, a scale-in or {@code spec.work} depends on, keeps their cordons, and wakes
  * the reconciler when something changes. No reconciliation waits for a queue. Thread-safe.
  */
 public final class QueueWatcher extends LifecycleSource {
-    private static final long DRAINING_PERIOD_SECONDS = 2;
-    private static final long PROTECTING_PERIOD_SECONDS = 5;
     private static final long RETRY_SECONDS = 1;
 
     /** With many clusters the period grows, but only so far that cordons are renewed in time. */
@@ -34,16 +36,37 @@ public final class QueueWatcher extends LifecycleSource {
     private static final int FAILURES_UNTIL_UNREADABLE = 3;
 
     private final AgentSync agents;
+    private final Supplier<NodeView> nodes;
     private final InstantSource clock;
     private final Map<ResourceID, Watch> watches = new HashMap<>();
 
+    /** Why a queue is polled, which decides how often. */
+    public enum Purpose {
+        /** A pod is safe from a drain only once it has been seen busy. */
+        HOLDING(1),
+        /** A roll or a scale-in waits for the answers. */
+        DRAINING(2),
+        PROTECTING(5),
+        /** Only to name the work of a pod that is evicted. This wakes nobody. */
+        REPORTING(5);
+
+        private final long periodSeconds;
+
+        Purpose(long periodSeconds) {
+            this.periodSeconds = periodSeconds;
+        }
+    }
+
     private static final class Watch {
         Map<String, String> cordons = Map.of();
-        long periodSeconds;
+        Purpose purpose;
+        boolean needsNodes;
+
         /** It ends once its cordons are released. */
         boolean ending;
 
         QueueObservation latest = new QueueObservation.Pending();
+        QueueObservation previous = latest;
         Instant readAt = Instant.MIN;
         Object announced = List.of();
         int failures;
@@ -52,9 +75,10 @@ public final class QueueWatcher extends LifecycleSource {
         long ticket;
     }
 
-    public QueueWatcher(AgentSync agents, InstantSource clock) {
+    public QueueWatcher(AgentSync agents, Supplier<NodeView> nodes, InstantSource clock) {
         super("work-queues", QueueWatcher.class.getName());
         this.agents = agents;
+        this.nodes = nodes;
         this.clock = clock;
     }
 
@@ -66,6 +90,14 @@ public final class QueueWatcher extends LifecycleSource {
         return unknown ? new QueueObservation.Pending() : watch.latest;
     }
 
+    /** What the member held when its pod was deleted. By a later reading its worker may have given that back. */
+    public synchronized Optional<HeldWork> heldAt(ResourceID cluster, String member, Instant deleted) {
+        return Optional.ofNullable(watches.get(cluster))
+                .flatMap(watch -> watch.latest
+                        .heldBy(member)
+                        .or(() -> watch.previous.heldBy(member).filter(any -> !watch.readAt.isBefore(deleted))));
+    }
+
     private boolean isStale(Watch watch) {
         return watch.readAt.isBefore(clock.instant().minus(OLDEST_USABLE));
     }
@@ -74,14 +106,15 @@ public final class QueueWatcher extends LifecycleSource {
      * Polls the queue from now on, and keeps these cordons and no others of the operator's.
      *
      * @param cordons the uid of each pod to cordon, by its name
-     * @param draining whether a roll or a scale-in waits for the answers
+     * @param needsNodes whether a change of the nodes wakes the reconciler too
      */
-    public synchronized void watch(ResourceID cluster, Map<String, String> cordons, boolean draining) {
+    public synchronized void watch(
+            ResourceID cluster, Map<String, String> cordons, Purpose purpose, boolean needsNodes) {
         Watch watch = watches.computeIfAbsent(cluster, any -> new Watch());
-        long period = draining ? DRAINING_PERIOD_SECONDS : PROTECTING_PERIOD_SECONDS;
-        boolean changed = watch.ending || period != watch.periodSeconds || !cordons.equals(watch.cordons);
+        boolean changed = watch.ending || purpose != watch.purpose || !cordons.equals(watch.cordons);
         watch.ending = false;
-        watch.periodSeconds = period;
+        watch.purpose = purpose;
+        watch.needsNodes = needsNodes;
         if (changed) {
             want(cluster, watch, cordons);
         }
@@ -151,16 +184,22 @@ public final class QueueWatcher extends LifecycleSource {
             watches.remove(cluster, watch);
             return false;
         }
-        long period = Math.clamp(watches.size() / POLLS_PER_SECOND, watch.periodSeconds, LONGEST_PERIOD_SECONDS);
+        long period =
+                Math.clamp(watches.size() / POLLS_PER_SECOND, watch.purpose.periodSeconds, LONGEST_PERIOD_SECONDS);
         schedule(cluster, watch, overtaken ? 0 : retry ? RETRY_SECONDS : period);
         if (retry || watch.ending) {
             return false;
         }
         boolean wasStale = watch.latest instanceof QueueObservation.Read && isStale(watch);
+        watch.previous = watch.latest;
         watch.latest = withoutReleased(queue, watch);
         watch.readAt = began;
+        if (watch.purpose == Purpose.REPORTING) {
+            return false;
+        }
         Object before = watch.announced;
-        watch.announced = essence(watch, began);
+        // No other event tells of a node that is cordoned.
+        watch.announced = List.of(essence(watch, began), watch.needsNodes ? nodes.get() : NodeView.PENDING);
         return wasStale || !watch.announced.equals(before);
     }
 
@@ -173,6 +212,7 @@ public final class QueueWatcher extends LifecycleSource {
         read.held()
                 .forEach((node, held) ->
                         work.put(node, held.isLasting(now) + (watch.cordons.containsKey(node) ? held.describe() : "")));
-        return List.of(work, read.cordonedByOthers(), read.prepared(), read.cordoned());
+        return List.of(
+                work, read.cordonedByOthers(), read.prepared(), read.cordons().keySet());
     }
 }

@@ -3,26 +3,36 @@ package io.ringrift.operator.work.io;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.api.ConsensusMode;
+import io.ringrift.operator.api.DrainingPod;
+import io.ringrift.operator.api.WorkSpec;
 import io.ringrift.operator.api.WorkStatus;
+import io.ringrift.operator.budget.DrainHold;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Obstacle;
+import io.ringrift.operator.node.NodeState;
+import io.ringrift.operator.node.NodeView;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.podupdate.RollView;
 import io.ringrift.operator.work.DrainPlan;
 import io.ringrift.operator.work.DrainPlanner;
 import io.ringrift.operator.work.DrainView;
+import io.ringrift.operator.work.HoldPlanner;
 import io.ringrift.operator.work.WorkProtection;
 import io.ringrift.operator.workload.io.PodPatch;
 import io.ringrift.operator.workload.io.PodPatcher;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Carries out what {@link DrainPlanner} and {@link WorkProtection} decide. Thread-safe. */
+/** Carries out what {@link DrainPlanner}, {@link HoldPlanner} and {@link WorkProtection} decide. Thread-safe. */
 public final class WorkGuard {
     /** Each patch is a request of some milliseconds; the rest follow with the next reconciliation. */
     private static final int MOST_PATCHES_AT_ONCE = 50;
@@ -31,11 +41,13 @@ public final class WorkGuard {
     private static final Duration CHECK_PATCHES = Duration.ofSeconds(2);
 
     private final QueueWatcher queues;
+    private final Supplier<NodeView> nodes;
     private final PodPatcher patcher;
     private final InstantSource clock;
 
-    public WorkGuard(QueueWatcher queues, PodPatcher patcher, InstantSource clock) {
+    public WorkGuard(QueueWatcher queues, Supplier<NodeView> nodes, PodPatcher patcher, InstantSource clock) {
         this.queues = queues;
+        this.nodes = nodes;
         this.patcher = patcher;
         this.clock = clock;
     }
@@ -48,18 +60,61 @@ public final class WorkGuard {
      * @param stalled the roll has been unable to evict a pod for minutes, for other reasons than work
      */
     public DrainPlan drain(ClusterModel model, WorkStatus recorded, RollView roll, List<Pod> pods, boolean stalled) {
-        var view = new DrainView(
+        DrainPlan plan = model.spec().workloadRef() == null
+                ? DrainPlanner.plan(view(model, recorded, roll, pods, stalled))
+                : DrainPlan.NONE;
+        follow(model, roll.raft(), plan);
+        return plan;
+    }
+
+    /** Returns the members that the disruption budget has to keep for their work; empty while that is not known. */
+    public Optional<DrainHold> hold(ClusterModel model, WorkStatus recorded, RollView roll, List<Pod> pods) {
+        if (!model.spec().knownWork().holdsDrains()) {
+            return Optional.of(DrainHold.NONE);
+        }
+        NodeView seen = nodes.get();
+        Set<String> mayHold = pods.stream()
+                .map(PodObservation::of)
+                .filter(pod -> seen.mayHold(pod.node(), pod.created()))
+                .map(PodObservation::name)
+                .collect(Collectors.toSet());
+        return HoldPlanner.plan(view(model, recorded, roll, pods, false), mayHold::contains);
+    }
+
+    /** Says why {@code holdDrains} has no effect, if so. */
+    public Optional<String> problem(ClusterModel model) {
+        return model.spec().knownWork().holdsDrains() && nodes.get().access() == NodeView.Access.FORBIDDEN
+                ? Optional.of(NodeView.NO_PERMISSION)
+                : Optional.empty();
+    }
+
+    private DrainView view(ClusterModel model, WorkStatus status, RollView roll, List<Pod> pods, boolean stalled) {
+        WorkStatus recorded = Objects.requireNonNullElse(status, new WorkStatus(null, null));
+        return new DrainView(
                 roll,
                 model.spec().replicas(),
                 pods.stream().map(pod -> pod.getMetadata().getUid()).collect(Collectors.toSet()),
                 model.spec().knownWork().patience(),
                 queues.latest(id(model)),
-                Objects.requireNonNullElse(recorded, new WorkStatus(null, null)),
+                recorded,
                 stalled,
+                model.spec().knownWork().holdsDrains() ? toVacate(pods, recorded) : Map.of(),
                 clock.instant());
-        DrainPlan plan = model.spec().workloadRef() == null ? DrainPlanner.plan(view) : DrainPlan.NONE;
-        follow(model, roll.raft(), plan);
-        return plan;
+    }
+
+    private Map<String, NodeState> toVacate(List<Pod> pods, WorkStatus recorded) {
+        NodeView seen = nodes.get();
+        Set<String> begun = recorded.draining().stream()
+                .filter(pod -> DrainingPod.NODE_DRAIN.equals(pod.reason()))
+                .map(DrainingPod::uid)
+                .collect(Collectors.toSet());
+        Map<String, NodeState> states = new HashMap<>();
+        pods.stream()
+                .map(PodObservation::of)
+                .forEach(pod ->
+                        states.put(pod.name(), seen.stateFor(pod.node(), pod.created(), begun.contains(pod.uid()))));
+        states.values().removeIf(NodeState.SCHEDULABLE::equals);
+        return states;
     }
 
     /** Releases all cordons, because no pod is going to be replaced or removed. */
@@ -68,10 +123,20 @@ public final class WorkGuard {
     }
 
     private void follow(ClusterModel model, boolean hasQueue, DrainPlan plan) {
-        if (plan.watch() || (hasQueue && model.spec().knownWork().protect())) {
-            queues.watch(id(model), plan.cordons(), plan.watch());
-        } else {
+        WorkSpec work = model.spec().knownWork();
+        boolean needsNodes = work.holdsDrains() || work.protect();
+        if (!plan.watch() && !(hasQueue && (work.protect() || work.finishWithin() != null))) {
             queues.stopWatching(id(model));
+        } else if (work.holdsDrains()) {
+            queues.watch(id(model), plan.cordons(), QueueWatcher.Purpose.HOLDING, needsNodes);
+        } else if (plan.watch()) {
+            queues.watch(id(model), plan.cordons(), QueueWatcher.Purpose.DRAINING, needsNodes);
+        } else {
+            queues.watch(
+                    id(model),
+                    Map.of(),
+                    work.protect() ? QueueWatcher.Purpose.PROTECTING : QueueWatcher.Purpose.REPORTING,
+                    needsNodes);
         }
     }
 
@@ -86,14 +151,21 @@ public final class WorkGuard {
     /** Sets and removes the annotations that hold off node autoscalers. */
     public Protection protect(ClusterModel model, int stage, List<Pod> pods) {
         QueueObservation queue = hasQueue(model, stage) ? queues.latest(id(model)) : new QueueObservation.Off();
-        List<PodPatch> due =
-                WorkProtection.changes(pods, model.spec().knownWork().protect(), queue, clock.instant()).stream()
-                        .limit(MOST_PATCHES_AT_ONCE)
-                        .<PodPatch>map(change -> new PodPatch.Annotate(
-                                PodObservation.of(change.pod()),
-                                change.pod().getMetadata().getResourceVersion(),
-                                change.annotations()))
-                        .toList();
+        List<PodPatch> due = WorkProtection.changes(
+                        pods,
+                        model.spec().knownWork().protect(),
+                        queue,
+                        pod -> nodes.get()
+                                .mayGoRegardless(PodObservation.of(pod).node()),
+                        Map.of(),
+                        clock.instant())
+                .stream()
+                .limit(MOST_PATCHES_AT_ONCE)
+                .<PodPatch>map(change -> new PodPatch.Annotate(
+                        PodObservation.of(change.pod()),
+                        change.pod().getMetadata().getResourceVersion(),
+                        change.annotations()))
+                .toList();
         return new Protection(
                 patcher.patch(model.namespace(), due), due.isEmpty() ? Optional.empty() : Optional.of(CHECK_PATCHES));
     }

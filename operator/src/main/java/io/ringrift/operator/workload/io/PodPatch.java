@@ -1,6 +1,7 @@
 package io.ringrift.operator.workload.io;
 
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
@@ -44,6 +45,12 @@ public sealed interface PodPatch {
 
     /** It gets the present {@code spec.commonMetadata}. */
     record Relabel(PodObservation pod, MetadataChange change) implements PodPatch {}
+
+    /** It gets a label of the operator's. */
+    record Label(PodObservation pod, String key, String value) implements PodPatch {}
+
+    /** It gets these owners instead of those that it has. */
+    record SetOwners(PodObservation pod, List<OwnerReference> owners) implements PodPatch {}
 
     /** Its kubelet is to look at the mounted configuration now. */
     record Touch(PodObservation pod, long generation) implements PodPatch {}

@@ -6,12 +6,14 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringrift.operator.kube.ObjectWrites;
 import io.ringrift.operator.kube.OneTry;
 import io.ringrift.operator.kube.Refusals;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.observation.PodObservation;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.HttpURLConnection;
 import java.time.Duration;
@@ -67,6 +69,9 @@ public final class PodPatcher {
                 metadata.put("resourceVersion", annotate.resourceVersion()).put("annotations", annotations);
             }
             case PodPatch.Relabel relabel -> relabel.change().asMergePatch().forEach(metadata::put);
+            case PodPatch.Label label -> metadata.put("labels", JsonObject.of(label.key(), label.value()));
+            case PodPatch.SetOwners set ->
+                metadata.put("ownerReferences", new JsonArray(Serialization.asJson(set.owners())));
             case PodPatch.Touch touch ->
                 metadata.put(
                         "annotations",

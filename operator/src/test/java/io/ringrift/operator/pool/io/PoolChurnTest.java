@@ -7,7 +7,8 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.api.RingRiftPoolStatusBuilder;
 import io.ringrift.operator.model.Labels;
-import io.ringrift.operator.observation.QueueLoad;
+import io.ringrift.operator.observation.Demand;
+import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.pool.PoolGoal;
 import io.ringrift.operator.pool.PoolPod;
 import io.ringrift.operator.pool.ScalePlan;
@@ -60,7 +61,7 @@ class PoolChurnTest {
         store.pods(POOL).stream()
                 .filter(pod -> pod.isLeaving() || random.nextInt(10) == 0)
                 .forEach(pod -> store.remove("games/" + pod.name()));
-        var queue = new QueueLoad.Read(new QueueLoad.Demand(claimable, 0, 0), Map.of(), Map.of(), Set.of());
+        var queue = new QueueObservation.Read(new Demand(claimable, 0, 0), Map.of(), Map.of(), Set.of());
         ScalePlan plan =
                 Scaler.plan(PoolGoal.of(SIZING, template, Optional.empty()), store.pods(POOL), queue, memory, now);
         memory = plan.memory();

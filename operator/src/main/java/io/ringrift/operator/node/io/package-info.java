@@ -1,0 +1,2 @@
+/** Watches Kubernetes' nodes, for all clusters and pools together. */
+package io.ringrift.operator.node.io;
