@@ -8,6 +8,7 @@ import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.work.WorkObserver;
 import io.ringrift.agent.telemetry.Metrics;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,7 @@ public final class LocalLog implements StateLog {
     private final HandOver handOver;
     private final FullDisk fullDisk;
     private final List<Runnable> entryListeners = new CopyOnWriteArrayList<>();
+    private volatile WorkObserver workObserver = WorkObserver.NONE;
     private volatile Optional<Long> acting = Optional.empty();
     private volatile DiskUse.Room roomOfMajority = DiskUse.Room.ENOUGH;
 
@@ -76,6 +78,11 @@ public final class LocalLog implements StateLog {
     private DiskUse.Room room() {
         DiskUse.Room here = peer.get().map(Peer::diskUse).map(DiskUse::room).orElse(DiskUse.Room.ENOUGH);
         return here.compareTo(roomOfMajority) >= 0 ? here : roomOfMajority;
+    }
+
+    @Override
+    public void observeWork(WorkObserver observer) {
+        workObserver = observer;
     }
 
     @Override
@@ -163,6 +170,7 @@ public final class LocalLog implements StateLog {
 
     private CompletionStage<Applied> propose(byte[] entry) {
         CompletionStage<Applied> applied = withPeer(running -> running.propose(entry));
+        applied.thenAccept(done -> done.work().forEach(event -> event.accept(workObserver)));
         applied.whenComplete((done, failure) -> entryListeners.forEach(Runnable::run));
         return applied;
     }

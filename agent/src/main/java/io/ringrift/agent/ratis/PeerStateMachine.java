@@ -8,6 +8,8 @@ import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateHeap;
 import io.ringrift.agent.state.StateMemory;
 import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.WorkEvents;
+import io.ringrift.agent.state.work.WorkObserver;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -201,11 +203,13 @@ final class PeerStateMachine extends BaseStateMachine {
         LogEntryProto entry = transaction.getLogEntry();
         byte[] data = entry.getStateMachineLogEntry().getLogData().toByteArray();
         Applied applied;
+        WorkEvents work = new WorkEvents();
         boolean wasPiece;
         boolean wasEmpty = stateBytes == 0;
         lock.writeLock().lock();
         try {
             Optional<String> restoring = state.restoring();
+            state.observe(transaction.getStateMachineContext() instanceof Pending ? work : WorkObserver.NONE);
             applied = state.apply(data);
             wasPiece = state.restoring().isPresent() && !state.restoring().equals(restoring);
             noteKinds();
@@ -227,7 +231,7 @@ final class PeerStateMachine extends BaseStateMachine {
             snapshot();
         }
         if (transaction.getStateMachineContext() instanceof Pending pending) {
-            pending.applied.complete(applied);
+            pending.applied.complete(applied.with(work));
         }
         if (applied.results().isEmpty() || (wasEmpty && stateBytes > 0)) {
             changed.run();

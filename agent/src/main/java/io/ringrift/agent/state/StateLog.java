@@ -2,6 +2,7 @@ package io.ringrift.agent.state;
 
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateLogException;
+import io.ringrift.agent.state.work.WorkObserver;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -16,6 +17,9 @@ public interface StateLog {
 
     /** Calls the listener, on any thread, whenever an entry that this node proposed was applied or has failed. */
     void afterEachEntry(Runnable listener);
+
+    /** Tells the observer, on any thread, what the entries that this node proposes do to work. */
+    default void observeWork(WorkObserver observer) {}
 
     /** This node leads by Raft and may act now. */
     boolean mayAct();

@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.registry.MultiCollector;
 import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.coordinator.FallbackState;
@@ -126,6 +127,11 @@ public final class Metrics {
         FunctionCounter.builder(name, value, source -> source.get().doubleValue())
                 .description(help)
                 .register(registry);
+    }
+
+    /** Counters and histograms whose labels come and go. @param collector bounds the number of its series */
+    public void collector(MultiCollector collector) {
+        registry.getPrometheusRegistry().register(collector);
     }
 
     /** Another certificate is in use. */

@@ -8,6 +8,7 @@ import io.ringrift.agent.state.model.TypeCounts;
 import io.ringrift.agent.state.model.TypeRule;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.telemetry.Metrics;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -19,9 +20,9 @@ import java.util.function.ToLongFunction;
 /** The metrics of the queue by work type, as applied at this voter. */
 public final class WorkMetrics {
     /** Users name the types, so the number of series has to be bounded here. */
-    private static final int MAX_TYPES = 100;
+    static final int MAX_TYPES = 100;
 
-    private static final String OTHER = "(other)";
+    static final String OTHER = "(other)";
     private static final TypeCounts NO_WORK =
             new TypeCounts(TypeRule.none(OTHER), Collections.nCopies(WorkItem.Status.values().length, 0L), 0, 0);
 
@@ -47,6 +48,11 @@ public final class WorkMetrics {
                 "ringrift_work_cordoned_nodes",
                 "Nodes that get no new work.",
                 () -> read(log, state -> state.work().cordons.nodes().size(), 0));
+        long started = System.nanoTime();
+        WorkCounters counters = new WorkCounters(() -> Duration.ofNanos(System.nanoTime() - started));
+        log.observeWork(counters);
+        metrics.collector(() -> counters.collect(
+                types(log).stream().limit(MAX_TYPES).map(TypeCounts::type).toList()));
     }
 
     static Map<Tags, Double> items(List<TypeCounts> types) {
