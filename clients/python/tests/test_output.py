@@ -4,17 +4,19 @@ import asyncio
 import logging
 import os
 import pty
+import re
 import signal
 import subprocess
 import sys
 import threading
+import urllib.request
 from pathlib import Path
 
 import pytest
 
 import ringrift
 
-from .agents import until
+from .agents import ROOT, until
 from .programs import RINGRIFT, working
 
 
@@ -41,7 +43,7 @@ def test_a_failing_command_says_why_and_the_pods_log_gets_everything(client, wor
     assert out == b"out \xff\x00<b>\r50%\r100%\n"
     assert err.count(b"the cause\n") == 1
     assert f"status 3. work_id={work_id} work_type={work_type} attempt=1\n".encode() in err
-    assert client.work.get(work_id).error == "The command exited with status 3.\n--- last output ---\n100%\nthe cause"
+    assert client.work.get(work_id).error == "The command exited with status 3. Last line: the cause\n--- last output ---\n100%\nthe cause"
     assert text(client, work_id).endswith("100%\nthe cause\n")
     assert not stored(client, work_id)["cut_off"]
 
@@ -72,7 +74,7 @@ def test_a_kept_process_gives_each_item_its_own_output(client, programs, work_ty
     )
 
     assert (text(client, first.work_id), text(client, second.work_id)) == ("first\n", "second\n")
-    assert second.error.startswith("SystemExit: 1") and second.error.endswith("--- last output ---\nsecond")
+    assert second.error.startswith("SystemExit: 1 Last line: second\n") and second.error.endswith("--- last output ---\nsecond")
 
 
 def test_threads_and_tasks_get_their_own_prints_and_log_lines(client, work_type, caplog):
@@ -112,6 +114,7 @@ def test_output_is_there_while_the_job_runs_and_after_sigkill(client, programs, 
 
     assert client.work.wait(work_id, 60).status == "failed"
     assert text(client, work_id) == "last words\n" and stored(client, work_id)["cut_off"]
+    assert client.work.logs(work_id).endswith("the last seconds may be missing]\n")
 
 
 def test_the_switch_keeps_output_in_the_pod(client, work_type, monkeypatch):
@@ -168,6 +171,47 @@ def test_only_the_claimant_writes_and_a_reused_id_starts_afresh(client, work_typ
     assert text(client, work_type) == ""
 
 
+def test_the_recipe_of_the_manual(client, tmp_path):
+    page = (ROOT / "docs/use/output.md").read_text()
+    job, commands, printed, reader = re.findall(r"```\w+\n(.*?)```", page, re.DOTALL)[:4]
+    (tmp_path / "train.py").write_text(job)
+
+    def run(*command):
+        return subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=60, check=True).stdout
+
+    programs = {"ringrift": RINGRIFT, "python": [sys.executable]}
+    outputs = [
+        run(*(part for word in line.split() for part in programs.get(word, [word]))) for line in commands.splitlines()
+    ]
+
+    assert outputs[-1] == printed
+    assert f"run-1 The command exited with status 1. Last line: CUDA out of memory\n{printed}" in run(sys.executable, "-c", reader)
+
+
+def test_following_waits_for_the_start_and_goes_through_retries(client, programs, work_type):
+    item = client.work.submit(work_type, retry_seconds=0)
+    follower = programs.start(*RINGRIFT, "work", "logs", item.work_id, "--follow")
+    programs.run(
+        'printf "try $RINGRIFT_WORK_ATTEMPT"; until [ -e go ]; do sleep 0.1; done; [ $RINGRIFT_WORK_ATTEMPT = 2 ]'
+    )
+    follower.logged("try 1")
+    (programs.directory / "go").touch()
+
+    assert follower.wait(60) == 0
+    assert follower.output() == "try 1\nringrift: attempt 2 begins\ntry 2"
+    assert (client.work.logs(item), list(client.work.follow_logs(item, attempt=1))) == ("try 2", ["try 1"])
+
+
+def test_attempts_are_counted_by_type(client, cluster, work_type):
+    _, worker = run_once(client, work_type, "false")
+    worker.wait(60)
+
+    with urllib.request.urlopen(f"{cluster.urls}/metrics") as response:
+        metrics = response.read().decode()
+    assert f'ringrift_work_attempts_total{{outcome="failed",type="{work_type}"}} 1.0' in metrics
+    assert f'ringrift_work_run_seconds_count{{type="{work_type}"}} 1' in metrics
+
+
 def test_a_gigabyte_passes_in_bounded_memory(client, work_type, request):
     if not request.config.getoption("--long"):
         pytest.skip("needs --long")
@@ -183,6 +227,7 @@ def test_a_gigabyte_passes_in_bounded_memory(client, work_type, request):
 
     assert copied == (1 << 30) + len("first\n\nlast\n") and peak_kib < 100 << 10
     assert client.work.get(work_id).error.endswith("\nlast")
+    assert re.search(r"\n\[ringrift: 1,073,4..,... bytes are missing\]\n", client.work.logs(work_id))
     head, gap, tail = stored(client, work_id)["parts"]
     assert head["text"].startswith("first\n") and tail["text"].endswith("\nlast\n")
     assert len(head["text"]) + gap["missing"] + len(tail["text"]) == copied

@@ -17,6 +17,7 @@ from .names import check_node, check_type
 from .older_agents import WITHOUT_HEARTBEATS as WITHOUT_HEARTBEATS
 from .older_agents import is_unknown as is_unknown
 from .older_agents import newer_route as newer_route
+from .output.reader import OutputReader
 from .sweep.bulk import change_many, ids_of
 from .sweep.feed import follow
 from .sweep.mapping import Configs, Sweep, result_of
@@ -219,6 +220,14 @@ class AsyncWork:
     async def get(self, work_id: WorkId) -> WorkItem:
         """Returns an item as it is now, or raises `NotFound`."""
         return read(WorkItem, await self._request("GET", _path(work_id)))
+
+    async def logs(self, work_id: WorkId, attempt: int | None = None) -> str:
+        """Returns what an attempt has printed; by default the latest."""
+        return await OutputReader(self._request, id_of(work_id)).text(attempt)
+
+    def follow_logs(self, work_id: WorkId, attempt: int | None = None) -> AsyncIterator[str]:
+        """Yields what a job prints, until the item or the given attempt has ended."""
+        return OutputReader(self._request, id_of(work_id)).follow_text(attempt)
 
     async def wait(self, work_id: WorkId, timeout: Seconds | None = None) -> WorkItem:
         """Waits until an item has ended or the time is over, and returns it as it is then."""

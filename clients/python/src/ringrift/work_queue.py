@@ -138,6 +138,23 @@ class WorkQueue:
         """
         return self._work.call(lambda it: it.get(work_id))
 
+    def logs(self, work_id: WorkId, attempt: int | None = None) -> str:
+        """Returns what an attempt has printed: its first 16 KiB and its last 240 KiB.
+
+        A gap, or a reason why more may be missing, is a line of the form `[ringrift: ...]`.
+
+        :param attempt: by default the latest
+        :raises NotFound: there is no such item or attempt
+        """
+        return self._work.call(lambda it: it.logs(work_id, attempt))
+
+    def follow_logs(self, work_id: WorkId, attempt: int | None = None) -> Iterator[str]:
+        """Like `logs`, but yields the text piece by piece while the job runs.
+
+        :param attempt: stop when it has ended. By default it begins at the latest, and goes on until the item has ended
+        """
+        return self._work.each(lambda it: it.follow_logs(work_id, attempt))
+
     def wait(self, work_id: WorkId, timeout: Seconds | None = None) -> WorkItem:
         """Waits until an item is completed, has failed for good or was cancelled. It outlasts outages.
 

@@ -14,7 +14,7 @@ from ..model import WorkItem, WorkStatus
 from ..sweep.bulk import change_many
 from ..terminal import escaped
 from ..transport import segment
-from . import adding, waiting
+from . import adding, logs, waiting
 from .commands import REFUSED, Arguments, Run, add_command, asks, print_answer, shows
 from .items import item_fields, item_table
 from .selection import Selection, add_selection
@@ -36,6 +36,7 @@ def add_to(commands: Any) -> None:
     listed.add_argument("--prefix", help="of their ids")
     getting = asks("GET", lambda it: f"/work/{segment(it.id)}", item_fields)
     add_command(actions, "get", "one work item, with the history of its attempts", getting).add_argument("id")
+    logs.add_to(actions)
     waiting.add_to(actions)
     selecting = [add_command(actions, "results", "prints the items that have ended as JSON Lines", _results)]
     selecting += _add_changes(actions)

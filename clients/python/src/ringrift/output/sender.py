@@ -16,6 +16,7 @@ from ..errors import ApiError, ConfigurationError, Overloaded, RingRiftError, Up
 from ..model import WorkItem
 from ..portal import Portal
 from ..transport import Transport, segment
+from ..values import cut
 from .buffer import OutputBuffer
 from .pipes import Sink
 from .upload import Message, Upload
@@ -36,6 +37,7 @@ _TROUBLE_SECONDS = 10.0
 # The output of a job that has ended is dropped after so many rounds, or if so many others wait to be sent.
 _LAST_ROUNDS = 30
 _MAX_WAITING = 256
+_SUMMARY_CHARACTERS = 150
 
 
 class _Unwanted(Exception):
@@ -74,10 +76,18 @@ class AttemptOutput:
                 seconds = _HURRIED_WAIT_SECONDS if hurry else _REPORT_WAIT_SECONDS
                 await asyncio.wait([asyncio.wrap_future(self._sent)], timeout=seconds)
 
-    def appended_to(self, error: str) -> str:
-        """The error, followed by the last lines of the output. Call it after `finish`."""
+    def appended_to(self, error: str, in_summary: bool) -> str:
+        """The error, followed by the last lines of the output. Call it after `finish`.
+
+        :param in_summary: repeat the very last line on the error's first, which is all that tables and histories show
+        """
         lines = self._buffer.last_lines() if self._sender.allowed_in_errors else ""
-        return f"{error}\n--- last output ---\n{lines}" if lines else error
+        if not lines:
+            return error
+        summary, newline, rest = error.partition("\n")
+        if in_summary:
+            summary += " Last line: " + cut(lines.rpartition("\n")[2].strip(), _SUMMARY_CHARACTERS)
+        return f"{summary}{newline}{rest}\n--- last output ---\n{lines}"
 
     async def send(self) -> None:
         """Runs on the sender's event loop until the attempt has ended."""

@@ -243,7 +243,7 @@ class Attempt:
     async def _fail(self, outcome: Outcome, took: float) -> None:
         self._record(self.item, outcome)  # The report may bring the item's next attempt here at once.
         self.log.warning("Work %s failed after %.1f s: %s", self.item.work_id, took, outcome.error)
-        error = self._output.appended_to(outcome.error)
+        error = self._output.appended_to(outcome.error, in_summary=outcome.is_exit)
         after = await self.claim.fail(error, retry=outcome.kind != "fatal", pause=outcome.pause)
         if after is not None and after.status == "failed":
             self.log.warning("Work %s has failed for good. `ringrift work retry` runs it again.", self.item.work_id)

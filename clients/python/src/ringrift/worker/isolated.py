@@ -124,7 +124,7 @@ class IsolatedExecution(SupervisedExecution):
         if tree.signalled:
             return SIGNALLED
         ending = self._describe_exit(tree.exited.result())
-        return Outcome("failed", error=f"The process of {function_name(self._function)} {ending}.")
+        return Outcome("failed", error=f"The process of {function_name(self._function)} {ending}.", is_exit=True)
 
     async def _reuse(self) -> _Process | None:
         process = self._handler.idle.pop(self._work.slot, None)

@@ -26,12 +26,14 @@ class Outcome:
         `signalled` and `postponed` return to the queue at no cost.
     :ivar error: its first line is a summary
     :ivar pause: seconds before the next attempt; None leaves that to the work item
+    :ivar is_exit: the error tells only how a process ended, so the cause is in its output
     """
 
     kind: Literal["completed", "failed", "fatal", "interrupted", "signalled", "postponed"]
     result: Any = None
     error: str = ""
     pause: int | None = None
+    is_exit: bool = False
 
     @staticmethod
     def of_result(value: Any) -> Outcome:
@@ -65,7 +67,8 @@ class Outcome:
         if isinstance(error, GiveUp):
             return Outcome("fatal", error=_message(error) or "it raised GiveUp")
         interrupted = isinstance(error, (Interrupted, asyncio.CancelledError))
-        return Outcome("interrupted" if interrupted else "failed", error=_with_traceback(error))
+        is_exit = isinstance(error, SystemExit) and isinstance(error.code, int)
+        return Outcome("interrupted" if interrupted else "failed", error=_with_traceback(error), is_exit=is_exit)
 
     def is_given_back(self, stopping: bool) -> bool:
         """Whether the item returns at once and at no cost. During a shutdown, failures are not the item's fault."""
