@@ -4226,6 +4226,29 @@ spec:
                       \ unschedulable node get no new work, and go when they are idle\
                       \ or finishWithin is over."
                     type: "boolean"
+                  output:
+                    description: "What the voters keep of the output of jobs. A change\
+                      \ restarts nothing."
+                    properties:
+                      enabled:
+                        description: "If false, output is neither stored nor added\
+                          \ to errors, and what is stored is deleted. Default: true."
+                        type: "boolean"
+                      size:
+                        anyOf:
+                        - type: "integer"
+                        - type: "string"
+                        description: "The most that output takes on each voter's disk.\
+                          \ 0 stores none. Default: 64Mi."
+                        maxLength: 32
+                        minLength: 1
+                        x-kubernetes-int-or-string: true
+                        x-kubernetes-validations:
+                        - message: "size must be a quantity from 0 to 1Ti, such as\
+                            \ 256Mi"
+                          rule: "isQuantity(string(self)) && !quantity(string(self)).isLessThan(quantity('0'))\
+                            \ && !quantity(string(self)).isGreaterThan(quantity('1Ti'))"
+                    type: "object"
                   protect:
                     default: false
                     description: "Annotate a pod that has held a work item for 10\

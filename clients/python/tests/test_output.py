@@ -43,7 +43,10 @@ def test_a_failing_command_says_why_and_the_pods_log_gets_everything(client, wor
     assert out == b"out \xff\x00<b>\r50%\r100%\n"
     assert err.count(b"the cause\n") == 1
     assert f"status 3. work_id={work_id} work_type={work_type} attempt=1\n".encode() in err
-    assert client.work.get(work_id).error == "The command exited with status 3. Last line: the cause\n--- last output ---\n100%\nthe cause"
+    assert (
+        client.work.get(work_id).error
+        == "The command exited with status 3. Last line: the cause\n--- last output ---\n100%\nthe cause"
+    )
     assert text(client, work_id).endswith("100%\nthe cause\n")
     assert not stored(client, work_id)["cut_off"]
 
@@ -74,7 +77,9 @@ def test_a_kept_process_gives_each_item_its_own_output(client, programs, work_ty
     )
 
     assert (text(client, first.work_id), text(client, second.work_id)) == ("first\n", "second\n")
-    assert second.error.startswith("SystemExit: 1 Last line: second\n") and second.error.endswith("--- last output ---\nsecond")
+    assert second.error.startswith("SystemExit: 1 Last line: second\n") and second.error.endswith(
+        "--- last output ---\nsecond"
+    )
 
 
 def test_threads_and_tasks_get_their_own_prints_and_log_lines(client, work_type, caplog):
@@ -185,7 +190,9 @@ def test_the_recipe_of_the_manual(client, tmp_path):
     ]
 
     assert outputs[-1] == printed
-    assert f"run-1 The command exited with status 1. Last line: CUDA out of memory\n{printed}" in run(sys.executable, "-c", reader)
+    assert f"run-1 The command exited with status 1. Last line: CUDA out of memory\n{printed}" in run(
+        sys.executable, "-c", reader
+    )
 
 
 def test_following_waits_for_the_start_and_goes_through_retries(client, programs, work_type):

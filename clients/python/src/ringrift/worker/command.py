@@ -94,7 +94,9 @@ class CommandExecution(SupervisedExecution):
     def _outcome(self, status: int, result: Path) -> Outcome:
         if status != 0:
             fatal = status in self._handler.fatal_statuses
-            return Outcome("fatal" if fatal else "failed", error=f"The command {self._describe_exit(status)}.", is_exit=True)
+            return Outcome(
+                "fatal" if fatal else "failed", error=f"The command {self._describe_exit(status)}.", is_exit=True
+            )
         if not result.exists():
             return Outcome("completed")
         if (size := result.stat().st_size) > MAX_RESULT_BYTES:

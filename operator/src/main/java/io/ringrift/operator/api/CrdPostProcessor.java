@@ -53,6 +53,7 @@ public final class CrdPostProcessor implements CRDPostProcessor {
         property(spec, "rollout", "steps").setXKubernetesListType("atomic");
         boundStep(property(spec, "rollout", "steps").getItems().getSchema());
         takeWholeNumbers(property(spec, "storage", "size"));
+        takeWholeNumbers(property(spec.get("work").getProperties(), "output", "size"));
         // A template that is copied from a StatefulSet may have this null.
         spec.get("volumeClaimTemplates")
                 .getItems()
@@ -79,6 +80,8 @@ public final class CrdPostProcessor implements CRDPostProcessor {
         types.setXKubernetesListType("set");
         types.getItems().getSchema().setMinLength(1L);
         types.getItems().getSchema().setMaxLength(128L);
+        // This belongs to the voters, so only a cluster has it.
+        property(root.getProperties(), "spec", "work").getProperties().remove("output");
         root.setDescription("Worker pods that join a RingRiftCluster without voting, and can follow its work queue.");
         root.getProperties().get("spec").setDescription("The desired state: cluster, and either replicas or scaling.");
         root.getProperties().get("status").setDescription("The observed state, and the last decision of the operator.");

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param finishWithin null: a roll or a scale-in does not wait for work
  * @param protect never null
  * @param holdDrains null: an eviction does not wait for work
+ * @param output null: the agents' defaults hold; always null in a pool
  */
 @ValidationRule(
         value = "!has(self.holdDrains) || !self.holdDrains || has(self.finishWithin)",
@@ -35,8 +36,11 @@ public record WorkSpec(
 
         @JsonPropertyDescription(
                 "Make evictions wait for running work. Pods on an unschedulable node get no new work, and go when they are idle or finishWithin is over.")
-        Boolean holdDrains) {
-    static final WorkSpec UNSET = new WorkSpec(null, null, null);
+        Boolean holdDrains,
+
+        @JsonPropertyDescription("What the voters keep of the output of jobs. A change restarts nothing.")
+        OutputSpec output) {
+    static final WorkSpec UNSET = new WorkSpec(null, null, null, null);
 
     public WorkSpec {
         protect = protect != null && protect;

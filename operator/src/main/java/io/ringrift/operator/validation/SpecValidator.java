@@ -7,6 +7,7 @@ import io.ringrift.operator.api.Durations;
 import io.ringrift.operator.api.HooksSpec;
 import io.ringrift.operator.api.MembershipSpec;
 import io.ringrift.operator.api.Modes;
+import io.ringrift.operator.api.OutputSpec;
 import io.ringrift.operator.api.PortsSpec;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterSpec;
@@ -211,6 +212,13 @@ public final class SpecValidator {
     }
 
     private void work(RingRiftClusterSpec spec) {
+        OutputSpec output = spec.knownWork().output();
+        if (output != null && output.size() != null) {
+            require(
+                    output.sizeBytes().isPresent(),
+                    "spec.work.output.size is " + output.size()
+                            + ": it must be a quantity from 0 to 1Ti, such as 256Mi");
+        }
         String finishWithin = spec.knownWork().finishWithin();
         if (finishWithin != null) {
             time("spec.work.finishWithin", finishWithin, Duration.ZERO, Duration.ofDays(30));

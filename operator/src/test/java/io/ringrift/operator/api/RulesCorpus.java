@@ -93,6 +93,8 @@ public final class RulesCorpus {
                 new Good("work that is waited for", "{stage: 3, work: {finishWithin: 1h30m, protect: true}}"),
                 new Good(
                         "protected work of somebody else", "{stage: 3, workloadRef: {name: a}, work: {protect: true}}"),
+                new Good("more output", "{stage: 3, work: {output: {enabled: true, size: 1.5Gi}}}"),
+                new Good("no stored output", "{stage: 3, work: {output: {size: 0}}}"),
                 new Good("a volume", "{stage: 0, storage: {size: 1Gi}}"),
                 new Good("a volume of a class", "{stage: 0, storage: {size: 1.5Gi, storageClassName: fast}}"),
                 new Good("other ports", "{stage: 0, ports: {http: 80, swim: 81, raft: 82}}"),
@@ -338,6 +340,8 @@ public final class RulesCorpus {
                         "waiting for pods that somebody else replaces",
                         "{stage: 3, workloadRef: {name: a}, work: {finishWithin: 1h}}",
                         "set work.finishWithin or workloadRef, not both"),
+                new Bad("output of no size", "{stage: 3, work: {output: {size: 64MB}}}", "a quantity from 0 to 1Ti"),
+                new Bad("less than no output", "{stage: 3, work: {output: {size: -1Mi}}}", "a quantity from 0 to 1Ti"),
                 new Bad("a soak of too many days", "{stage: 0, rollout: {soak: 30d1s}}", "at most 720h (30d)"),
                 new Bad("a deadline of no days", "{stage: 0, rollout: {progressDeadline: 0d}}", "greater than 0"),
                 new Bad(

@@ -10,6 +10,7 @@ import io.ringrift.operator.api.HttpSpec;
 import io.ringrift.operator.api.LogLevel;
 import io.ringrift.operator.api.MembershipMode;
 import io.ringrift.operator.api.MembershipSpec;
+import io.ringrift.operator.api.OutputSpec;
 import io.ringrift.operator.api.RaftProfile;
 import io.ringrift.operator.api.RestorePolicy;
 import io.ringrift.operator.api.RingRiftCluster;
@@ -88,7 +89,7 @@ class StageNeverRestartsPropertyTest {
                         shape.ports(),
                         shape.disruptionBudget(),
                         shape.awaitReadiness(),
-                        new WorkSpec(soak, stage % 2 == 0, stage % 2 == 1),
+                        new WorkSpec(soak, stage % 2 == 0, stage % 2 == 1, new OutputSpec(stage > 1, stage + "Mi")),
                         new BackupSpec("0 3 * * *", null, 1 + stage, "backups", RestorePolicy.IF_EMPTY),
                         null,
                         null,

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.ringrift.agent.state.model.WorkItem;
-import io.ringrift.agent.state.timeline.Timeline;
 import io.ringrift.agent.state.timeline.Attempt;
+import io.ringrift.agent.state.timeline.Timeline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +19,22 @@ class WorkCountersTest {
     private static WorkItem item(String type) {
         byte[] none = new byte[0];
         return new WorkItem(
-                "a", type, none, 0, 1, 0, 0, 0, WorkItem.Status.FAILED, 1, Optional.empty(), 0, 0, none, null, Timeline.NONE);
+                "a",
+                type,
+                none,
+                0,
+                1,
+                0,
+                0,
+                0,
+                WorkItem.Status.FAILED,
+                1,
+                Optional.empty(),
+                0,
+                0,
+                none,
+                null,
+                Timeline.NONE);
     }
 
     private List<String> scrape(String... present) {

@@ -4,6 +4,7 @@ import io.ringrift.operator.api.BackupSpec;
 import io.ringrift.operator.api.ConsensusSpec;
 import io.ringrift.operator.api.MembershipSpec;
 import io.ringrift.operator.api.Modes;
+import io.ringrift.operator.api.OutputSpec;
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
 import io.ringrift.operator.api.RestorePolicy;
@@ -63,6 +64,11 @@ public record RuntimeConfig(long generation, SortedMap<String, String> keys) {
         }
         membership(keys, model.spec().membership());
         consensus(keys, model.spec().consensus(), voters);
+        OutputSpec output = model.spec().knownWork().output();
+        if (output != null) {
+            putIfSet(keys, "RINGRIFT_WORK_OUTPUT_ENABLED", output.enabled());
+            putIfSet(keys, "RINGRIFT_WORK_OUTPUT_SIZE", output.sizeBytes().orElse(null));
+        }
         BackupSpec backup = model.spec().backup();
         if (backup != null && backup.restore() == RestorePolicy.IF_EMPTY) {
             keys.put("RINGRIFT_RAFT_RESTORE_FIRST", "true");

@@ -57,6 +57,17 @@ class RuntimeConfigTest {
     }
 
     @Test
+    void theOutputOfJobsHasKeysOnlyIfItIsConfigured() {
+        assertThat(keysAt(model("{stage: 4, work: {output: {enabled: false, size: 0.5Gi}}}"), 4))
+                .containsEntry("RINGRIFT_WORK_OUTPUT_ENABLED", "false")
+                .containsEntry("RINGRIFT_WORK_OUTPUT_SIZE", "536870912");
+        assertThat(keysAt(model("{stage: 4, work: {output: {size: 0}}}"), 4))
+                .doesNotContainKey("RINGRIFT_WORK_OUTPUT_ENABLED")
+                .containsEntry("RINGRIFT_WORK_OUTPUT_SIZE", "0");
+        assertThat(keysAt(model("{stage: 4}"), 4)).doesNotContainKey("RINGRIFT_WORK_OUTPUT_SIZE");
+    }
+
+    @Test
     void peersFollowReplicas() {
         assertThat(keysAt(model("{stage: 0, replicas: 2}"), 0))
                 .containsEntry(
