@@ -1,5 +1,7 @@
 package io.ringrift.agent.membership.swim;
 
+import java.util.function.Supplier;
+
 /**
  * How much this node trusts its own ears (Lifeguard's local health). 0 is healthy; every sign that the fault may be here
  * raises the score, every answered probe lowers it, and probes become slower and more patient by it.
@@ -22,11 +24,17 @@ final class LocalHealth {
         LAST_SURVIVOR
     }
 
+    private final Supplier<SwimSettings> settings;
     private int score;
     private long deafSince = NEVER;
     private long heardAt = NEVER;
+    private long hearsSince = NEVER;
     private boolean isolated;
     private boolean lastSurvivor;
+
+    LocalHealth(Supplier<SwimSettings> settings) {
+        this.settings = settings;
+    }
 
     /** Factor for intervals and timeouts, 1 when healthy. */
     int multiplier() {
@@ -53,7 +61,20 @@ final class LocalHealth {
 
     /** A packet of a member came in, whatever it says: somebody lives, so this node is not the last survivor. */
     void heard(long now) {
+        if (!hears(now)) {
+            hearsSince = now;
+        }
         heardAt = now;
+    }
+
+    /** Whether packets have kept coming in from that time until now. */
+    boolean hasHeardSince(long since, long now) {
+        return hears(now) && hearsSince <= since;
+    }
+
+    /** Every member is pinged in every interval, and gets answers to its own pings. */
+    private boolean hears(long now) {
+        return heardAt != NEVER && now - heardAt < 2 * settings.get().interval();
     }
 
     /** A relay kept silent, or this node had to refute. */
@@ -62,17 +83,17 @@ final class LocalHealth {
     }
 
     /** Nobody answered at all. */
-    Silence deaf(long now, SwimSettings settings) {
+    Silence deaf(long now) {
         worse();
         if (deafSince == NEVER) {
             deafSince = now;
         }
         long lasting = now - deafSince;
-        if (!isolated && lasting >= settings.unconfirmedWindow()) {
+        if (!isolated && lasting >= settings.get().unconfirmedWindow()) {
             isolated = true;
             return Silence.ISOLATED;
         }
-        boolean alone = now - Math.max(deafSince, heardAt) >= settings.isolationLimit();
+        boolean alone = now - Math.max(deafSince, heardAt) >= settings.get().isolationLimit();
         if (!lastSurvivor && alone) {
             lastSurvivor = true;
             return Silence.LAST_SURVIVOR;

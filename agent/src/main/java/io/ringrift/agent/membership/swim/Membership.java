@@ -359,6 +359,10 @@ final class Membership {
         String reason = "no refutation in " + suspectedFor / 1_000_000 + " ms, "
                 + suspicion.accusers().size() + " accusers";
         fail(subject, self.instance(), reason, suspectedFor);
+        if (!health.hasHeardSince(suspicion.startedAt(), timers.now())) {
+            // A firewall that rejects everything makes all others look killed. They must not hear that once it is gone.
+            return;
+        }
         Update news = new Update.Failed(subject.instance(), subject.incarnation(), self.instance());
         if (subject.isPoolMember() && !health.isolated()) {
             dissemination.announceOfPoolMember(news);

@@ -338,7 +338,7 @@ final class Prober {
                     self.instance(),
                     "none of " + probe.relays.size() + " relays answered either",
                     took);
-            switch (health.deaf(timers.now(), settings.get())) {
+            switch (health.deaf(timers.now())) {
                 case PASSING -> {}
                 case ISOLATED -> outbox.add(new SwimEffect.Isolated(true));
                 case LAST_SURVIVOR ->

@@ -24,7 +24,7 @@ public final class Swim {
     private final Timers timers = new Timers();
     private final MemberTable table = new MemberTable();
     private final UpdateQueue queue = new UpdateQueue();
-    private final LocalHealth health = new LocalHealth();
+    private final LocalHealth health = new LocalHealth(this::settings);
     private final Counters counters = new Counters();
     private final LocalMember self;
     private final Outbox outbox;

@@ -82,6 +82,26 @@ class SurvivorTest {
                 .noneMatch(change -> change.event().change() == Change.FAILED);
     }
 
+    /** A policy that rejects TCP and UDP, as kube-router's do, makes all others look killed. */
+    @ParameterizedTest
+    @CsvSource({"5, 1", "5, 4", "10, 3", "10, 9", "50, 20", "50, 49"})
+    void whoWasRejectedByAFirewallBuriesNobody(int members, int failedWhenLifted) {
+        List<SimNode> nodes = simulation.established(members);
+        simulation.runFor(3 * SECOND);
+        SimNode alone = nodes.get(3);
+        simulation.cut = (from, to) -> from == alone || to == alone;
+        simulation.rejects = simulation.cut;
+        simulation.until("others FAILED", 120 * SECOND, () -> failed(alone) >= failedWhenLifted);
+        simulation.cut = (from, to) -> false;
+        simulation.rejects = simulation.cut;
+        simulation.until("equal views", 60 * SECOND, () -> simulation.complete() && simulation.agreed());
+
+        assertThat(simulation.changes)
+                .filteredOn(change -> change.viewer() != alone
+                        && !change.event().member().nodeId().equals(alone.nodeId()))
+                .noneMatch(change -> change.event().change() == Change.FAILED);
+    }
+
     private SimNode survivorOf(int members, boolean refuse) {
         List<SimNode> nodes = simulation.established(members);
         simulation.runFor(3 * SECOND);
