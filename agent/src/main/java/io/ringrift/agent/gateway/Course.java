@@ -21,6 +21,11 @@ public sealed interface Course {
     /** There is no Raft to ask, by configuration. @param why a sentence */
     record Off(String why) implements Course {}
 
+    /** Prefers a leader that this node's view does not show yet. */
+    default Course orNewer(Optional<Address> leader) {
+        return leader.isEmpty() || this instanceof Here || this instanceof Off ? this : new There(leader.get());
+    }
+
     /** @param acts this node may act as Raft's leader at this moment */
     static Course of(AgentView view, boolean acts) {
         if (!view.raft().enabled()) {

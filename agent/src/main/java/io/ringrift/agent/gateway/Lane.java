@@ -2,6 +2,7 @@ package io.ringrift.agent.gateway;
 
 import io.netty.channel.ConnectTimeoutException;
 import io.ringrift.agent.membership.Address;
+import io.ringrift.agent.peers.ClosedConnection;
 import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.peers.PeerTransport.Answer;
 import io.ringrift.agent.peers.PeerTransport.Ask;
@@ -49,7 +50,7 @@ final class Lane {
     /**
      * @param wait how long a message may wait there for what is awaited
      * @param idle called when nothing is on its way any more
-     * @param unreachable called if no connection could be made
+     * @param unreachable called if no connection could be made, or one was closed without an answer
      */
     Lane(
             PeerTransport transport,
@@ -162,7 +163,7 @@ final class Lane {
                     Kind.NO_QUORUM, "The leader at " + to + " is not trusted here: " + unsent.getMessage() + ".");
         }
         String why = "The leader at " + to + " does not answer.";
-        if (failure instanceof ConnectException) {
+        if (failure instanceof ConnectException || ClosedConnection.isCauseOf(failure)) {
             unreachable.accept(new StateLogException(Kind.NOT_LEADER, why));
         }
         boolean surely = failure instanceof PeerTransport.NotSent

@@ -3,6 +3,7 @@ package io.ringrift.agent.gateway;
 import io.ringrift.agent.api.state.StateApi;
 import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.gateway.leader.LeaderFinder;
 import io.ringrift.agent.gateway.queue.WorkMetrics;
 import io.ringrift.agent.gateway.restore.RestoreGate;
 import io.ringrift.agent.http.message.ApiException;
@@ -73,6 +74,7 @@ public final class StateGateway implements StateApi {
     private final LongPollRequests patient;
     private final RemoteLongPolls remoteLongPolls;
     private final LeaderChangeWatcher leaderChanges;
+    private final LeaderFinder leaderFinder;
     private final UndeliveredClaims untaken;
     private final Intake intake;
     private final Admission admission;
@@ -108,6 +110,7 @@ public final class StateGateway implements StateApi {
         this.waiters = new Waiters(vertx, log, clock);
         this.remoteLongPolls = new RemoteLongPolls(vertx, transport, clock, instance);
         this.leaderChanges = new LeaderChangeWatcher(vertx, this::leaveFormerLeaders);
+        this.leaderFinder = new LeaderFinder(vertx, view, clock, transport, this::leaveFormerLeaders);
         this.patient = new LongPollRequests(
                 vertx,
                 clock,
@@ -236,7 +239,7 @@ public final class StateGateway implements StateApi {
 
     private Course course() {
         leaderChanges.start();
-        return Course.of(view.get(), log.mayAct());
+        return Course.of(view.get(), log.mayAct()).orNewer(leaderFinder.newerLeader());
     }
 
     /** Each request has a key, so it is applied once even if the former leader has applied it already. */
@@ -284,9 +287,11 @@ public final class StateGateway implements StateApi {
 
     private Future<byte[]> forward(Address to, Delivery delivery) {
         counters.forwarded.increment();
-        return lane(to, delivery.how)
-                .send(new Item(delivery.how, delivery.request))
-                .compose(answer -> read(delivery.request, answer));
+        Future<byte[]> sent = lane(to, delivery.how).send(new Item(delivery.how, delivery.request));
+        if (delivery.how == How.COMMITTED) {
+            leaderFinder.watch(sent);
+        }
+        return sent.compose(answer -> read(delivery.request, answer));
     }
 
     /** A leader of an earlier version, which does not know a command, puts it into the log all the same, where it is nothing to every voter. */

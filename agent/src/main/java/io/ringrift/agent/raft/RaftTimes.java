@@ -1,7 +1,7 @@
 package io.ringrift.agent.raft;
 
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
-import io.ringrift.agent.ratis.transport.AdaptiveElectionTimeout;
+import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import java.time.Duration;
 
 /**

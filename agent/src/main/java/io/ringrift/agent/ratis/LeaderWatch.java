@@ -1,15 +1,19 @@
 package io.ringrift.agent.ratis;
 
 import io.ringrift.agent.membership.Address;
+import io.ringrift.agent.peers.ClosedConnection;
+import io.ringrift.agent.raft.failover.LeaderPortWatch;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Keeps one idle connection to the leader's Raft port: when its process dies, the kernel that ran it says so at once, long before its
- * silence tells. A connection that merely breaks is made again; only a port that refuses means that nobody is there.
+ * silence tells. A connection that merely breaks is made again; {@link LeaderPortWatch} decides when nobody is there.
  */
 final class LeaderWatch implements AutoCloseable {
     private static final int CONNECT_MILLIS = 200;
@@ -17,6 +21,7 @@ final class LeaderWatch implements AutoCloseable {
     private final Address leader;
     private final Runnable dead;
     private final Thread thread;
+    private final LeaderPortWatch port = new LeaderPortWatch();
     private volatile Socket socket;
     private volatile boolean closed;
 
@@ -33,38 +38,49 @@ final class LeaderWatch implements AutoCloseable {
     }
 
     private void watch() {
-        boolean connected = false;
         while (!closed) {
-            try (Socket made = new Socket()) {
-                socket = made;
-                made.connect(new InetSocketAddress(leader.host(), leader.port()), CONNECT_MILLIS);
-                connected = true;
-                drain(made.getInputStream());
-            } catch (ConnectException refused) {
-                if (connected && !closed) {
-                    dead.run();
-                    return;
-                }
-                pause();
-            } catch (IOException broken) {
-                if (!connected) {
-                    pause();
-                }
+            Optional<Duration> pause = connect();
+            if (pause.isPresent()) {
+                pause(pause.get());
+            } else if (!closed) {
+                dead.run();
+                return;
             }
         }
     }
 
-    /** Returns when the other side closes. */
-    private static void drain(InputStream in) throws IOException {
-        byte[] bytes = new byte[64];
-        while (in.read(bytes) >= 0) {
-            // What a server says to somebody who says nothing is of no interest.
+    /** Holds one connection until it ends. Returns the pause before the next, or empty if the leader is dead. */
+    private Optional<Duration> connect() {
+        try (Socket made = new Socket()) {
+            socket = made;
+            if (closed) {
+                return Optional.empty();
+            }
+            made.connect(new InetSocketAddress(leader.host(), leader.port()), CONNECT_MILLIS);
+            long since = System.nanoTime();
+            drain(made);
+            return port.ended(Duration.ofNanos(System.nanoTime() - since));
+        } catch (ConnectException refused) {
+            return port.refused();
+        } catch (IOException failed) {
+            // A connection that is reset at once may fail before connect returns.
+            return ClosedConnection.isCauseOf(failed) ? port.ended(Duration.ZERO) : Optional.of(port.unreachable());
         }
     }
 
-    private void pause() {
+    /** Returns when the other side closes. */
+    private static void drain(Socket open) {
         try {
-            Thread.sleep(CONNECT_MILLIS);
+            // What a server says to somebody who says nothing is of no interest.
+            open.getInputStream().transferTo(OutputStream.nullOutputStream());
+        } catch (IOException reset) {
+            return;
+        }
+    }
+
+    private void pause(Duration length) {
+        try {
+            Thread.sleep(length);
         } catch (InterruptedException ended) {
             closed = true;
         }

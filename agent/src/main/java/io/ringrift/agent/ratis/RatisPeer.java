@@ -8,11 +8,12 @@ import io.ringrift.agent.raft.PeerPlan;
 import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.RaftRole;
 import io.ringrift.agent.raft.RaftTimes;
+import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
+import io.ringrift.agent.raft.failover.FormerLeases;
+import io.ringrift.agent.raft.failover.PreVoteTieBreak;
 import io.ringrift.agent.ratis.leader.Followers;
 import io.ringrift.agent.ratis.settings.RaftSettings;
 import io.ringrift.agent.ratis.storage.RaftDirectory;
-import io.ringrift.agent.ratis.transport.AdaptiveElectionTimeout;
-import io.ringrift.agent.ratis.transport.FormerLeases;
 import io.ringrift.agent.ratis.transport.PeerVersions;
 import io.ringrift.agent.ratis.transport.PeerWrites;
 import io.ringrift.agent.ratis.transport.Sockets;
@@ -75,7 +76,7 @@ final class RatisPeer implements Peer {
     private final System.Logger log = System.getLogger(LoggerNames.RATIS_PEER);
     private volatile Map<String, Address> addresses;
     private final Followers followers = new Followers();
-    private final FormerLeases leases = new FormerLeases(System.nanoTime());
+    private final FormerLeases leases = FormerLeases.afterUnknownRun(System.nanoTime());
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final PeerStateMachine machine;
@@ -113,6 +114,7 @@ final class RatisPeer implements Peer {
                         place.sockets,
                         place.clock,
                         new AdaptiveElectionTimeout(times),
+                        new PreVoteTieBreak(times),
                         leases),
                 WireSettings.class);
         RaftServer.Builder builder = RaftServer.newBuilder()

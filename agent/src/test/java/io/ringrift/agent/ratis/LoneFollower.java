@@ -4,11 +4,12 @@ import io.ringrift.agent.config.AgentConfig.RaftProfile;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.process.FreePorts;
 import io.ringrift.agent.raft.RaftTimes;
+import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
+import io.ringrift.agent.raft.failover.FormerLeases;
+import io.ringrift.agent.raft.failover.PreVoteTieBreak;
 import io.ringrift.agent.ratis.leader.Followers;
 import io.ringrift.agent.ratis.leader.VoterRpc;
 import io.ringrift.agent.ratis.settings.RaftSettings;
-import io.ringrift.agent.ratis.transport.AdaptiveElectionTimeout;
-import io.ringrift.agent.ratis.transport.FormerLeases;
 import io.ringrift.agent.ratis.transport.Sockets;
 import io.ringrift.agent.ratis.transport.WireFactory;
 import io.ringrift.agent.ratis.transport.WireSettings;
@@ -74,6 +75,7 @@ final class LoneFollower implements AutoCloseable {
                 Sockets.plain(),
                 clock,
                 new AdaptiveElectionTimeout(RaftTimes.of(RaftProfile.DEFAULT)),
+                new PreVoteTieBreak(RaftTimes.of(RaftProfile.DEFAULT)),
                 new FormerLeases(System.nanoTime()));
     }
 

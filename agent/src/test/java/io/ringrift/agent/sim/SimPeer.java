@@ -5,7 +5,7 @@ import io.ringrift.agent.raft.LogEnd;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.RaftRole;
 import io.ringrift.agent.raft.authority.RaftAuthority;
-import io.ringrift.agent.ratis.transport.FormerLeases;
+import io.ringrift.agent.raft.failover.FormerLeases;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

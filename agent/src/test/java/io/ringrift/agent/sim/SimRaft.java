@@ -7,7 +7,7 @@ import io.ringrift.agent.raft.RaftOrder;
 import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.RaftReport.State;
 import io.ringrift.agent.raft.RaftRole;
-import io.ringrift.agent.ratis.transport.FormerLeases;
+import io.ringrift.agent.raft.failover.FormerLeases;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

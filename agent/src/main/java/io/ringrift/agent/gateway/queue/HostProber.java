@@ -3,6 +3,7 @@ package io.ringrift.agent.gateway.queue;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
+import io.ringrift.agent.peers.ClosedConnection;
 import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.state.HostWatch;
 import io.ringrift.agent.state.Housekeeping;
@@ -50,9 +51,9 @@ public final class HostProber {
     }
 
     private void send(HostWatch.Probe probe) {
-        transport
-                .exchange(Address.of(probe.address()), PeerTransport.Ask.get("/health/live"), HostWatch.INTERVAL)
-                .onComplete(result -> probed(probe, result.succeeded() || PeerTransport.isRefused(result.cause())));
+        ClosedConnection.retryOnce(() -> transport.exchange(
+                        Address.of(probe.address()), PeerTransport.Ask.get("/health/live"), HostWatch.INTERVAL))
+                .onComplete(result -> probed(probe, result.succeeded() || ClosedConnection.isRefusal(result.cause())));
     }
 
     private synchronized void probed(HostWatch.Probe probe, boolean hostIsThere) {

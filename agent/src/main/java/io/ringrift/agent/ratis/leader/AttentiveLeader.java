@@ -1,6 +1,6 @@
 package io.ringrift.agent.ratis.leader;
 
-import io.ringrift.agent.ratis.transport.AdaptiveElectionTimeout;
+import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -35,13 +35,13 @@ final class AttentiveLeader implements LeaderState {
     private boolean isLate(FollowerInfo follower) {
         long now = System.nanoTime();
         long asked = follower.getLastRpcSendTime().elapsedTime().toLong(TimeUnit.NANOSECONDS);
-        return adaptiveElectionTimeout.bears(now - answeredNanos, asked, now);
+        return adaptiveElectionTimeout.leaderTolerates(now - answeredNanos, asked, now);
     }
 
     @Override
     public void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto reply) {
         long now = System.nanoTime();
-        adaptiveElectionTimeout.ended(now - answeredNanos, now);
+        adaptiveElectionTimeout.leaderSaw(now - answeredNanos, now);
         answeredNanos = now;
         // One that misses entries follows all the same.
         if (reply.getResult() == AppendResult.SUCCESS || reply.getResult() == AppendResult.INCONSISTENCY) {

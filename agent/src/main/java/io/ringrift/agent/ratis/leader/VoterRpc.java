@@ -1,6 +1,6 @@
 package io.ringrift.agent.ratis.leader;
 
-import io.ringrift.agent.ratis.transport.AdaptiveElectionTimeout;
+import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import io.ringrift.agent.ratis.transport.WireFactory;
 import io.ringrift.agent.ratis.transport.WireSettings;
 import org.apache.ratis.conf.Parameters;

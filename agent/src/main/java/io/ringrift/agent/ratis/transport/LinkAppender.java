@@ -2,6 +2,7 @@ package io.ringrift.agent.ratis.transport;
 
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.raft.DiskStall;
+import io.ringrift.agent.raft.failover.LeaseExtension;
 import io.ringrift.agent.ratis.log.EntryBatch;
 import io.ringrift.agent.security.CertificateTrouble;
 import java.io.IOException;
@@ -47,6 +48,7 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     private final AtomicLong calls = new AtomicLong();
     private final AtomicBoolean wanted = new AtomicBoolean();
     private final DiskStall ownDisk = new DiskStall();
+    private final LeaseExtension extension = new LeaseExtension();
     private final PeerRpc rpc;
     private final int heartbeatMillis;
     private final long batchBytes;
@@ -269,7 +271,7 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
         boolean counted =
                 wanted.getAndSet(false) || entriesUnderWay || getLeaderState().isFollowerBootstrapping(getFollower());
         if (counted || !last.saysThat(next, committed)) {
-            AppendEntriesRequestProto message = newAppendEntriesRequest(calls.getAndIncrement(), true);
+            AppendEntriesRequestProto message = withExtension(newAppendEntriesRequest(calls.getAndIncrement(), true));
             last = new Heartbeat(message, counted ? -1 : next, committed, System.nanoTime());
         }
         return last.message;
@@ -306,7 +308,8 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
             if (request != null && request.getEntriesCount() > 0) {
                 entriesUnderWay = true;
                 Timestamp sent = sending(false);
-                rpc.append(lean(request)).whenComplete((reply, failure) -> settle(request, sent, reply, failure));
+                rpc.append(withExtension(lean(request)))
+                        .whenComplete((reply, failure) -> settle(request, sent, reply, failure));
                 went = true;
             }
         } catch (RaftLogIOException purged) {
@@ -336,11 +339,15 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
                 .build();
     }
 
+    private AppendEntriesRequestProto withExtension(AppendEntriesRequestProto request) {
+        return ExtraField.LEASE_EXTENSION.add(request, extension.millis(System.nanoTime()));
+    }
+
     private Timestamp sending(boolean heartbeat) {
         Timestamp now = Timestamp.currentTime();
         long nanos = System.nanoTime();
         // Due every few milliseconds: where it is late this process stood still, and may do so again.
-        rpc.lateness().ended(nanos - sentNanos, nanos);
+        rpc.lateness().leaderSaw(nanos - sentNanos, nanos);
         sentNanos = nanos;
         getFollower().updateLastRpcSendTime(heartbeat);
         return now;
@@ -375,7 +382,9 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     private void heard(AppendEntriesRequestProto request, Timestamp sent, AppendEntriesReplyProto reply) {
         silent = false;
         FollowerInfo follower = getFollower();
-        follower.updateLastRespondedAppendEntriesSendTime(sent);
+        extension.answeredAfter(sent.elapsedTime().toLong(TimeUnit.NANOSECONDS), System.nanoTime());
+        // The lease counts from this time. A follower of an earlier version grants no extension.
+        follower.updateLastRespondedAppendEntriesSendTime(sent.addTimeMs(ExtraField.LEASE_EXTENSION.of(reply)));
         follower.updateLastRpcResponseTime();
         if (!isRunning()) {
             return;

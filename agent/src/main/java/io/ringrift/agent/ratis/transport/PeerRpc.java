@@ -1,6 +1,7 @@
 package io.ringrift.agent.ratis.transport;
 
 import io.ringrift.agent.raft.DiskStall;
+import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import io.ringrift.agent.ratis.log.LogBeforeSnapshot;
 import io.ringrift.agent.ratis.log.StoredEntries;
 import java.io.IOException;
@@ -44,15 +45,13 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites {
     /** The last part of a snapshot is answered when the state was read anew from it. */
     private static final Duration INSTALLED = Duration.ofSeconds(10);
 
-    private static final String EARLY = "its leader is late, not gone";
-
     private final RpcType type;
     private final RaftServer server;
     private final WireSettings settings;
     private final PeerPort port;
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
     private final Pulse pulse = new Pulse();
-    private final LeaderSilence leader;
+    private final Votes votes;
     private final DiskStall entries = new DiskStall();
     private final DiskStall questions = new DiskStall();
     private final AtomicLong taken = new AtomicLong();
@@ -67,7 +66,10 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites {
         this.type = type;
         this.server = server;
         this.settings = settings;
-        this.leader = new LeaderSilence(settings.lateness());
+        this.votes = new Votes(
+                server,
+                settings,
+                request -> ask(Frame.Kind.VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser()));
         try {
             this.port = new PeerPort(settings.self(), this::take, settings.sockets(), settings.clock());
         } catch (IOException noSocket) {
@@ -109,15 +111,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        if (isEarly(request)) {
-            throw new IOException(EARLY);
-        }
-        RequestVoteReplyProto vote = answered(
-                ANSWERED, Frame.Kind.VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
-        if (!request.getPreVote() && vote.getServerReply().getSuccess()) {
-            settings.leases().granted(request.getCandidateTerm(), VoteSilence.of(vote), System.nanoTime());
-        }
-        return vote;
+        return await(ANSWERED, request.getServerRequest(), votes.ask(request));
     }
 
     @Override
@@ -194,8 +188,12 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites {
     private <R extends MessageLite> R answered(
             Duration most, Frame.Kind kind, RaftRpcRequestProto to, MessageLite request, Parser<R> parser)
             throws IOException {
+        return await(most, to, ask(kind, to, request, parser));
+    }
+
+    private static <R> R await(Duration most, RaftRpcRequestProto to, CompletableFuture<R> answer) throws IOException {
         try {
-            return ask(kind, to, request, parser).get(most.toMillis(), TimeUnit.MILLISECONDS);
+            return answer.get(most.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for an answer");
@@ -229,7 +227,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites {
     private CompletableFuture<? extends MessageLite> answer(Frame question) throws IOException {
         byte[] body = question.body();
         return switch (question.kind()) {
-            case VOTE -> done(vote(RequestVoteRequestProto.parseFrom(body)));
+            case VOTE -> votes.answer(RequestVoteRequestProto.parseFrom(body));
             case APPEND -> store(AppendEntriesRequestProto.parseFrom(body));
             case BEAT -> follow(beat(body));
             case SNAPSHOT -> done(install(InstallSnapshotRequestProto.parseFrom(body)));
@@ -240,7 +238,8 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites {
 
     private CompletableFuture<AppendEntriesReplyProto> follow(AppendEntriesRequestProto request) throws IOException {
         heard(request.getServerRequest(), request.getLeaderTerm());
-        return server.appendEntriesAsync(request);
+        long extension = settings.leases().extend(ExtraField.LEASE_EXTENSION.of(request), System.nanoTime());
+        return server.appendEntriesAsync(request).thenApply(reply -> ExtraField.LEASE_EXTENSION.add(reply, extension));
     }
 
     private CompletableFuture<AppendEntriesReplyProto> store(AppendEntriesRequestProto request) throws IOException {
@@ -263,28 +262,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites {
     }
 
     private void heard(RaftRpcRequestProto from, long term) {
-        long now = System.nanoTime();
-        leader.heard(peer(from), term, now);
-        settings.leases().contact(now);
-    }
-
-    private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
-        if (isEarly(request)) {
-            throw new IOException(EARLY);
-        }
-        RequestVoteReplyProto vote = server.requestVote(request);
-        return VoteSilence.add(vote, settings.leases().silence(System.nanoTime()));
-    }
-
-    /** Whether it asks if an election could be won while the leader is late as it was before. Term 0 only keeps a connection, and whoever asks for the vote itself knows better. */
-    private boolean isEarly(RequestVoteRequestProto request) {
-        return request.getPreVote()
-                && request.getCandidateTerm() > 0
-                && leader.isBorne(peer(request.getServerRequest()), request.getCandidateTerm(), System.nanoTime());
-    }
-
-    private static String peer(RaftRpcRequestProto from) {
-        return from.getRequestorId().toStringUtf8();
+        votes.leaderHeard(from.getRequestorId().toStringUtf8(), term, System.nanoTime());
     }
 
     private AppendEntriesRequestProto beat(byte[] body) throws IOException {

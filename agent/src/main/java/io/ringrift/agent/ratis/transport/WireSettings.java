@@ -1,5 +1,8 @@
 package io.ringrift.agent.ratis.transport;
 
+import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
+import io.ringrift.agent.raft.failover.FormerLeases;
+import io.ringrift.agent.raft.failover.PreVoteTieBreak;
 import java.net.InetSocketAddress;
 
 /**
@@ -10,6 +13,7 @@ import java.net.InetSocketAddress;
  * @param where where the others are, at the moment of each question
  * @param clock what is told to them and heard from them
  * @param lateness how late they are heard
+ * @param tieBreak decides between candidates whose pre-votes cross
  * @param leases learns of each contact with a leader, and of each vote
  */
 public record WireSettings(
@@ -19,4 +23,5 @@ public record WireSettings(
         Sockets sockets,
         PeerClock clock,
         AdaptiveElectionTimeout lateness,
+        PreVoteTieBreak tieBreak,
         FormerLeases leases) {}

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
 import io.ringrift.agent.raft.RaftTimes;
-import io.ringrift.agent.ratis.transport.AdaptiveElectionTimeout;
+import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;

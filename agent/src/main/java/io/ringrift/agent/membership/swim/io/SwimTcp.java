@@ -4,6 +4,7 @@ import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.membership.swim.Endpoint;
 import io.ringrift.agent.membership.swim.SwimEffect;
 import io.ringrift.agent.membership.swim.TcpOutcome;
+import io.ringrift.agent.peers.ClosedConnection;
 import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.peers.PeerTransport.Answer;
 import io.ringrift.agent.peers.PeerTransport.Ask;
@@ -45,9 +46,10 @@ public final class SwimTcp {
 
     /** Who answers; never fails. Completed on the context of the requests. */
     Future<TcpOutcome> probe(SwimEffect.TcpProbe probe) {
-        return run(() -> transport.exchange(address(probe.http()), Ask.get(INSTANCE), probe.timeout()))
+        return run(() -> ClosedConnection.retryOnce(
+                        () -> transport.exchange(address(probe.http()), Ask.get(INSTANCE), probe.timeout())))
                 .map(answer -> outcome(answer, probe))
-                .recover(failure -> PeerTransport.isRefused(failure)
+                .recover(failure -> ClosedConnection.isRefusal(failure)
                         ? UdpKnock.isRefused(context, probe.gossip())
                                 .map(gone -> gone ? TcpOutcome.REFUSED : TcpOutcome.SILENT)
                         : Future.succeededFuture(TcpOutcome.SILENT));

@@ -1,0 +1,65 @@
+package io.ringrift.agent.raft.failover;
+
+import io.ringrift.agent.raft.RaftTimes;
+import io.ringrift.agent.time.RecentRange;
+import java.time.Duration;
+
+/**
+ * Extends the election timeout while heartbeats arrive late, as they do on busy machines. A voter tolerates twice the
+ * longest gap of the last 30 to 60 s, if that gap exceeded the shortest election timeout. Times are nanoseconds of a
+ * monotonic clock. Thread-safe.
+ *
+ * <p>Gaps that a leader measures only keep it from stepping down. They never delay an election, because a leader cannot
+ * tell slowness from a failure: it may have been frozen and replaced, or its follower may have been.
+ */
+public final class AdaptiveElectionTimeout {
+    private static final Duration PERIOD = Duration.ofSeconds(30);
+
+    private final long usualNanos;
+    private final long mostNanos;
+    private final RecentRange followerGaps = new RecentRange(PERIOD);
+    private final RecentRange leaderGaps = new RecentRange(PERIOD);
+
+    public AdaptiveElectionTimeout(RaftTimes times) {
+        usualNanos = times.min().toNanos();
+        mostNanos = times.longestBorne().toNanos();
+    }
+
+    /** Records a gap between two messages of the leader. */
+    public synchronized void followerSaw(long gapNanos, long nowNanos) {
+        add(followerGaps, gapNanos, nowNanos);
+    }
+
+    /** Records a gap between two messages that this leader sent, or between two answers of one follower. */
+    public synchronized void leaderSaw(long gapNanos, long nowNanos) {
+        add(leaderGaps, gapNanos, nowNanos);
+    }
+
+    /** Whether a leader that has been silent for so long counts as late rather than gone. */
+    public synchronized boolean followerTolerates(long silenceNanos, long nowNanos) {
+        return tolerates(followerGaps, silenceNanos, nowNanos);
+    }
+
+    /**
+     * Whether a follower that has been silent for so long counts as late rather than gone.
+     *
+     * @param askedNanos the time since the last heartbeat was sent; if it is long, the leader itself was stalled
+     */
+    public synchronized boolean leaderTolerates(long silenceNanos, long askedNanos, long nowNanos) {
+        return (askedNanos > usualNanos && silenceNanos < mostNanos)
+                || tolerates(leaderGaps, silenceNanos, nowNanos)
+                || tolerates(followerGaps, silenceNanos, nowNanos);
+    }
+
+    /** A gap above the limit was an outage, and no timeout would have covered it. */
+    private void add(RecentRange gaps, long gapNanos, long nowNanos) {
+        if (gapNanos <= mostNanos) {
+            gaps.add(gapNanos, nowNanos);
+        }
+    }
+
+    private boolean tolerates(RecentRange gaps, long silenceNanos, long nowNanos) {
+        long longest = gaps.max(nowNanos).orElse(0);
+        return longest > usualNanos && silenceNanos < Math.min(2 * longest, mostNanos);
+    }
+}

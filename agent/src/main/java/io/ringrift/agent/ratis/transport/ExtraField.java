@@ -1,0 +1,40 @@
+package io.ringrift.agent.ratis.transport;
+
+import java.util.List;
+import org.apache.ratis.thirdparty.com.google.protobuf.Message;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
+
+/** Our own numeric fields in Ratis' messages. Earlier versions skip them. The numbers are far above those of Ratis. */
+enum ExtraField {
+    /** In a vote: for how many nanoseconds the voter has not supported a leader. */
+    VOTE_SILENCE(1_000),
+
+    /** In entries and heartbeats: the milliseconds by which to extend the lease. In the answer: those granted. */
+    LEASE_EXTENSION(1_001);
+
+    private final int number;
+
+    ExtraField(int number) {
+        this.number = number;
+    }
+
+    /** Returns the message with this field. A value of 0 is not written. */
+    @SuppressWarnings("unchecked") // A message's builder builds the same type.
+    <M extends Message> M add(M message, long value) {
+        if (value == 0) {
+            return message;
+        }
+        UnknownFieldSet fields = UnknownFieldSet.newBuilder()
+                .addField(
+                        number,
+                        UnknownFieldSet.Field.newBuilder().addVarint(value).build())
+                .build();
+        return (M) message.toBuilder().mergeUnknownFields(fields).build();
+    }
+
+    /** Returns 0 if the message lacks this field. */
+    long of(Message message) {
+        List<Long> values = message.getUnknownFields().getField(number).getVarintList();
+        return values.isEmpty() ? 0 : values.getLast();
+    }
+}

@@ -1,0 +1,154 @@
+package io.ringrift.agent.ratis.transport;
+
+import io.ringrift.agent.raft.failover.FormerLeases;
+import io.ringrift.agent.raft.failover.LeaderSilence;
+import io.ringrift.agent.raft.failover.PreVoteTieBreak;
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.RaftServer;
+
+/**
+ * Applies the agent's rules to votes and pre-votes in both directions. The rules only delay or drop messages, as a
+ * network may, so Raft's safety does not depend on them. Thread-safe.
+ */
+final class Votes {
+    private static final String EARLY = "its leader is late, not gone";
+    private static final String OTHER_CANDIDATE = "another candidate goes first";
+
+    private final RaftServer server;
+    private final Function<RequestVoteRequestProto, CompletableFuture<RequestVoteReplyProto>> network;
+    private final FormerLeases leases;
+    private final LeaderSilence leader;
+    private final PreVoteTieBreak tieBreak;
+    private final Set<Sent> unanswered = ConcurrentHashMap.newKeySet();
+
+    private record Sent(RequestVoteRequestProto request, CompletableFuture<RequestVoteReplyProto> reply) {}
+
+    /** @param network sends a request to the voter that it names */
+    Votes(
+            RaftServer server,
+            WireSettings settings,
+            Function<RequestVoteRequestProto, CompletableFuture<RequestVoteReplyProto>> network) {
+        this.server = server;
+        this.network = network;
+        this.leases = settings.leases();
+        this.leader = new LeaderSilence(settings.lateness());
+        this.tieBreak = settings.tieBreak();
+    }
+
+    /** Asks another voter. */
+    CompletableFuture<RequestVoteReplyProto> ask(RequestVoteRequestProto request) throws IOException {
+        if (request.getCandidateTerm() == 0) {
+            return network.apply(request);
+        }
+        return request.getPreVote() ? askForPreVote(request) : askForVote(request);
+    }
+
+    private CompletableFuture<RequestVoteReplyProto> askForPreVote(RequestVoteRequestProto request) throws IOException {
+        refuseIfEarly(request);
+        String voter = request.getServerRequest().getReplyId().toStringUtf8();
+        if (!tieBreak.mayAsk(candidate(request), voter, System.nanoTime())) {
+            throw new IOException(OTHER_CANDIDATE);
+        }
+        return send(request).whenComplete((reply, failure) -> {
+            if (failure != null || !isGranted(reply)) {
+                tieBreak.refusedBy(voter);
+            }
+        });
+    }
+
+    private CompletableFuture<RequestVoteReplyProto> askForVote(RequestVoteRequestProto request) {
+        leader.entered(request.getCandidateTerm());
+        return send(request).thenApply(reply -> {
+            if (isGranted(reply)) {
+                leases.granted(request.getCandidateTerm(), ExtraField.VOTE_SILENCE.of(reply), System.nanoTime());
+            }
+            return reply;
+        });
+    }
+
+    private CompletableFuture<RequestVoteReplyProto> send(RequestVoteRequestProto request) {
+        Sent sent = new Sent(request, network.apply(request));
+        unanswered.add(sent);
+        return sent.reply.whenComplete((reply, failure) -> unanswered.remove(sent));
+    }
+
+    /** Answers a candidate. */
+    CompletableFuture<RequestVoteReplyProto> answer(RequestVoteRequestProto request) throws IOException {
+        if (request.getCandidateTerm() == 0) {
+            return CompletableFuture.completedFuture(server.requestVote(request));
+        }
+        return request.getPreVote() ? CompletableFuture.completedFuture(preVote(request)) : vote(request);
+    }
+
+    private RequestVoteReplyProto preVote(RequestVoteRequestProto request) throws IOException {
+        refuseIfEarly(request);
+        if (tieBreak.refuses(candidate(request), System.nanoTime())) {
+            throw new IOException(OTHER_CANDIDATE);
+        }
+        RequestVoteReplyProto reply = server.requestVote(request);
+        // A candidate of an earlier term learns from the reply that it cannot run.
+        if (isGranted(reply) && reply.getTerm() <= request.getCandidateTerm()) {
+            tieBreak.granted(System.nanoTime());
+            if (tieBreak.yields(System.nanoTime())) {
+                abandon(RequestVoteRequestProto::getPreVote);
+            }
+        }
+        return reply;
+    }
+
+    /** The vote is held back until every lease extension is over, because an older candidate would not wait for it. */
+    private CompletableFuture<RequestVoteReplyProto> vote(RequestVoteRequestProto request) throws IOException {
+        abandon(own -> own.getCandidateTerm() < request.getCandidateTerm());
+        RequestVoteReplyProto reply = server.requestVote(request);
+        leader.entered(reply.getTerm());
+        long now = System.nanoTime();
+        RequestVoteReplyProto complete = ExtraField.VOTE_SILENCE.add(reply, leases.silence(now));
+        long hold = isGranted(reply) ? leases.extensionLeft(now) : 0;
+        return hold == 0
+                ? CompletableFuture.completedFuture(complete)
+                : new CompletableFuture<RequestVoteReplyProto>()
+                        .completeOnTimeout(complete, hold, TimeUnit.NANOSECONDS);
+    }
+
+    /** A message came from the peer that leads, or led, in this term. */
+    void leaderHeard(String peer, long term, long nowNanos) {
+        leader.heard(peer, term, nowNanos);
+        leases.contact(nowNanos);
+        tieBreak.reset();
+        if (!unanswered.isEmpty()) {
+            abandon(own -> own.getCandidateTerm() <= term);
+        }
+    }
+
+    /** Ratis ends a lost candidacy only when its round is over, and a frozen voter makes that last a whole timeout. */
+    private void abandon(Predicate<RequestVoteRequestProto> lost) {
+        unanswered.stream()
+                .filter(sent -> lost.test(sent.request))
+                .forEach(sent -> sent.reply.completeExceptionally(new IOException(OTHER_CANDIDATE)));
+    }
+
+    private void refuseIfEarly(RequestVoteRequestProto preVote) throws IOException {
+        if (leader.isTolerated(candidate(preVote).peer(), preVote.getCandidateTerm(), System.nanoTime())) {
+            throw new IOException(EARLY);
+        }
+    }
+
+    private static boolean isGranted(RequestVoteReplyProto reply) {
+        return reply.getServerReply().getSuccess();
+    }
+
+    private static PreVoteTieBreak.Candidate candidate(RequestVoteRequestProto request) {
+        return new PreVoteTieBreak.Candidate(
+                request.getServerRequest().getRequestorId().toStringUtf8(),
+                request.getCandidateLastEntry().getTerm(),
+                request.getCandidateLastEntry().getIndex());
+    }
+}
