@@ -12,6 +12,15 @@ trap end EXIT
 # percentile SYSTEM PERCENT [COLUMN]: of the lines in DIR/SYSTEM.ms
 percentile() { cut -d' ' -f"${3:-1}" "$DIR/$1.ms" | sort -n | awk -v p="$2" '{ v[NR] = $1 } END { print v[int((NR * p + 99) / 100)] }'; }
 
+first_writes() {                                                # prints the lines of DIR/etcd.ms and DIR/agent.ms as a table
+  local system
+  echo "| ms until the first write | p50 | max | each |"
+  echo "|---|---|---|---|"
+  for system in etcd agent; do
+    echo "| $system | $(percentile $system 50) | $(percentile $system 100) | $(paste -sd' ' "$DIR/$system.ms") |"
+  done
+}
+
 IMAGE=$ROOT/target/bench/agent-image
 
 unpack_agent() {

@@ -35,6 +35,9 @@ func main() {
 	token := flag.String("token", "", "the agent's bearer token")
 	frozen := flag.Bool("frozen", false, "send SIGSTOP, which looks like a lost host, instead of SIGKILL")
 	drop := flag.String("drop", "", "the leader's ports as FIRST-LAST; packets to them are dropped from the fault on")
+	dropIn := flag.String("drop-in", "/proc/self/ns/net", "the network namespace in which they are dropped")
+	brief := flag.Bool("brief", false, "measure the first write only")
+	poll := flag.Duration("poll", 0, "the pause between a client's requests for /leader at each agent; 0 for none")
 	flag.Parse()
 	if *leader <= 0 {
 		log.Fatalf("-leader is %d: it must be a process id", *leader)
@@ -47,7 +50,12 @@ func main() {
 		writes = append(writes, connect(*target, endpoint, *token))
 	}
 	var allKnowFailed func() error
-	if *target == "agent" {
+	if *target == "agent" && *poll > 0 {
+		for _, endpoint := range strings.Split(*followers, ",") {
+			go pollLeader(endpoint, *poll)
+		}
+	}
+	if *target == "agent" && !*brief {
 		allKnowFailed = subscribe(ctx, strings.Split(*followers, ","))
 	}
 	for i := range writesBefore {
@@ -61,13 +69,13 @@ func main() {
 		signal = syscall.SIGSTOP
 	}
 	if *drop != "" {
-		dropPackets(*drop)
+		dropPackets(*drop, *dropIn)
 	}
 	killed := time.Now()
 	if err := syscall.Kill(*leader, signal); err != nil {
 		log.Fatal(err)
 	}
-	if *target != "agent" {
+	if allKnowFailed == nil {
 		fmt.Println(firstAcknowledged(ctx, writes).Sub(killed).Milliseconds())
 		return
 	}
@@ -85,6 +93,20 @@ func measure(since time.Time, do func() error) <-chan int64 {
 		milliseconds <- time.Since(since).Milliseconds()
 	}()
 	return milliseconds
+}
+
+func pollLeader(agent string, pause time.Duration) {
+	for {
+		response, err := http.Get("http://" + agent + "/leader")
+		if err == nil {
+			_, err = io.Copy(io.Discard, response.Body)
+			err = errors.Join(err, response.Body.Close())
+		}
+		if err != nil {
+			log.Fatalf("polling the leader failed: %v", err)
+		}
+		time.Sleep(pause)
+	}
 }
 
 // subscribe opens the agents' event streams, because polling would take CPU from the failover that is measured.
@@ -121,9 +143,9 @@ func awaitFailed(events io.Reader) error {
 }
 
 // dropPackets makes the ports unreachable without a refusal. It needs a network namespace of its own.
-func dropPackets(ports string) {
+func dropPackets(ports, namespace string) {
 	rules := fmt.Sprintf("table ip bench { chain input { type filter hook input priority 0; th dport %s drop; }; }", ports)
-	if output, err := exec.Command("nft", rules).CombinedOutput(); err != nil {
+	if output, err := exec.Command("nsenter", "--net="+namespace, "nft", rules).CombinedOutput(); err != nil {
 		log.Fatalf("nft: %v: %s", err, output)
 	}
 }
