@@ -1,6 +1,6 @@
 package io.ringrift.agent.backup;
 
-import io.ringrift.agent.state.BackupContent;
+import io.ringrift.agent.state.backup.BackupContent;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

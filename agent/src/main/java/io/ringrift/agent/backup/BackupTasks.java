@@ -1,6 +1,5 @@
 package io.ringrift.agent.backup;
 
-import io.ringrift.agent.state.Backup;
 import io.ringrift.agent.state.ReplicatedState;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -89,7 +88,7 @@ final class BackupTasks {
             throw new IOException("none of these files is a sound backup with a name like"
                     + " 20260102T030405.000Z.gz: " + names(files) + ". Remove them to start empty");
         }
-        byte[] empty = Backup.of(new ReplicatedState()).next();
+        byte[] empty = new ReplicatedState().backup().next();
         cluster.restoreIfEmpty(new ByteArrayInputStream(empty), empty.length);
         return "There was no backup, so the cluster started empty.";
     }

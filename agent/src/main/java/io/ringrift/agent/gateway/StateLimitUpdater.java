@@ -1,8 +1,8 @@
 package io.ringrift.agent.gateway;
 
 import io.ringrift.agent.logging.LoggerNames;
+import io.ringrift.agent.state.StateLimit;
 import io.ringrift.agent.state.StateLog;
-import io.ringrift.agent.state.StateMemory;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.StateRequest;
@@ -48,7 +48,7 @@ final class StateLimitUpdater {
 
     private boolean isWorthAsking() {
         try {
-            return log.mayAct() && log.readLocal(state -> StateMemory.isWorthAsking(state, voters.own()));
+            return log.mayAct() && log.readLocal(state -> StateLimit.isWorthAsking(state, voters.own()));
         } catch (StateLogException stoppedMeanwhile) {
             return false;
         }
@@ -64,7 +64,7 @@ final class StateLimitUpdater {
     }
 
     private Future<Void> agree(List<Long> rooms) {
-        return log.readLocal(state -> StateMemory.next(state, rooms)).stream()
+        return log.readLocal(state -> StateLimit.next(state, rooms)).stream()
                 .mapToObj(
                         limit -> StateRequest.of(new Command.LimitState(limit)).encode())
                 .findFirst()

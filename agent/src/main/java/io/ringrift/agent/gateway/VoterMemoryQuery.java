@@ -1,11 +1,12 @@
 package io.ringrift.agent.gateway;
 
 import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.gateway.restore.VoterMemories;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.peers.PeerTransport.Ask;
-import io.ringrift.agent.state.StateMemory;
-import io.ringrift.agent.state.VoterMemory;
+import io.ringrift.agent.state.backup.StateMemory;
+import io.ringrift.agent.state.backup.VoterMemory;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -16,7 +17,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Asks the voters how much of the replicated state each has room for. */
-public final class VoterMemoryQuery {
+public final class VoterMemoryQuery implements VoterMemories {
     /** What an agent says of itself in {@code /raft/status}. */
     private static final String ROOM = "state_room_bytes";
 
@@ -31,7 +32,7 @@ public final class VoterMemoryQuery {
         this.transport = transport;
     }
 
-    /** What this node has room for, in bytes. */
+    @Override
     public long own() {
         return own;
     }
@@ -42,13 +43,13 @@ public final class VoterMemoryQuery {
                 .map(all -> all.stream().map(VoterMemory::room).toList());
     }
 
-    /** Like {@link #ask}. @param here stands for this node, if it votes */
+    @Override
     public Future<List<VoterMemory>> askAll(VoterMemory here) {
         List<Future<VoterMemory>> rooms = askEach(here);
         return Future.all(rooms).map(all -> rooms.stream().map(Future::result).toList());
     }
 
-    /** Like {@link #askAll}, but leaves out the voters that do not say it. */
+    @Override
     public Future<List<VoterMemory>> askThoseWhoAnswer(VoterMemory here) {
         List<Future<VoterMemory>> rooms = askEach(here);
         return Future.join(rooms)

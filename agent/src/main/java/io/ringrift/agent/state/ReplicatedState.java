@@ -1,10 +1,13 @@
 package io.ringrift.agent.state;
 
+import io.ringrift.agent.state.backup.Backup;
+import io.ringrift.agent.state.backup.Restoring;
+import io.ringrift.agent.state.backup.StateHeap;
+import io.ringrift.agent.state.backup.StateImage;
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.DeferredBytes;
 import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.codec.Source;
-import io.ringrift.agent.state.codec.TableReader;
 import io.ringrift.agent.state.dedup.Deduplicator;
 import io.ringrift.agent.state.jobs.JobTable;
 import io.ringrift.agent.state.kv.KeyJournal;
@@ -127,42 +130,18 @@ public final class ReplicatedState {
 
     /** What there is now. Quick, whatever there is. */
     public Snapshot snapshot() {
-        DeferredBytes now = DeferredBytes.of(out -> write(out, tables.limit(), true));
+        DeferredBytes content =
+                new StateImage(epoch, holder, now, down, deduplicator, restoring, newestKind, begun, tables).snapshot();
         return sink -> {
             Encoder out = new Encoder(sink);
-            while (now.writeNext(out)) {}
+            while (content.writeNext(out)) {}
             out.finish();
         };
     }
 
-    /** In the lowest version that can hold all of this. */
-    private void write(Encoder out, long limit, boolean withCordons) throws IOException {
-        int ofLimit = limit == Budget.MAX_BYTES ? Formats.PLAIN : Formats.LEASES;
-        int version = Math.max(ofLimit, Math.max(tables.version(withCordons), deduplicator.version()));
-        out.tag(version).number(epoch).optional(holder).number(now).texts(down);
-        deduplicator.write(out);
-        restoring.write(out, newestKind);
-        if (version > Formats.PLAIN) {
-            out.number(limit).tag(begun ? 1 : 0);
-        }
-        tables.write(out, version, withCordons);
-    }
-
-    /** What users put in, in the form of a snapshot, but for the checksum. */
-    DeferredBytes freeze() {
-        ReplicatedState backup = new ReplicatedState();
-        backup.now = now;
-        backup.tables = tables;
-        // The limit belongs to the voters, not to what is in their state.
-        return heap.track(DeferredBytes.of(out -> backup.write(out, Budget.MAX_BYTES, false)));
-    }
-
-    /** The state that a backup makes, before anything is continued from another one. @throws IOException no backup, a damaged or too large one */
-    static ReplicatedState ofBackup(Source source, Backup.Limits limits) throws IOException {
-        ReplicatedState backup = new ReplicatedState();
-        backup.take(new Decoder(source), limits.version());
-        limits.requireState(backup.bytes());
-        return backup;
+    /** A backup of what users have put in so far. The state may change while it is read. Quick, whatever there is. */
+    public Backup backup() {
+        return Backup.of(heap.track(StateImage.backup(tables, now)));
     }
 
     /** Drops the content if a snapshot may not fit beside it, and returns true then: a snapshot must be read next. */
@@ -178,17 +157,16 @@ public final class ReplicatedState {
 
     /** Takes the place of everything. Where it fails nothing has changed. @throws IOException no snapshot, or a damaged one */
     public void readSnapshot(Source source) throws IOException {
-        ReplicatedState read = new ReplicatedState();
-        read.take(new Decoder(source), Formats.NEWEST);
-        tables = read.tables;
-        deduplicator = read.deduplicator;
-        down = read.down;
-        epoch = read.epoch;
-        holder = read.holder;
-        now = read.now;
-        restoring = read.restoring;
-        newestKind = read.newestKind;
-        begun = read.begun;
+        StateImage read = StateImage.read(source, Formats.NEWEST);
+        tables = read.tables();
+        deduplicator = read.deduplicator();
+        down = read.down();
+        epoch = read.epoch();
+        holder = read.holder();
+        now = read.nowMillis();
+        restoring = read.restoring();
+        newestKind = read.newestKind();
+        begun = read.begun();
         journal = KeyJournal.afterSnapshot(now, epoch);
         entries++;
     }
@@ -563,9 +541,9 @@ public final class ReplicatedState {
                 restoring.with(piece.id(), piece.piece(), piece.content(), limits, heap.spareBytes(heapBytes()));
         restoring = piece.last() ? Restoring.NONE : all;
         if (piece.last()) {
-            ReplicatedState backup = all.end(limits, this::dropRows);
-            backup.tables.continueFrom(tables);
-            tables = backup.tables;
+            Tables restored = all.end(limits, this::dropRows);
+            restored.continueFrom(tables);
+            tables = restored;
             journal.restored();
             tables.work.restored(now);
             tables.advance(now);
@@ -579,41 +557,5 @@ public final class ReplicatedState {
         Tables empty = new Tables();
         empty.continueFrom(tables);
         tables = empty;
-    }
-
-    /** Into an empty one. @param newest the highest version that may come */
-    private void take(Decoder in, int newest) throws IOException {
-        for (TableReader table : rows(readHead(in, newest))) {
-            table.head().read(in);
-            for (long left = in.number(); left > 0; left--) {
-                table.row().read(in);
-            }
-        }
-        in.finish();
-    }
-
-    /** What reads the tables that follow the head of a snapshot of that version. */
-    List<TableReader> rows(int version) {
-        return tables.rows(version);
-    }
-
-    /** Reads what stands before the tables. Returns its version. @param newest the highest that may come */
-    int readHead(Decoder in, int newest) throws IOException {
-        int version = in.tag();
-        if (version < Formats.PLAIN || version > newest) {
-            throw Decoder.malformed("a snapshot of version " + version + ", and " + newest + " is known");
-        }
-        epoch = in.number();
-        holder = in.optionalText();
-        now = in.number();
-        down = new TreeSet<>(in.texts());
-        deduplicator.read(in);
-        restoring = Restoring.read(in);
-        newestKind = restoring.newestKind();
-        boolean plain = version == Formats.PLAIN;
-        long limit = plain ? Budget.MAX_BYTES : in.number();
-        begun = !plain && in.flag();
-        tables.limit(limit);
-        return version;
     }
 }

@@ -3,7 +3,6 @@ package io.ringrift.agent.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringrift.agent.state.Backup;
 import io.ringrift.agent.state.ReplicatedState;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,7 +60,7 @@ class BackupStoreTest {
 
     @Test
     void everyCutIsDamageButAReadErrorIsNot() throws IOException {
-        byte[] whole = Backup.of(new ReplicatedState()).next();
+        byte[] whole = new ReplicatedState().backup().next();
         Path file = Files.write(volume.resolve("backup.gz"), whole);
         assertThat(BackupStore.verify(file)).isFalse();
 

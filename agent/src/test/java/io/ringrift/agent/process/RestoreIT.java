@@ -3,7 +3,7 @@ package io.ringrift.agent.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ringrift.agent.state.CraftedBackups;
+import io.ringrift.agent.state.backup.CraftedBackups;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -90,7 +90,9 @@ final class ReleasedState implements AutoCloseable {
     }
 
     byte[] backup() throws ReflectiveOperationException {
-        Object backup = named("Backup").getMethod("of", type).invoke(null, state);
+        Object backup = has("StateImage")
+                ? type.getMethod("backup").invoke(state)
+                : named("Backup").getMethod("of", type).invoke(null, state);
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         byte[] piece;
         do {

@@ -2,6 +2,10 @@ package io.ringrift.agent.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringrift.agent.state.backup.Backup;
+import io.ringrift.agent.state.backup.RestorePlan;
+import io.ringrift.agent.state.backup.StateHeap;
+import io.ringrift.agent.state.backup.StateMemory;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.StateRequest;
@@ -21,14 +25,14 @@ public final class Replica {
     public static final byte[] NOTHING = json("null");
 
     public final ReplicatedState state;
-    long epoch = 1;
-    long now = 1_000_000;
+    public long epoch = 1;
+    public long now = 1_000_000;
 
     public Replica() {
         this(StateHeap.unlimited());
     }
 
-    Replica(StateHeap heap) {
+    public Replica(StateHeap heap) {
         state = new ReplicatedState(heap);
         state.apply(ReplicatedState.begin(epoch, "n1"));
     }
@@ -37,16 +41,16 @@ public final class Replica {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    static String text(byte[] json) {
+    public static String text(byte[] json) {
         return new String(json, StandardCharsets.UTF_8);
     }
 
-    static byte[] backup(ReplicatedState state) {
-        return backup(Backup.of(state));
+    public static byte[] backup(ReplicatedState state) {
+        return backup(state.backup());
     }
 
     /** All that is left of it. */
-    static byte[] backup(Backup backup) {
+    public static byte[] backup(Backup backup) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         try {
             for (byte[] piece = backup.next(); piece.length > 0; piece = backup.next()) {
@@ -59,16 +63,16 @@ public final class Replica {
     }
 
     /** Of an agent with more memory than usual. */
-    static RestorePlan plan(byte[] backup) throws IOException {
+    public static RestorePlan plan(byte[] backup) throws IOException {
         return plan(backup, 1_800_000_000_000L);
     }
 
-    static RestorePlan plan(byte[] backup, long nowMillis) throws IOException {
+    public static RestorePlan plan(byte[] backup, long nowMillis) throws IOException {
         return RestorePlan.of(new ArrayDeque<>(List.of(backup)), nowMillis, StateMemory.roomBytes(256 << 20));
     }
 
     /** Applies every piece, and returns the last answer. */
-    Answer restore(RestorePlan plan) throws IOException {
+    public Answer restore(RestorePlan plan) throws IOException {
         Answer answer;
         int piece = 0;
         do {
@@ -88,11 +92,11 @@ public final class Replica {
         ask(new Command.Tick());
     }
 
-    Answer ask(Command command) {
+    public Answer ask(Command command) {
         return ask(StateRequest.of(command));
     }
 
-    Answer ask(String key, Command command) {
+    public Answer ask(String key, Command command) {
         return ask(new StateRequest(Optional.of(new StateRequest.Once.Key(key, false)), OptionalLong.empty(), command));
     }
 
@@ -107,35 +111,35 @@ public final class Replica {
         }
     }
 
-    WorkItem add(String id, int priority) {
+    public WorkItem add(String id, int priority) {
         return add(new Command.NewWork(Optional.of(id), "train", json("{}"), priority, 3, 3_600_000));
     }
 
-    WorkItem add(Command.NewWork work) {
+    public WorkItem add(Command.NewWork work) {
         return ((Answer.Added) ask(new Command.AddWork(List.of(work)))).items().getFirst();
     }
 
     /** Adds work with one attempt and a heartbeat of a minute, as the clients do. */
-    WorkItem add(String id, String type, String... dependsOn) {
+    public WorkItem add(String id, String type, String... dependsOn) {
         Command.Terms terms = new Command.Terms(60_000, 0, 0, List.of(dependsOn), dependsOn.length > 0);
         return add(new Command.NewWork(Optional.of(id), type, json("{}"), 50, 1, 3_600_000, terms));
     }
 
     /** Claims and starts the next work. */
-    WorkItem start(String node) {
+    public WorkItem start(String node) {
         return ((Answer.Work) ask(new Command.StartWork(claim(node, 1).getFirst(), node))).item();
     }
 
-    Answer cordon(String node, String owner, OptionalLong ttlMillis) {
+    public Answer cordon(String node, String owner, OptionalLong ttlMillis) {
         return ask(new Command.CordonNode(node, owner, Optional.empty(), ttlMillis, false));
     }
 
-    List<String> claim(String node, int max) {
+    public List<String> claim(String node, int max) {
         return ((Answer.Claimed) ask(new Command.ClaimWork(node, Set.of(), max)))
                 .items().stream().map(WorkItem::id).toList();
     }
 
-    WorkItem work(String id) {
+    public WorkItem work(String id) {
         return ((Answer.Work) ask(new Command.GetWork(id))).item();
     }
 

@@ -2,6 +2,7 @@ package io.ringrift.agent.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringrift.agent.state.backup.Backup;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
@@ -24,7 +25,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /** What holds whatever is asked, in whatever order. */
-class ReplicatedStateProperties {
+public class ReplicatedStateProperties {
     private static final int ENTRIES = 300;
 
     @Property(tries = 200)
@@ -57,7 +58,7 @@ class ReplicatedStateProperties {
         byte[] then = Replica.backup(state);
         byte[] all = Replica.snapshot(state);
 
-        Backup begun = Backup.of(state);
+        Backup begun = state.backup();
         Snapshot snapshot = state.snapshot();
         entries.subList(half, entries.size()).forEach(state::apply);
 
@@ -115,7 +116,7 @@ class ReplicatedStateProperties {
     }
 
     /** A log of some length, with everything in it that anybody may ask for. */
-    static List<byte[]> entries(Random random) {
+    public static List<byte[]> entries(Random random) {
         return entries(random, random.nextBoolean());
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringrift.agent.state.backup.StateMemory;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import java.util.OptionalLong;
@@ -21,7 +22,7 @@ class StateMemoryTest {
     }
 
     private OptionalLong next(long... rooms) {
-        OptionalLong next = StateMemory.next(
+        OptionalLong next = StateLimit.next(
                 replica.state,
                 java.util.Arrays.stream(rooms).mapToObj(room -> room * MIB).toList());
         next.ifPresent(limit -> replica.ask(new Command.LimitState(limit)));
@@ -43,9 +44,9 @@ class StateMemoryTest {
     @Test
     void theVoterWithTheLeastMemoryDecidesOnceItMatters() {
         put(5);
-        assertThat(StateMemory.isWorthAsking(replica.state, 400 * MIB)).isFalse();
+        assertThat(StateLimit.isWorthAsking(replica.state, 400 * MIB)).isFalse();
         put(8);
-        assertThat(StateMemory.isWorthAsking(replica.state, 400 * MIB)).isTrue();
+        assertThat(StateLimit.isWorthAsking(replica.state, 400 * MIB)).isTrue();
         assertThat(next(400, 78, 400)).hasValue(78 * MIB);
         assertThat(next(400, 78, 400)).isEmpty();
         assertThat(next(400, 12, 400)).as("one was replaced by a smaller one").hasValue(12 * MIB);

@@ -12,7 +12,7 @@ import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.raft.DiskUse;
 import io.ringrift.agent.raft.RaftRole;
 import io.ringrift.agent.security.TokenUsage;
-import io.ringrift.agent.state.VoterMemory;
+import io.ringrift.agent.state.backup.VoterMemory;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.tables.StateUse;
 import io.vertx.core.json.JsonArray;

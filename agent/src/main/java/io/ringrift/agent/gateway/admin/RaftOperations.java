@@ -7,6 +7,8 @@ import io.ringrift.agent.gateway.Course;
 import io.ringrift.agent.gateway.LeaderWaitTimeout;
 import io.ringrift.agent.gateway.VoterMemoryQuery;
 import io.ringrift.agent.gateway.restore.RestoreGate;
+import io.ringrift.agent.gateway.restore.Restorer;
+import io.ringrift.agent.gateway.restore.Retries;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.http.message.StreamedBody;
@@ -16,7 +18,7 @@ import io.ringrift.agent.peers.Download;
 import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.peers.PeerTransport.Ask;
 import io.ringrift.agent.ratis.LocalLog;
-import io.ringrift.agent.state.Backup;
+import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.Command;
@@ -112,7 +114,7 @@ public final class RaftOperations implements RaftApi {
 
     /** On a worker's threads: there may be much to compress. */
     private Future<StreamedBody> dump() {
-        return vertx.executeBlocking(() -> log.readLocal(Backup::of))
+        return vertx.executeBlocking(() -> log.readLocal(ReplicatedState::backup))
                 .<StreamedBody>map(backup -> () -> vertx.executeBlocking(() -> Buffer.buffer(backup.next())))
                 .recover(failure -> Future.failedFuture(noQuorum(failure.getMessage())));
     }

@@ -1,2 +1,2 @@
-/** Holds clients back until a new state has been restored. */
+/** Puts an uploaded backup into the log, and keeps clients away from a new state that waits for one. */
 package io.ringrift.agent.gateway.restore;

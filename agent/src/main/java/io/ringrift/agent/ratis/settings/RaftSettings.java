@@ -2,7 +2,7 @@ package io.ringrift.agent.ratis.settings;
 
 import io.ringrift.agent.raft.RaftTimes;
 import io.ringrift.agent.ratis.leader.VoterRpc;
-import io.ringrift.agent.state.StateMemory;
+import io.ringrift.agent.state.backup.StateMemory;
 import io.ringrift.agent.time.Durations;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,13 +1,8 @@
-package io.ringrift.agent.state;
+package io.ringrift.agent.state.backup;
 
 import io.ringrift.agent.state.model.Budget;
-import java.util.Collection;
-import java.util.OptionalLong;
 
-/**
- * How much the replicated state may hold: what the voter with the least memory has room for. The leader asks the voters and puts the answer into the log, so all of them
- * refuse the same. It does so only where it matters, because voters of earlier versions cannot open what has a limit of its own. Pure.
- */
+/** How much of the replicated state a heap has room for. Pure. */
 public final class StateMemory {
     private static final long MIB = 1L << 20;
 
@@ -52,26 +47,5 @@ public final class StateMemory {
                     + " MiB, and the heap of this agent, " + heapBytes / MIB + " MiB, has room for " + room / MIB
                     + ". Give it at least " + (2 * snapshotBytes / MIB + 96) + " MiB");
         }
-    }
-
-    /** Whether the voters have to be asked. @param own what this node has room for */
-    public static boolean isWorthAsking(ReplicatedState state, long own) {
-        boolean agreed = state.limitBytes() != Budget.MAX_BYTES;
-        boolean grows = state.unfinishedBytes() > Math.min(state.limitBytes(), own) / 4;
-        return agreed || grows;
-    }
-
-    /**
-     * The limit to be agreed on; empty: it stays.
-     *
-     * @param rooms what each of the voters has room for
-     */
-    public static OptionalLong next(ReplicatedState state, Collection<Long> rooms) {
-        long least = rooms.stream().mapToLong(Long::longValue).min().orElse(Budget.MAX_BYTES);
-        boolean small = least >= Budget.MAX_BYTES
-                && state.unfinishedBytes() < Budget.MAX_BYTES / 8
-                && state.restoring().isEmpty();
-        long wanted = small ? Budget.MAX_BYTES : least;
-        return wanted == state.limitBytes() ? OptionalLong.empty() : OptionalLong.of(wanted);
     }
 }

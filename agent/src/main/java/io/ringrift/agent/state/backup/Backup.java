@@ -1,4 +1,4 @@
-package io.ringrift.agent.state;
+package io.ringrift.agent.state.backup;
 
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.DeferredBytes;
@@ -40,7 +40,7 @@ public final class Backup {
      * @param state as it is estimated while it is held
      * @param version the newest of a snapshot
      */
-    record Limits(long packed, long unpacked, long state, int version) {
+    public record Limits(long packed, long unpacked, long state, int version) {
 
         /** What {@link Command.RestoreAny} takes: whatever fits into a state of that limit, with what is finished and however it is encoded. */
         static Limits of(long limit, int version) {
@@ -49,7 +49,7 @@ public final class Backup {
         }
 
         /** What this command takes, in a state of that limit. */
-        static Limits of(Command.RestorePiece piece, long limit) {
+        public static Limits of(Command.RestorePiece piece, long limit) {
             return switch (piece) {
                 case Command.Restore _ -> FIRST;
                 case Command.RestoreLarge _ -> LARGE;
@@ -89,10 +89,9 @@ public final class Backup {
         this.rows = content.open(out);
     }
 
-    /** Of what is in {@code state} now, which may change while this is read. Quick, whatever there is. */
-    public static Backup of(ReplicatedState state) {
+    /** @param content from {@link StateImage#backup} */
+    public static Backup of(DeferredBytes content) {
         try {
-            DeferredBytes content = state.freeze();
             return new Backup(out -> () -> content.writeNext(out));
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);

@@ -1,4 +1,4 @@
-package io.ringrift.agent.state;
+package io.ringrift.agent.state.backup;
 
 import io.ringrift.agent.state.codec.DeferredBytes;
 import java.util.Collections;
@@ -22,7 +22,7 @@ public final class StateHeap {
         this.awaitSnapshot = awaitSnapshot;
     }
 
-    static StateHeap unlimited() {
+    public static StateHeap unlimited() {
         return new StateHeap(Long.MAX_VALUE, () -> {});
     }
 
@@ -30,23 +30,23 @@ public final class StateHeap {
      * What a new state may take beside the present one. Room for the largest compressed backup stays free, and so does
      * a quarter of the capacity, because the collector runs all the time in a heap that is nearly full.
      */
-    long spareBytes(long held) {
+    public long spareBytes(long held) {
         return empty.capacity() / 4 * 3 - held - empty.largestUpload();
     }
 
     /** Whether any snapshot fits beside what is held. It can contain a state and a compressed backup. */
-    boolean fitsSnapshot(long held) {
+    public boolean fitsSnapshot(long held) {
         return spareBytes(held) >= Backup.largest(empty.room());
     }
 
     /** Notes a backup, which keeps the rows of the present state in memory until it has been read. */
-    synchronized DeferredBytes track(DeferredBytes backup) {
+    public synchronized DeferredBytes track(DeferredBytes backup) {
         backups.add(backup);
         return backup;
     }
 
     /** Ends everything that would keep the present state in memory after it is replaced. */
-    synchronized void release() {
+    public synchronized void release() {
         backups.forEach(DeferredBytes::cancel);
         backups.clear();
         awaitSnapshot.run();

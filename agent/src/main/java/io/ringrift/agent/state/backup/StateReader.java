@@ -1,8 +1,9 @@
-package io.ringrift.agent.state;
+package io.ringrift.agent.state.backup;
 
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Source;
 import io.ringrift.agent.state.codec.TableReader;
+import io.ringrift.agent.state.tables.Tables;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +16,7 @@ final class StateReader {
     /** Rows are dropped in batches of this size. */
     private static final int BATCH_BYTES = 256 << 10;
 
-    private ReplicatedState state;
+    private Tables state;
     private List<TableReader> tables = List.of();
     private int version;
     private int table = -1;
@@ -26,7 +27,7 @@ final class StateReader {
     /**
      * Reads a whole backup with little memory.
      *
-     * @throws IOException if {@link ReplicatedState#ofBackup} would
+     * @throws IOException if {@link StateImage#readBackup} would
      */
     static void verify(Source unpacked, Backup.Limits limits) throws IOException {
         StateReader reader = new StateReader();
@@ -46,8 +47,9 @@ final class StateReader {
      */
     boolean readNext(Decoder in, int newest) throws IOException {
         if (tables.isEmpty()) {
-            state = new ReplicatedState();
-            version = state.readHead(in, newest);
+            StateImage.Head head = StateImage.readHead(in, newest);
+            state = head.image().tables();
+            version = head.version();
             tables = state.rows(version);
         } else if (rowsLeft > 0) {
             tables.get(table).row().read(in);
@@ -67,7 +69,7 @@ final class StateReader {
         if (state.heapBytes() > Math.max(BATCH_BYTES, keepsRows ? heapBytes : 0)) {
             keepsRows = false;
             droppedBytes += state.bytes();
-            state = new ReplicatedState();
+            state = new Tables();
             tables = state.rows(version);
         }
     }
@@ -78,7 +80,7 @@ final class StateReader {
     }
 
     /** Empty if rows were dropped. */
-    Optional<ReplicatedState> state() {
+    Optional<Tables> state() {
         return keepsRows ? Optional.of(state) : Optional.empty();
     }
 

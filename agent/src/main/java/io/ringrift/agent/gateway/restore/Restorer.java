@@ -1,13 +1,12 @@
-package io.ringrift.agent.gateway.admin;
+package io.ringrift.agent.gateway.restore;
 
 import io.ringrift.agent.api.state.StateApi;
-import io.ringrift.agent.gateway.VoterMemoryQuery;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.http.validation.Body;
-import io.ringrift.agent.state.RestoreNeeds;
-import io.ringrift.agent.state.RestorePlan;
-import io.ringrift.agent.state.VoterMemory;
+import io.ringrift.agent.state.backup.RestoreNeeds;
+import io.ringrift.agent.state.backup.RestorePlan;
+import io.ringrift.agent.state.backup.VoterMemory;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.QueueCommands;
@@ -28,7 +27,7 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Checks that everybody has the memory for a backup, and puts it into the log. On the REST event loop only. */
-final class Restorer {
+public final class Restorer {
     /** How long one piece is sent again. */
     private static final Duration RESTORING = Duration.ofMinutes(1);
 
@@ -40,16 +39,16 @@ final class Restorer {
 
     private final Vertx vertx;
     private final StateApi state;
-    private final VoterMemoryQuery voters;
+    private final VoterMemories voters;
 
-    Restorer(Vertx vertx, StateApi state, VoterMemoryQuery voters) {
+    public Restorer(Vertx vertx, StateApi state, VoterMemories voters) {
         this.vertx = vertx;
         this.state = state;
         this.voters = voters;
     }
 
     /** A follower may still hold the pieces of a restore that the leader has already answered. */
-    Future<Body.Upload.Limit> uploadLimit() {
+    public Future<Body.Upload.Limit> uploadLimit() {
         return Retries.<Void>until(
                         vertx,
                         System.nanoTime() + EARLIER_RESTORE.toNanos(),
@@ -79,7 +78,7 @@ final class Restorer {
                 state.use().map(StateUse::heapBytes).orElse(0L));
     }
 
-    Future<Void> restore(Queue<byte[]> backup) {
+    public Future<Void> restore(Queue<byte[]> backup) {
         return vertx.executeBlocking(() -> RestorePlan.of(backup, System.currentTimeMillis(), voters.own()), false)
                 .recover(damaged -> Future.failedFuture(new ApiException(
                         ErrorCode.INVALID_REQUEST,

@@ -1,8 +1,9 @@
-package io.ringrift.agent.state;
+package io.ringrift.agent.state.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.ringrift.agent.state.Replica;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import java.io.IOException;
@@ -50,7 +51,7 @@ class StateHeapTest {
     @Test
     void aDownloadDoesNotKeepTheReplacedStateInMemory() throws IOException {
         large.restore(Replica.plan(CraftedBackups.noise(6, 200_000)));
-        Backup download = Backup.of(large.state);
+        Backup download = large.state.backup();
         download.next();
 
         large.restore(Replica.plan(CraftedBackups.tinyKeys(1)));

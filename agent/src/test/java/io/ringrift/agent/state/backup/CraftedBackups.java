@@ -1,7 +1,8 @@
-package io.ringrift.agent.state;
+package io.ringrift.agent.state.backup;
 
 import static io.ringrift.agent.state.Replica.json;
 
+import io.ringrift.agent.state.Replica;
 import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.KeyValue;

@@ -1,9 +1,12 @@
-package io.ringrift.agent.state;
+package io.ringrift.agent.state.backup;
 
 import static io.ringrift.agent.state.Replica.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.ringrift.agent.state.Replica;
+import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.ReplicatedStateProperties;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import java.io.IOException;
@@ -86,6 +89,8 @@ class RestorePlanTest {
 
         assertThat(other.state.sizes()).isEqualTo(state.sizes());
         assertThat(plan.needs().heap()).isGreaterThanOrEqualTo(state.bytes());
+        // Apart from the time that its claims get to report.
+        state.work().restored(state.nowMillis());
         assertThat(encodedWork(other.state)).isEqualTo(encodedWork(state));
     }
 
@@ -128,7 +133,7 @@ class RestorePlanTest {
         replica.restore(plan);
 
         assertThat(plan.needs().heap() + plan.needs().index())
-                .isEqualTo(replica.state.heapBytes())
+                .isEqualTo(replica.state.use().heapBytes())
                 .isGreaterThan(replica.state.bytes());
     }
 

@@ -1,4 +1,4 @@
-package io.ringrift.agent.state;
+package io.ringrift.agent.state.backup;
 
 import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.codec.Source;

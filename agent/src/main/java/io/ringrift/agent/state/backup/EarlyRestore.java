@@ -1,8 +1,9 @@
-package io.ringrift.agent.state;
+package io.ringrift.agent.state.backup;
 
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Source;
 import io.ringrift.agent.state.model.Formats;
+import io.ringrift.agent.state.tables.Tables;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -12,7 +13,7 @@ import java.util.zip.CRC32;
 
 /**
  * Reads a backup while its pieces still come, so that the last one leaves little to do: nothing else is applied meanwhile. What it makes is what
- * {@link ReplicatedState#ofBackup} makes of the same pieces; where there is any doubt, that has to be asked.
+ * {@link StateImage#readBackup} makes of the same pieces; where there is any doubt, that has to be asked.
  */
 final class EarlyRestore {
     /** So much of what came waits for the next piece: unpacking fails for good where it runs dry. */
@@ -53,7 +54,7 @@ final class EarlyRestore {
     }
 
     /** Of a sound backup. Empty if there was no memory for it. */
-    Optional<ReplicatedState> state() {
+    Optional<Tables> state() {
         return rows.state();
     }
 

@@ -1,4 +1,4 @@
-package io.ringrift.agent.state;
+package io.ringrift.agent.state.backup;
 
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.model.WorkHistory;

@@ -1,4 +1,4 @@
-package io.ringrift.agent.state;
+package io.ringrift.agent.state.backup;
 
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Encoder;
@@ -6,6 +6,7 @@ import io.ringrift.agent.state.codec.Pieces;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Refused;
+import io.ringrift.agent.state.tables.Tables;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,8 +19,8 @@ import java.util.Queue;
  *
  * @param early has read them; empty after a start
  */
-record Restoring(long id, List<byte[]> pieces, Optional<EarlyRestore> early) {
-    static final Restoring NONE = new Restoring(0, List.of(), Optional.empty());
+public record Restoring(long id, List<byte[]> pieces, Optional<EarlyRestore> early) {
+    public static final Restoring NONE = new Restoring(0, List.of(), Optional.empty());
 
     /** Reads what {@link #write} wrote. */
     static Restoring read(Decoder in) throws IOException {
@@ -37,7 +38,7 @@ record Restoring(long id, List<byte[]> pieces, Optional<EarlyRestore> early) {
     }
 
     /** Whether this piece of that backup comes next and is not too much; a first one begins anew. */
-    boolean takes(long backup, int piece, byte[] content, Backup.Limits limits) {
+    public boolean takes(long backup, int piece, byte[] content, Backup.Limits limits) {
         boolean next = piece == 0 || (id == backup && pieces.size() == piece);
         return next && bytes() + content.length <= limits.packed();
     }
@@ -47,7 +48,7 @@ record Restoring(long id, List<byte[]> pieces, Optional<EarlyRestore> early) {
      *
      * @param maxHeapBytes what the new state may take beside the present one
      */
-    Restoring with(long backup, int piece, byte[] content, Backup.Limits limits, long maxHeapBytes) {
+    public Restoring with(long backup, int piece, byte[] content, Backup.Limits limits, long maxHeapBytes) {
         Restoring before = piece == 0 ? NONE : this;
         List<byte[]> all = new ArrayList<>(before.pieces);
         all.add(content);
@@ -63,7 +64,7 @@ record Restoring(long id, List<byte[]> pieces, Optional<EarlyRestore> early) {
      * @param dropPresent is run once the backup is known to be sound, and before the rest of its memory is taken
      * @throws Refused if it is no sound backup
      */
-    ReplicatedState end(Backup.Limits limits, Runnable dropPresent) {
+    public Tables end(Backup.Limits limits, Runnable dropPresent) {
         Optional<EarlyRestore> sound = early.filter(reader -> reader.end(limits));
         if (sound.isEmpty()) {
             verify(limits);
@@ -82,17 +83,17 @@ record Restoring(long id, List<byte[]> pieces, Optional<EarlyRestore> early) {
     }
 
     /** Each piece is freed when it has been read, so pieces and state together take no more than the whole state. */
-    private ReplicatedState build(Backup.Limits limits) {
+    private Tables build(Backup.Limits limits) {
         Queue<byte[]> unread = new ArrayDeque<>(pieces);
         pieces.clear();
         try {
-            return ReplicatedState.ofBackup(Backup.unpack(Pieces.draining(unread), limits.unpacked()), limits);
+            return StateImage.readBackup(Backup.unpack(Pieces.draining(unread), limits.unpacked()), limits);
         } catch (IOException e) {
             throw new IllegalStateException("a backup that was verified cannot be read", e);
         }
     }
 
-    int bytes() {
+    public int bytes() {
         return pieces.stream().mapToInt(piece -> piece.length).sum();
     }
 }

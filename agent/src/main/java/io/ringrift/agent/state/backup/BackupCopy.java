@@ -1,4 +1,4 @@
-package io.ringrift.agent.state;
+package io.ringrift.agent.state.backup;
 
 import io.ringrift.agent.state.codec.CopyingDecoder;
 import io.ringrift.agent.state.codec.Decoder;
@@ -6,6 +6,7 @@ import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.codec.Source;
 import io.ringrift.agent.state.codec.TableReader;
 import io.ringrift.agent.state.model.Formats;
+import io.ringrift.agent.state.tables.Tables;
 import java.io.IOException;
 import java.util.List;
 
@@ -30,7 +31,7 @@ final class BackupCopy {
     private final BackupCheck check;
     private final int version;
     private final long takenMillis;
-    private ReplicatedState kept = new ReplicatedState();
+    private Tables kept = new Tables();
     private List<TableReader> tables;
     private int table = -1;
     private long rowsLeft;
@@ -48,8 +49,9 @@ final class BackupCopy {
         this.in = new CopyingDecoder(Backup.unpack(packed, Long.MAX_VALUE), out, counter);
         this.check = check;
         in.beginRow(MAX_HEAD);
-        version = kept.readHead(in, Formats.NEWEST);
-        takenMillis = kept.nowMillis();
+        StateImage.Head head = StateImage.readHead(in, Formats.NEWEST);
+        version = head.version();
+        takenMillis = head.image().nowMillis();
         tables = kept.rows(version);
     }
 
@@ -86,9 +88,9 @@ final class BackupCopy {
     }
 
     private void dropRows() throws IOException {
-        check.work(kept.work().items());
-        hasWork |= kept.work().size() > 0;
-        kept = new ReplicatedState();
+        check.work(kept.work.items());
+        hasWork |= kept.work.size() > 0;
+        kept = new Tables();
         tables = kept.rows(version);
         keptSince = heapBytes;
     }

@@ -1,14 +1,16 @@
-package io.ringrift.agent.state;
+package io.ringrift.agent.state.backup;
 
 import static io.ringrift.agent.state.Replica.code;
 import static io.ringrift.agent.state.Replica.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringrift.agent.state.Replica;
 import io.ringrift.agent.state.codec.Pieces;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.tables.Tables;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
@@ -59,6 +61,10 @@ class BackupTest {
         assertThat(restoreAll(replica, backup)).isEqualTo(new Answer.Done());
         assertThat(replica.state.bytes()).isEqualTo(before);
         assertThat(replica.state.sizes()).containsEntry("keys", (long) keys);
+    }
+
+    private static byte[] backup(Tables tables) {
+        return Replica.backup(Backup.of(StateImage.backup(tables, 0)));
     }
 
     private static RestoreNeeds needs(byte[] backup) throws IOException {
@@ -112,8 +118,8 @@ class BackupTest {
         put("long", noise(random));
         replica.ask(new Command.AcquireLock("l", "me", 60_000));
         byte[] backup = Replica.backup(replica.state);
-        byte[] wanted = Replica.backup(
-                ReplicatedState.ofBackup(Backup.unpack(Pieces.source(List.of(backup)), Long.MAX_VALUE), Backup.LARGE));
+        byte[] wanted = backup(
+                StateImage.readBackup(Backup.unpack(Pieces.source(List.of(backup)), Long.MAX_VALUE), Backup.LARGE));
 
         for (int most : new int[] {300, 5_000, 70_000, 200_000, backup.length}) {
             EarlyRestore early = new EarlyRestore();
@@ -126,7 +132,7 @@ class BackupTest {
                     .as("pieces of up to %d bytes", most)
                     .isPresent()
                     .get()
-                    .satisfies(read -> assertThat(Replica.backup(read)).isEqualTo(wanted));
+                    .satisfies(read -> assertThat(backup(read)).isEqualTo(wanted));
         }
     }
 

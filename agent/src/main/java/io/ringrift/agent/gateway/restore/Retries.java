@@ -1,4 +1,4 @@
-package io.ringrift.agent.gateway.admin;
+package io.ringrift.agent.gateway.restore;
 
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Repeats an operation while the leader changes. */
-final class Retries {
+public final class Retries {
     private static final long PAUSE_MILLIS = 50;
 
     private Retries() {}
@@ -18,7 +18,7 @@ final class Retries {
      * @param latest the {@link System#nanoTime} after which nothing is repeated
      * @param passing the errors after which it is repeated
      */
-    static <T> Future<T> until(Vertx vertx, long latest, Set<ErrorCode> passing, Supplier<Future<T>> attempt) {
+    public static <T> Future<T> until(Vertx vertx, long latest, Set<ErrorCode> passing, Supplier<Future<T>> attempt) {
         return attempt.get().recover(failure -> {
             boolean again = failure instanceof ApiException refused
                     && passing.contains(refused.code())

@@ -1,0 +1,34 @@
+package io.ringrift.agent.state;
+
+import io.ringrift.agent.state.model.Budget;
+import java.util.Collection;
+import java.util.OptionalLong;
+
+/**
+ * Decides the limit of the replicated state: what the voter with the least memory has room for. The leader writes it
+ * into the log only if it matters, because early versions cannot open a state that has a limit of its own.
+ */
+public final class StateLimit {
+    private StateLimit() {}
+
+    /** Whether the voters have to be asked, if this node has room for {@code own} bytes. */
+    public static boolean isWorthAsking(ReplicatedState state, long own) {
+        boolean agreed = state.limitBytes() != Budget.MAX_BYTES;
+        boolean grows = state.unfinishedBytes() > Math.min(state.limitBytes(), own) / 4;
+        return agreed || grows;
+    }
+
+    /**
+     * The limit to be agreed on; empty: it stays.
+     *
+     * @param rooms what each of the voters has room for
+     */
+    public static OptionalLong next(ReplicatedState state, Collection<Long> rooms) {
+        long least = rooms.stream().mapToLong(Long::longValue).min().orElse(Budget.MAX_BYTES);
+        boolean small = least >= Budget.MAX_BYTES
+                && state.unfinishedBytes() < Budget.MAX_BYTES / 8
+                && state.restoring().isEmpty();
+        long wanted = small ? Budget.MAX_BYTES : least;
+        return wanted == state.limitBytes() ? OptionalLong.empty() : OptionalLong.of(wanted);
+    }
+}

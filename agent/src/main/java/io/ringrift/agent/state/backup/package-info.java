@@ -1,0 +1,2 @@
+/** Snapshots, backups and restores, and the memory that they need. Pure. */
+package io.ringrift.agent.state.backup;
