@@ -4226,6 +4226,47 @@ spec:
                       \ unschedulable node get no new work, and go when they are idle\
                       \ or finishWithin is over."
                     type: "boolean"
+                  keep:
+                    description: "How long finished work items stay, if there is space.\
+                      \ A change restarts nothing."
+                    properties:
+                      completed:
+                        description: "For completed and cancelled items, from 1s to\
+                          \ 365d. Default: 24h."
+                        maxLength: 24
+                        type: "string"
+                        x-kubernetes-validations:
+                        - message: "must be a time from 1s to 365d, such as 30m, 24h\
+                            \ or 7d"
+                          rule: "self.matches('^[0-9]{1,6}(\\\\.[0-9]{1,3})?d([0-9]{1,6}(\\\
+                            \\.[0-9]{1,3})?(ms|s|m|h)){0,4}$') ? (self.contains('d')\
+                            \ ? double(self.substring(0, self.indexOf('d'))) * 86400.0\
+                            \ : 0.0) + (self.endsWith('d') ? 0.0 : double(duration(self.substring(self.indexOf('d')\
+                            \ + 1)).getSeconds())) >= 1.0 && (self.contains('d') ?\
+                            \ double(self.substring(0, self.indexOf('d'))) * 86400.0\
+                            \ : 0.0) + (self.endsWith('d') ? 0.0 : double(duration(self.substring(self.indexOf('d')\
+                            \ + 1)).getSeconds())) <= 31536000.0 : self.matches('^([0-9]{1,6}(\\\
+                            \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) >=\
+                            \ duration('1s') && duration(self) <= duration('8760h')"
+                      failed:
+                        description: "For failed items, from 1s to 365d. Default:\
+                          \ 7d."
+                        maxLength: 24
+                        type: "string"
+                        x-kubernetes-validations:
+                        - message: "must be a time from 1s to 365d, such as 30m, 24h\
+                            \ or 7d"
+                          rule: "self.matches('^[0-9]{1,6}(\\\\.[0-9]{1,3})?d([0-9]{1,6}(\\\
+                            \\.[0-9]{1,3})?(ms|s|m|h)){0,4}$') ? (self.contains('d')\
+                            \ ? double(self.substring(0, self.indexOf('d'))) * 86400.0\
+                            \ : 0.0) + (self.endsWith('d') ? 0.0 : double(duration(self.substring(self.indexOf('d')\
+                            \ + 1)).getSeconds())) >= 1.0 && (self.contains('d') ?\
+                            \ double(self.substring(0, self.indexOf('d'))) * 86400.0\
+                            \ : 0.0) + (self.endsWith('d') ? 0.0 : double(duration(self.substring(self.indexOf('d')\
+                            \ + 1)).getSeconds())) <= 31536000.0 : self.matches('^([0-9]{1,6}(\\\
+                            \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) >=\
+                            \ duration('1s') && duration(self) <= duration('8760h')"
+                    type: "object"
                   output:
                     description: "What the voters keep of the output of jobs. A change\
                       \ restarts nothing."

@@ -80,8 +80,8 @@ public final class CrdPostProcessor implements CRDPostProcessor {
         types.setXKubernetesListType("set");
         types.getItems().getSchema().setMinLength(1L);
         types.getItems().getSchema().setMaxLength(128L);
-        // This belongs to the voters, so only a cluster has it.
-        property(root.getProperties(), "spec", "work").getProperties().remove("output");
+        // These belong to the voters, so only a cluster has them.
+        property(root.getProperties(), "spec", "work").getProperties().keySet().removeAll(List.of("output", "keep"));
         root.setDescription("Worker pods that join a RingRiftCluster without voting, and can follow its work queue.");
         root.getProperties().get("spec").setDescription("The desired state: cluster, and either replicas or scaling.");
         root.getProperties().get("status").setDescription("The observed state, and the last decision of the operator.");

@@ -25,6 +25,9 @@ final class Rules {
     static final String FINISH_WITHIN_MESSAGE =
             "finishWithin must be a time of at most 720h (30d), such as 90s, 30m or 12h";
 
+    static final String KEEP = IF_DAYS + SECONDS + " >= 1.0 && " + SECONDS + " <= 31536000.0" + ELSE_TIME
+            + "duration(self) >= duration('1s') && duration(self) <= duration('8760h')";
+
     static final String VERIFY = IF_DAYS + SECONDS + " <= 86400.0" + ELSE_TIME + "duration(self) <= duration('24h')";
     static final String VERIFY_MESSAGE = "verify must be a time of at most 24h, such as 0s, 30s or 5m";
 

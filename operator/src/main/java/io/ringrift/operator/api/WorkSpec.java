@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param protect never null
  * @param holdDrains null: an eviction does not wait for work
  * @param output null: the agents' defaults hold; always null in a pool
+ * @param keep the same
  */
 @ValidationRule(
         value = "!has(self.holdDrains) || !self.holdDrains || has(self.finishWithin)",
@@ -39,8 +40,11 @@ public record WorkSpec(
         Boolean holdDrains,
 
         @JsonPropertyDescription("What the voters keep of the output of jobs. A change restarts nothing.")
-        OutputSpec output) {
-    static final WorkSpec UNSET = new WorkSpec(null, null, null, null);
+        OutputSpec output,
+
+        @JsonPropertyDescription("How long finished work items stay, if there is space. A change restarts nothing.")
+        KeepSpec keep) {
+    static final WorkSpec UNSET = new WorkSpec(null, null, null, null, null);
 
     public WorkSpec {
         protect = protect != null && protect;

@@ -5,6 +5,7 @@ import io.ringrift.operator.api.BackupSpec;
 import io.ringrift.operator.api.ConsensusSpec;
 import io.ringrift.operator.api.Durations;
 import io.ringrift.operator.api.HooksSpec;
+import io.ringrift.operator.api.KeepSpec;
 import io.ringrift.operator.api.MembershipSpec;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.api.OutputSpec;
@@ -211,7 +212,16 @@ public final class SpecValidator {
                         + " must be a URL such as https://ci.example.com/gate, without a user's name and without a fragment");
     }
 
+    private void keep(String path, String time) {
+        require(time == null || KeepSpec.seconds(time).isPresent(), path + " is " + time + ": it " + KeepSpec.ALLOWED);
+    }
+
     private void work(RingRiftClusterSpec spec) {
+        KeepSpec keep = spec.knownWork().keep();
+        if (keep != null) {
+            keep("spec.work.keep.completed", keep.completed());
+            keep("spec.work.keep.failed", keep.failed());
+        }
         OutputSpec output = spec.knownWork().output();
         if (output != null && output.size() != null) {
             require(

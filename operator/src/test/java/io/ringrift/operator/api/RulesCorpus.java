@@ -93,6 +93,7 @@ public final class RulesCorpus {
                 new Good("work that is waited for", "{stage: 3, work: {finishWithin: 1h30m, protect: true}}"),
                 new Good(
                         "protected work of somebody else", "{stage: 3, workloadRef: {name: a}, work: {protect: true}}"),
+                new Good("work that stays", "{stage: 3, work: {keep: {completed: 90s, failed: 365d}}}"),
                 new Good("more output", "{stage: 3, work: {output: {enabled: true, size: 1.5Gi}}}"),
                 new Good("no stored output", "{stage: 3, work: {output: {size: 0}}}"),
                 new Good("a volume", "{stage: 0, storage: {size: 1Gi}}"),
@@ -340,6 +341,8 @@ public final class RulesCorpus {
                         "waiting for pods that somebody else replaces",
                         "{stage: 3, workloadRef: {name: a}, work: {finishWithin: 1h}}",
                         "set work.finishWithin or workloadRef, not both"),
+                new Bad("work that never stays", "{stage: 3, work: {keep: {completed: 0s}}}", "from 1s to 365d"),
+                new Bad("work that stays too long", "{stage: 3, work: {keep: {failed: 365d1h}}}", "from 1s to 365d"),
                 new Bad("output of no size", "{stage: 3, work: {output: {size: 64MB}}}", "a quantity from 0 to 1Ti"),
                 new Bad("less than no output", "{stage: 3, work: {output: {size: -1Mi}}}", "a quantity from 0 to 1Ti"),
                 new Bad("a soak of too many days", "{stage: 0, rollout: {soak: 30d1s}}", "at most 720h (30d)"),

@@ -7,6 +7,7 @@ import io.ringrift.operator.api.BackupSpec;
 import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.ConsensusSpec;
 import io.ringrift.operator.api.HttpSpec;
+import io.ringrift.operator.api.KeepSpec;
 import io.ringrift.operator.api.LogLevel;
 import io.ringrift.operator.api.MembershipMode;
 import io.ringrift.operator.api.MembershipSpec;
@@ -89,7 +90,12 @@ class StageNeverRestartsPropertyTest {
                         shape.ports(),
                         shape.disruptionBudget(),
                         shape.awaitReadiness(),
-                        new WorkSpec(soak, stage % 2 == 0, stage % 2 == 1, new OutputSpec(stage > 1, stage + "Mi")),
+                        new WorkSpec(
+                                soak,
+                                stage % 2 == 0,
+                                stage % 2 == 1,
+                                new OutputSpec(stage > 1, stage + "Mi"),
+                                new KeepSpec(1 + stage + "h", null)),
                         new BackupSpec("0 3 * * *", null, 1 + stage, "backups", RestorePolicy.IF_EMPTY),
                         null,
                         null,

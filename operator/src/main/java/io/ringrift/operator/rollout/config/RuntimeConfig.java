@@ -2,6 +2,7 @@ package io.ringrift.operator.rollout.config;
 
 import io.ringrift.operator.api.BackupSpec;
 import io.ringrift.operator.api.ConsensusSpec;
+import io.ringrift.operator.api.KeepSpec;
 import io.ringrift.operator.api.MembershipSpec;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.api.OutputSpec;
@@ -68,6 +69,17 @@ public record RuntimeConfig(long generation, SortedMap<String, String> keys) {
         if (output != null) {
             putIfSet(keys, "RINGRIFT_WORK_OUTPUT_ENABLED", output.enabled());
             putIfSet(keys, "RINGRIFT_WORK_OUTPUT_SIZE", output.sizeBytes().orElse(null));
+        }
+        KeepSpec keep = model.spec().knownWork().keep();
+        if (keep != null) {
+            putIfSet(
+                    keys,
+                    "RINGRIFT_WORK_KEEP_COMPLETED",
+                    KeepSpec.seconds(keep.completed()).orElse(null));
+            putIfSet(
+                    keys,
+                    "RINGRIFT_WORK_KEEP_FAILED",
+                    KeepSpec.seconds(keep.failed()).orElse(null));
         }
         BackupSpec backup = model.spec().backup();
         if (backup != null && backup.restore() == RestorePolicy.IF_EMPTY) {

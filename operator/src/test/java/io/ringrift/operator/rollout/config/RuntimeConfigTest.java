@@ -68,6 +68,13 @@ class RuntimeConfigTest {
     }
 
     @Test
+    void howLongWorkStaysIsToldInSeconds() {
+        assertThat(keysAt(model("{stage: 4, work: {keep: {failed: 1d12h}}}"), 4))
+                .containsEntry("RINGRIFT_WORK_KEEP_FAILED", "129600")
+                .doesNotContainKey("RINGRIFT_WORK_KEEP_COMPLETED");
+    }
+
+    @Test
     void peersFollowReplicas() {
         assertThat(keysAt(model("{stage: 0, replicas: 2}"), 0))
                 .containsEntry(
