@@ -16,7 +16,7 @@ from typing import Any
 import pytest
 
 import ringrift
-from ringrift.worker import dispatcher
+from ringrift.worker import prefetch
 
 from .agents import ROOT, until
 from .programs import Programs, make_worker, working
@@ -107,8 +107,8 @@ def test_what_was_claimed_ahead_is_free_again_where_work_takes_longer(
     client: ringrift.Client, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     # On a busy machine even an empty item is not brief, and nothing would be claimed ahead.
-    monkeypatch.setattr(dispatcher, "_BRIEF_SECONDS", 10)
-    monkeypatch.setattr(dispatcher, "_HELD_SECONDS", 2)
+    monkeypatch.setattr(prefetch, "_BRIEF_SECONDS", 10)
+    monkeypatch.setattr(prefetch, "HELD_SECONDS", 2)
     slow = threading.Event()
 
     @client.worker("uneven")

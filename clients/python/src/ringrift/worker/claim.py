@@ -20,6 +20,7 @@ from ..output.fields import work_log
 from ..transport import ANSWER_SECONDS, segment, warn_once
 from ..values import cut
 from ..work import WITHOUT_HEARTBEATS, Request, is_unknown, newer_route
+from .results import ResultBatcher
 
 # An agent refuses a request with one of these if the attempt is over.
 OVER = (NotClaimant, NotFound, StaleAttempt, WrongState)
@@ -34,8 +35,9 @@ class Claim:
     :ivar joins: the agents can claim the next item together with a result, as far as is known
     """
 
-    def __init__(self, request: Request, node_id: str, item: WorkItem) -> None:
+    def __init__(self, request: Request, node_id: str, item: WorkItem, batcher: ResultBatcher | None = None) -> None:
         self.item = item
+        self._batcher = batcher
         self._request = request
         self._node_id = node_id
         self._path = f"/work/{segment(item.work_id)}"
@@ -78,6 +80,8 @@ class Claim:
 
     async def complete_and_claim(self, result: Any, types: Sequence[str]) -> Mapping[str, Any] | None:
         """Returns the next item, if any. If the agent cannot do this, nothing happens but that `joins` turns false."""
+        if self._batcher is not None and (reported := await self._batcher.complete(self.item, result, types)):
+            return reported.next
         try:
             answer = await self._post("complete", {"result": result, "next_types": types})
         except InvalidRequest as refused:

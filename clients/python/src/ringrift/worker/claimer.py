@@ -18,6 +18,7 @@ from ..work import Request, is_unknown
 from .backoff import Backoff
 from .claim import Claim
 from .outcome import Outcome
+from .results import ResultBatcher
 
 log = logging.getLogger("ringrift")
 
@@ -46,7 +47,9 @@ class Claimer:
         types: Sequence[str],
         running: Callable[[str], int],
         halted: asyncio.Future[Any],
+        batcher: ResultBatcher | None = None,
     ) -> None:
+        self._batcher = batcher
         self._request = request
         self._node_id = node_id
         self._running = running
@@ -74,7 +77,7 @@ class Claimer:
 
     def claim_of(self, document: Mapping[str, Any]) -> Claim:
         self._fenced = "attempt" in document
-        return Claim(self._request, self._node_id, read(WorkItem, document))
+        return Claim(self._request, self._node_id, read(WorkItem, document), self._batcher)
 
     async def claim(self, most: int, wait_seconds: int) -> list[Claim]:
         """Claims up to `most` items. If all types rest, it only tells the agent so, for the pending reason."""

@@ -14,25 +14,22 @@ from functools import partial
 from typing import Any
 
 from ..errors import WorkerStuck
+from ..model import WorkItem
 from ..output.sender import OutputSender
 from ..transport import Transport
+from . import prefetch
 from .attempt import KILL_SECONDS, Attempt
 from .claim import Claim
 from .claimer import NOT_BEGUN, Claimer
 from .execution import Handler
 from .journal import fail_abandoned
 from .monitor import Monitor
+from .results import ResultBatcher
 from .startup import limit_exit
 
 log = logging.getLogger("ringrift")
 
 _CLAIM_WAIT_SECONDS = 20
-# After so many items in a row that were this brief, each slot claims some items ahead of their turn.
-_BRIEF_SECONDS = 0.02
-_BRIEF_ITEMS = 10
-_AHEAD = 3
-# An item that was claimed ahead is given back if it would have to wait longer.
-_HELD_SECONDS = 0.1
 _LONGEST_PAUSE_SECONDS = 15.0
 # A resting worker tells the agent so this often, for the pending reason.
 _REST_NOTICE_SECONDS = 10.0
@@ -89,7 +86,7 @@ class Worker:
         self._idle_since = time.monotonic()
         self._joins = max_items is None
         self._pause = 0.0
-        self._brief = 0
+        self._prefetch = prefetch.Prefetch(at_once)
         self._stopping = False
 
     def stop(self) -> None:
@@ -115,7 +112,16 @@ class Worker:
         """
         doing = ", ".join(f"{work_type} ({handler.name})" for work_type, handler in self._handlers.items())
         log.info("Waits for work as node %s, %d at a time: %s", self._node_id, self._at_once, doing)
-        claimer = Claimer(self._request, self._node_id, list(self._handlers), self._running, self._halted)
+        batcher = ResultBatcher(
+            self._request,
+            self._node_id,
+            lambda: len(self._under_way) > self._at_once,
+            self._prefetch.stay_shallow,
+            lambda document: claimer.claim_of(document).release(NOT_BEGUN),
+        )
+        claimer: Claimer = Claimer(
+            self._request, self._node_id, list(self._handlers), self._running, self._halted, batcher
+        )
         async with (
             self._transport.kept_open(),
             self._output,
@@ -131,6 +137,7 @@ class Worker:
                 self.stop()
                 if await self._shut_down(bool(stuck)):
                     limit_exit(1 if stuck else 0)
+                batcher.close()
                 await asyncio.gather(*(handler.close(_CLEANUP_SECONDS) for handler in self._handlers.values()))
         if stuck:
             hanging = ", ".join(f"{attempt.handler.name} (work {attempt.item.work_id})" for attempt in stuck)
@@ -160,8 +167,8 @@ class Worker:
 
     def _free_slots(self) -> int:
         free = self._at_once - len(self._under_way)
-        if free <= 0 and self._brief >= _BRIEF_ITEMS:
-            free += _AHEAD * self._at_once
+        if free <= 0 and self._joins:
+            free += self._prefetch.ahead
         return free if self._items_left is None else min(free, self._items_left)
 
     def _idle_left(self) -> float:
@@ -178,7 +185,7 @@ class Worker:
             free, 0 if ahead else math.ceil(max(0, min(_CLAIM_WAIT_SECONDS, self._idle_left())))
         )
         if not claims:
-            self._brief = 0
+            self._prefetch.reset()
         for claim in claims:
             task = asyncio.create_task(self._work(claimer))
             self._under_way[task] = self._attempt(claim, claimer)
@@ -198,30 +205,33 @@ class Worker:
         assert task is not None
         while True:
             attempt = self._under_way[task]
-            if not await self._take_slot():
+            if not await self._take_slot(attempt.item):
                 await attempt.claim.release(NOT_BEGUN)
                 return
             attempt.work.slot = heapq.heappop(self._slot_numbers)
-            ended = partial(self._free_slot, attempt.work.slot, time.monotonic())
+            ended = partial(self._free_slot, attempt, time.monotonic())
             document = await attempt.do(ended, partial(self._next_types, claimer))
             self._joins = self._joins and attempt.claim.joins
             # Claims that come to nothing use up attempts.
             self._pause = min(_LONGEST_PAUSE_SECONDS, max(1.0, 2 * self._pause)) if attempt.revoked else 0.0
             if document is None:
-                self._brief = 0
+                self._prefetch.reset()
                 return
             self._under_way[task] = self._attempt(claimer.claim_of(document), claimer)
 
     def _next_types(self, claimer: Claimer) -> Sequence[str]:
         return claimer.healthy_types() if self._joins and not self._stopping and not self._stuck() else ()
 
-    async def _take_slot(self) -> bool:
+    async def _take_slot(self, item: WorkItem) -> bool:
         """Waits for a running item to end, but not for long, because other workers may be free."""
         if self._slots.locked():
+            if not self._prefetch.may_hold(item, len(self._under_way)):
+                self._prefetch.reset()
+                return False
             try:
-                await asyncio.wait_for(self._slots.acquire(), _HELD_SECONDS)
+                await asyncio.wait_for(self._slots.acquire(), prefetch.HELD_SECONDS)
             except asyncio.TimeoutError:
-                self._brief = 0
+                self._prefetch.reset()
                 return False
         else:
             await self._slots.acquire()
@@ -229,11 +239,11 @@ class Worker:
             self._slots.release()
         return not self._stopping
 
-    def _free_slot(self, slot: int, began: float) -> None:
-        heapq.heappush(self._slot_numbers, slot)
+    def _free_slot(self, attempt: Attempt, began: float) -> None:
+        heapq.heappush(self._slot_numbers, attempt.work.slot)
         self._slots.release()
-        self._brief = self._brief + 1 if self._joins and time.monotonic() - began < _BRIEF_SECONDS else 0
-        if self._brief == _BRIEF_ITEMS:
+        self._prefetch.ended(attempt.item, time.monotonic() - began)
+        if self._joins and len(self._under_way) < self._at_once + self._prefetch.ahead:
             self._changed.set()
 
     def _forget(self, task: asyncio.Task[None]) -> None:

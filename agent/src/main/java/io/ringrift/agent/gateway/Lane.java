@@ -14,6 +14,7 @@ import io.ringrift.agent.state.forward.StateLogException.Kind;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -25,8 +26,8 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Requests on their way to one other agent. Those that come while as many messages as may be are under way share the next one. On one
- * event loop only.
+ * Requests on their way to one other agent. Those of one turn of the event loop share a message, and so do those that come while as many
+ * messages as may be are under way. On one event loop only.
  */
 final class Lane {
     static final String PATH = "/cluster/state?reads=" + EntryKinds.NEWEST;
@@ -71,7 +72,12 @@ final class Lane {
     Future<byte[]> send(Item item) {
         Promise<byte[]> answer = Promise.promise();
         queue.add(new Waiting(item, answer));
-        pump();
+        if (queue.size() == 1) {
+            Vertx.currentContext().runOnContext(turnOver -> {
+                pump();
+                noteIfIdle();
+            });
+        }
         return answer.future();
     }
 
@@ -125,10 +131,14 @@ final class Lane {
                     for (int i = 0; i < batch.size(); i++) {
                         tell(batch.get(i), outcomes.get(i));
                     }
-                    if (sent.isEmpty()) {
-                        idle.run();
-                    }
+                    noteIfIdle();
                 });
+    }
+
+    private void noteIfIdle() {
+        if (sent.isEmpty() && queue.isEmpty()) {
+            idle.run();
+        }
     }
 
     private List<Outcome> outcomes(Answer answer, int count) {

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -251,6 +253,62 @@ class WorkIT {
                 .hasSize(40)
                 .allSatisfy(item ->
                         assertThat(((JsonObject) item).getInteger("attempts")).isEqualTo(1));
+    }
+
+    @Test
+    void oneRequestCompletesSeveralItemsAndClaimsTheNextOnes() {
+        for (AgentProcess agent : cluster.agents()) {
+            StateClient client = new StateClient(agent);
+            for (int i = 0; i < 5; i++) {
+                client.post("/work", "{\"work_id\": \"batch-%d\", \"work_type\": \"batch\"}".formatted(i))
+                        .expect(201);
+            }
+            client.post("/work/claim", "{\"node_id\": \"n-0\", \"work_types\": [\"batch\"], \"max\": 3}")
+                    .expect(200);
+            String report = """
+                    {"work_id": "batch-%d", "node_id": "n-0", "attempt": %d, "result": [1.50], "next_types": %s}""";
+            String types = "[\"batch\"]";
+            client.post(
+                            "/work-bulk/complete",
+                            Collections.nCopies(33, report.formatted(0, 1, types))
+                                    .toString())
+                    .expect(400);
+            client.post(
+                            "/work-bulk/complete",
+                            List.of(report.formatted(0, 1, types), report.formatted(1, 1, "[\"x\"]"))
+                                    .toString())
+                    .expect(400);
+
+            JsonObject answer = client.post(
+                            "/work-bulk/complete",
+                            List.of(
+                                            report.formatted(0, 1, types),
+                                            report.formatted(1, 2, "null"),
+                                            report.formatted(2, 1, types))
+                                    .toString())
+                    .expect(200);
+
+            assertThat(answer.getJsonArray("refused")).hasSize(1);
+            assertThat(answer.getJsonArray("refused").getJsonObject(0).getMap())
+                    .containsEntry("work_id", "batch-1")
+                    .containsEntry("code", "STALE_ATTEMPT");
+            assertThat(answer.getJsonArray("next"))
+                    .extracting(item -> ((JsonObject) item).getString("work_id"))
+                    .containsExactly("batch-3", "batch-4");
+            assertThat(client.get("/work/batch-2").expect(200).getJsonArray("result"))
+                    .containsExactly(1.5);
+            client.post(
+                            "/work-bulk/complete",
+                            Stream.of(1, 3, 4)
+                                    .map(i -> report.formatted(i, 1, "null"))
+                                    .toList()
+                                    .toString())
+                    .expect(200);
+            assertThat(client.post("/work-bulk/delete", "{\"type\": \"batch\"}")
+                            .expect(200)
+                            .getInteger("changed"))
+                    .isEqualTo(5);
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.ringrift.agent.api.state;
 
 import io.ringrift.agent.http.message.Reply;
 import io.ringrift.agent.http.message.Request;
+import io.ringrift.agent.http.validation.Problems;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.StateRequest;
@@ -9,6 +10,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -28,23 +30,49 @@ final class NextWork {
 
     /** Fails as completing alone does; then nothing stays claimed. */
     Future<Reply> complete(Request request, OptionalLong epoch) {
+        refuseKey(request, "where next_types is given");
+        Promise<Void> unwanted = unwanted(request);
+        Future<Answer> completed = finish(StateCommands.completeWork(request), epoch);
+        return claimAfter(completed, StateCommands.claimNext(request), epoch, unwanted.future())
+                .map(next -> StateDocuments.completed(completed.result(), next))
+                .onFailure(refused -> unwanted.tryComplete());
+    }
+
+    /** One key cannot stand for several commands. */
+    static void refuseKey(Request request, String where) {
+        if (request.headers().contains(RouteBuilder.ONCE)) {
+            Problems.refuse(
+                    "header",
+                    Map.of(RouteBuilder.ONCE, "must be left out " + where + ": attempt makes a retry harmless"));
+        }
+    }
+
+    /** What was claimed goes back if this ends. It ends by itself if the client does not get the answer. */
+    static Promise<Void> unwanted(Request request) {
         Promise<Void> unwanted = Promise.promise();
         request.client().get().onComplete(gone -> unwanted.tryComplete());
-        Future<Answer> started = ask(StateCommands.startWork(request), epoch);
-        Future<Answer> completed = ask(StateCommands.completeWork(request), epoch)
+        return unwanted;
+    }
+
+    /** Starts and completes an item. Returns the answer to the completion. */
+    Future<Answer> finish(Command.CompleteWork complete, OptionalLong epoch) {
+        Future<Answer> started = ask(new Command.StartWork(complete.id(), complete.node(), complete.attempt()), epoch);
+        return ask(complete, epoch)
                 .compose(answer -> isEarly(answer)
-                        ? started.transform(over -> ask(StateCommands.completeWork(request), epoch))
+                        ? started.transform(over -> ask(complete, epoch))
                         : Future.succeededFuture(answer));
+    }
+
+    /** Sends the claim at once, and ends after both. It fails only if {@code completed} does. */
+    Future<Answer> claimAfter(Future<?> completed, Command command, OptionalLong epoch, Future<Void> unwanted) {
         Supplier<Future<Answer>> claim =
-                () -> state.ask(asked(StateCommands.claimNext(request), epoch), Duration.ZERO, unwanted.future())
-                        .map(StateDocuments::answer);
+                () -> state.ask(asked(command, epoch), Duration.ZERO, unwanted).map(StateDocuments::answer);
         Future<Answer> claimed = claim.get();
-        // A forwarded claim can overtake the completion, and then misses work that depends on the completed item.
-        return completed
-                .compose(done -> claimed.compose(next -> NONE.equals(next) ? claim.get() : claimed)
-                        .otherwise(NONE)
-                        .map(next -> StateDocuments.completed(done, next)))
-                .onFailure(refused -> unwanted.tryComplete());
+        return completed.compose(done -> {
+            // A claim that overtook the completion has missed the work that depends on the completed item.
+            boolean missed = claimed.succeeded() && NONE.equals(claimed.result());
+            return (missed ? claim.get() : claimed).otherwise(NONE);
+        });
     }
 
     /** Whether it came before the start, as can happen while the leader changes. */

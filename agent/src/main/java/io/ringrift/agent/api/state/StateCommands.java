@@ -114,9 +114,13 @@ final class StateCommands {
                 request.path().get("id"), node(request), body(request).getInteger("attempt"));
     }
 
-    static Command completeWork(Request request) {
+    static Command.CompleteWork completeWork(Request request) {
         return new Command.CompleteWork(
-                request.path().get("id"), node(request), attempt(request), raw(body(request), "result", NOTHING));
+                request.path().get("id"), node(request), attempt(request), result(body(request)));
+    }
+
+    static byte[] result(JsonObject report) {
+        return raw(report, "result", NOTHING);
     }
 
     /** What a worker that completes its work wants to do next. */

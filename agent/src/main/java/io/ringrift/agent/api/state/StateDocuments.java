@@ -118,7 +118,7 @@ final class StateDocuments {
         };
     }
 
-    private static ApiException exception(Answer.Refusal refusal) {
+    static ApiException exception(Answer.Refusal refusal) {
         JsonObject details = new JsonObject();
         refusal.details()
                 .forEach((name, value) -> details.put(name, NUMBERS.contains(name) ? Long.valueOf(value) : value));

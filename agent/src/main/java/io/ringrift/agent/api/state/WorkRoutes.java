@@ -22,7 +22,6 @@ import io.ringrift.agent.http.message.Reply;
 import io.ringrift.agent.http.message.Request;
 import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.http.validation.Check;
-import io.ringrift.agent.http.validation.Problems;
 import io.ringrift.agent.http.validation.Shape;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
@@ -44,7 +43,7 @@ final class WorkRoutes {
 
     private static final int MAX_PROGRESS = 4_096;
     private static final int MAX_DEPENDENCIES = 100;
-    private static final Check ATTEMPT = whole(1, Integer.MAX_VALUE);
+    static final Check ATTEMPT = whole(1, Integer.MAX_VALUE);
 
     private final StateApi state;
     private final RouteBuilder routes;
@@ -106,6 +105,7 @@ final class WorkRoutes {
                                         optional("next_types", texts(1, 100, ID))),
                                 true),
                         this::completeWork),
+                new BulkComplete(next).route(),
                 routes.change(
                         "POST",
                         "/work/{id}/fail",
@@ -206,11 +206,6 @@ final class WorkRoutes {
     private Future<Reply> completeWork(Request request) {
         if (!StateCommands.wantsNext(request)) {
             return routes.ask(request, StateCommands.completeWork(request));
-        }
-        if (request.headers().contains(ONCE)) {
-            Problems.refuse(
-                    "header",
-                    Map.of(ONCE, "must be left out where next_types is given: attempt makes a retry harmless"));
         }
         return next.complete(request, RouteBuilder.epoch(request));
     }

@@ -1,0 +1,106 @@
+"""Reports the results of short items in batches: those that end during one request share the next."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ..errors import ApiError, NotFound
+from ..model import WorkItem
+from ..values import encode
+from ..work import Request
+
+_MAX_ITEMS = 32
+_MAX_BYTES = 16 * 1024
+
+Document = Mapping[str, Any]
+
+
+@dataclass(frozen=True)
+class Reported:
+    """An item was completed. :ivar next: the item that was claimed in its place"""
+
+    next: Document | None
+
+
+@dataclass(frozen=True)
+class _Waiting:
+    report: dict[str, Any]
+    types: Sequence[str]
+    answer: asyncio.Future[Reported | None]
+
+
+class ResultBatcher:
+    """
+    :param wanted: whether the worker holds items that were claimed ahead
+    :param on_alone: is called for an item that cannot go into a batch, because it is large or the agent is old
+    :param release: gives back a claimed item that nobody waits for
+    """
+
+    def __init__(
+        self,
+        request: Request,
+        node_id: str,
+        wanted: Callable[[], bool],
+        on_alone: Callable[[], None],
+        release: Callable[[Document], Awaitable[object]],
+    ) -> None:
+        self._request = request
+        self._node_id = node_id
+        self._wanted = wanted
+        self._on_alone = on_alone
+        self._release = release
+        self._supported = True
+        self._waiting: list[_Waiting] = []
+        self._sender: asyncio.Task[None] | None = None
+
+    async def complete(self, item: WorkItem, result: Any, types: Sequence[str]) -> Reported | None:
+        """None means that the caller has to report the item by itself, and deal with any refusal."""
+        if not self._wanted():
+            return None
+        if not self._supported or len(encode([item.config, result])) > _MAX_BYTES:
+            self._on_alone()
+            return None
+        report = {"work_id": item.work_id, "node_id": self._node_id, "attempt": item.last_attempt, "result": result}
+        waiting = _Waiting(report, types, asyncio.get_running_loop().create_future())
+        self._waiting.append(waiting)
+        if self._sender is None or self._sender.done():
+            self._sender = asyncio.create_task(self._send_all())
+        return await waiting.answer
+
+    def close(self) -> None:
+        if self._sender is not None:
+            self._sender.cancel()
+
+    async def _send_all(self) -> None:
+        while self._waiting:
+            batch, self._waiting = self._waiting[:_MAX_ITEMS], self._waiting[_MAX_ITEMS:]
+            try:
+                if self._supported:
+                    await self._send(batch)
+            except Exception as error:  # noqa: BLE001 (each item meets the error again, in a request of its own)
+                self._supported = self._supported and not _is_refused_for_good(error)
+            for waiting in batch:
+                if not waiting.answer.done():
+                    waiting.answer.set_result(None)
+
+    async def _send(self, batch: list[_Waiting]) -> None:
+        body = [{**waiting.report, "next_types": batch[-1].types} for waiting in batch]
+        answer = await self._request("POST", "/work-bulk/complete", body=body, key="", timeout=None)
+        refused = {refusal["work_id"] for refusal in answer["refused"]}
+        completed = [one for one in batch if one.report["work_id"] not in refused and not one.answer.done()]
+        claimed = iter(answer["next"])
+        # The surplus goes back first, because a worker that stops waits only for the items that it knows.
+        surplus = answer["next"][len(completed) :]
+        if surplus:
+            await asyncio.gather(*map(self._release, surplus), return_exceptions=True)
+        for waiting in completed:
+            if not waiting.answer.done():
+                waiting.answer.set_result(Reported(next(claimed, None)))
+
+
+def _is_refused_for_good(error: Exception) -> bool:
+    """Agents before 0.3.0 do not have the route, and a proxy may not allow it."""
+    return isinstance(error, NotFound) or (isinstance(error, ApiError) and error.status in (403, 405))

@@ -1,0 +1,100 @@
+"""Short items are claimed ahead and reported in batches, and that changes no outcome."""
+
+from collections import Counter
+
+import pytest
+
+import ringrift
+from ringrift.model import WorkItem
+from ringrift.worker import prefetch
+from ringrift.worker.prefetch import Prefetch
+
+from .agents import until
+from .programs import make_worker, working
+
+FRESH = WorkItem("w", "t", {}, "claimed", attempts=1, max_attempts=3)
+RETRIED = WorkItem("w", "t", {}, "claimed", attempts=2, max_attempts=3)
+ONLY_ATTEMPT = WorkItem("w", "t", {}, "claimed", attempts=1, max_attempts=1)
+
+
+def after(count, item, seconds, slots=1):
+    window = Prefetch(slots)
+    for _ in range(count):
+        window.ended(item, seconds)
+    return window
+
+
+def test_the_window_holds_only_what_runs_in_time():
+    assert after(9, FRESH, 0.001).ahead == 0
+    assert after(100, FRESH, 0.05).ahead == 0
+    assert after(100, FRESH, 0.019).ahead == 3
+    assert after(100, FRESH, 0.004).ahead == 12
+    assert after(100, FRESH, 0.0).ahead == 31
+    assert after(100, FRESH, 0.001, slots=20).ahead == 60
+
+
+@pytest.mark.parametrize("item", [RETRIED, ONLY_ATTEMPT])
+def test_items_that_cannot_afford_the_death_of_their_worker_stay_out_of_a_deep_window(item):
+    assert after(100, item, 0.001).ahead == 3
+    window = after(100, FRESH, 0.001)
+    assert window.may_hold(FRESH, 32) and window.may_hold(item, 4) and not window.may_hold(item, 5)
+
+
+@pytest.fixture
+def patient(monkeypatch):
+    """On a busy machine even an empty item is not brief, and nothing would be claimed ahead."""
+    monkeypatch.setattr(prefetch, "_BRIEF_SECONDS", 10)
+    monkeypatch.setattr(prefetch, "HELD_SECONDS", 30)
+
+
+@pytest.mark.parametrize("agent", ["new", "old", "loses an answer"])
+def test_each_item_runs_once_and_keeps_its_own_outcome(client, patient, agent):
+    runs, batches = Counter(), []
+
+    @client.worker("short")
+    def short(work):
+        number = work.config["number"]
+        runs[number] += 1
+        if number == 90:
+            client.work.cancel(work.id)
+        return {100: {"k" * 2000: 1}, 140: "x" * 20_000}.get(number, number)
+
+    async def made(inside):
+        worker = await make_worker(client, inside)
+        request = worker._request
+
+        async def noted(method, path, *, body=None, **options):
+            if path == "/work-bulk/complete":
+                batches.append(len(body))
+                if agent == "old":
+                    path = "/work-bulk/unknown"
+                elif agent == "loses an answer" and len(batches) == 3:
+                    await request(method, path, body=[{**one, "next_types": None} for one in body], **options)
+            return await request(method, path, body=body, **options)
+
+        worker._request = noted
+        return worker
+
+    items = client.work.submit_many([ringrift.new_work("short", {"number": number}) for number in range(150)])
+    with working(client, made=made):
+        ended = [client.work.wait(item.work_id, 60) for item in items]
+    assert runs == Counter(range(150))
+    assert (ended[100].status, ended[140].result) == ("failed", "x" * 20_000)
+    ordinary = [number for number in range(150) if number not in (90, 100, 140)]
+    assert [(ended[number].result, ended[number].attempts) for number in ordinary] == [(n, 1) for n in ordinary]
+    assert ended[90].is_over
+    assert len(batches) == 1 if agent == "old" else max(batches) > 1
+
+
+def test_a_worker_that_stops_gives_back_its_window_at_no_cost(client, patient):
+    @client.worker("held")
+    def held(work):
+        if work.config["number"] == 60:
+            until("the shutdown", lambda: work.stopping)
+
+    items = client.work.submit_many([ringrift.new_work("held", {"number": number}) for number in range(120)])
+    with working(client):
+        until("a deep window", lambda: client.work.get(items[60].work_id).status == "running")
+        assert client.work.get(items[70].work_id).status == "claimed"
+    rest = [client.work.get(item.work_id) for item in items[61:]]
+    assert {(item.status, item.attempts, item.interruptions) for item in rest} == {("pending", 0, 0)}
