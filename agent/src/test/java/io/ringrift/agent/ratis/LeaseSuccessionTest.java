@@ -4,12 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
+import io.ringrift.agent.membership.Address;
+import io.ringrift.agent.process.TcpProxy;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.RaftTimes;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +57,50 @@ class LeaseSuccessionTest {
             RaftReport elected = await().atMost(RealPeers.PATIENCE).until(next::report, RaftReport::leads);
             assertThat(elected.formerLeaseAge()).isLessThanOrEqualTo(since(renewed));
         }
+    }
+
+    @Tag("long")
+    @Test
+    void distantFollowersExtendTheLeaseAndTheirVotesWaitForThat() throws Exception {
+        Duration roundTrip = Duration.ofMillis(200);
+        List<TcpProxy> proxies = new ArrayList<>();
+        try (RealPeers group = new RealPeers(root, voter -> System::currentTimeMillis)) {
+            PeerId former = group.awaitLeader();
+            Peer leader = group.peers.remove(former);
+            Map<PeerId, Address> far = new HashMap<>();
+            for (PeerId follower : group.peers.keySet()) {
+                proxies.add(new TcpProxy(group.addresses.get(follower).port(), false, roundTrip));
+                far.put(follower, proxies.getLast().address());
+            }
+            leader.addresses(far);
+            // Without an extension, the lease is at least a round trip old whenever an answer renews it.
+            Duration unextended = TIMES.lease().minus(roundTrip);
+            await().atMost(RealPeers.PATIENCE)
+                    .pollInterval(Duration.ofMillis(5))
+                    .until(() -> left(leader).compareTo(unextended) < 0);
+            long leaseEnd = await().atMost(RealPeers.PATIENCE)
+                    .pollInterval(Duration.ofMillis(5))
+                    .until(
+                            () -> System.nanoTime() + left(leader).toNanos(),
+                            end -> end - System.nanoTime() > unextended.toNanos());
+
+            Peer next = group.peers.values().iterator().next();
+            next.stand(former);
+
+            RaftReport elected = await().atMost(RealPeers.PATIENCE).until(next::report, RaftReport::leads);
+            long acts = System.nanoTime()
+                    + TIMES.patience().minus(elected.formerLeaseAge()).toNanos();
+            assertThat(acts - leaseEnd).isPositive();
+            leader.close();
+        } finally {
+            for (TcpProxy proxy : proxies) {
+                proxy.close();
+            }
+        }
+    }
+
+    private static Duration left(Peer leader) {
+        return leader.leaseLeft().orElse(Duration.ZERO);
     }
 
     /** Errs towards an earlier moment. */

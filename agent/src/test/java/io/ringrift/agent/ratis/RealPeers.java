@@ -36,7 +36,7 @@ public final class RealPeers implements AutoCloseable {
 
     private final Path root;
     private final Function<PeerId, LongSupplier> clocks;
-    private final Map<PeerId, Address> addresses = new HashMap<>();
+    final Map<PeerId, Address> addresses = new HashMap<>();
     private long epoch;
 
     /** @param clocks the wall clock of each */
