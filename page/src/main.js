@@ -5,6 +5,7 @@ import { ask, encoded } from "./net.js";
 import { address, watchOperator } from "./operator.js";
 import { clock, gate, happening, poolList, queue, row, rung } from "./panels.js";
 import { legend, mark, MOST_NAMES, Ring } from "./ring.js";
+import { WorkView } from "./work/view.js";
 
 /** @typedef {import("./model.js").Cluster} Cluster */
 /** @typedef {import("./model.js").Member} Member */
@@ -153,6 +154,7 @@ async function start() {
       );
     } else {
       new AgentSource(show, heard);
+      new WorkView();
     }
   } catch (problem) {
     heard(String(/** @type {Error} */ (problem).message));

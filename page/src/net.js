@@ -1,15 +1,26 @@
 // Questions to whoever served the page. Addresses are relative, so that it also works behind a proxy that puts a path in front.
 
+import { parseJson } from "./json.js";
+
 const PATIENCE_MS = 10_000;
 
-/** @param {string} path @returns {Promise<any>} the JSON there @throws {Error} with the words of whoever refused */
+/** It stays in memory, so it is gone when the page is closed. */
+let token = "";
+
+/** @param {string} value is sent with every later request */
+export function useToken(value) {
+  token = value;
+}
+
+/** @param {string} path @returns {Promise<any>} the JSON there @throws {Error} with the words of whoever refused, and the HTTP status as its cause */
 export async function ask(path) {
-  const response = await fetch(path, { cache: "no-store", signal: AbortSignal.timeout(PATIENCE_MS) });
+  const headers = token ? { authorization: `Bearer ${token}` } : undefined;
+  const response = await fetch(path, { cache: "no-store", headers, signal: AbortSignal.timeout(PATIENCE_MS) });
   if (response.ok) {
-    return response.json();
+    return parseJson(await response.text());
   }
   const refusal = await response.json().catch(() => ({}));
-  throw new Error(typeof refusal.error === "string" ? refusal.error : `${path}: HTTP ${response.status}`);
+  throw new Error(typeof refusal.error === "string" ? refusal.error : `${path}: HTTP ${response.status}`, { cause: response.status });
 }
 
 /** @param {string} name */

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
 const JAR = fileURLToPath(new URL("../../agent/target/ringrift-agent.jar", import.meta.url));
-const TOKEN = "a-credential-for-tests";
+export const TOKEN = "a-credential-for-tests";
 
 /** Where no other test looks for ports, for those may run beside. */
 const [FIRST_PORT, LAST_PORT] = [10_400, 11_900];
@@ -63,7 +63,7 @@ export class Agent {
   async start() {
     const log = await open(this.log, "a");
     const java = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, "bin/java") : "java";
-    const flags = ["-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
+    const flags = ["-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
     this.#process = spawn(java, [...flags, "-jar", JAR], { env: this.environment, stdio: ["ignore", log.fd, log.fd] });
     await log.close();
   }

@@ -127,6 +127,7 @@ for (const [name, viewport, colorScheme] of /** @type {const} */ ([
           await assertFits(page);
           await assertAccessible(page);
           // By keyboard alone: to the ring, and to the second member.
+          await page.locator("#to-work").focus();
           await page.keyboard.press("Tab");
           await page.keyboard.press("ArrowRight");
           await page.keyboard.press("ArrowRight");

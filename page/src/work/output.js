@@ -1,0 +1,70 @@
+// What one attempt of a work item has printed.
+
+import { element, find, part } from "../dom.js";
+import { ask, encoded } from "../net.js";
+import { formatCount, queryOf, terminalText } from "./model.js";
+
+/** @typedef {{text: string} | {note: string}} Section the job's own text, or a remark of the page */
+
+/** Within this distance from the end, the panel keeps following new lines. */
+const FOLLOW_PIXELS = 20;
+
+export class OutputPanel {
+  #item = "";
+  #choice = /** @type {HTMLSelectElement} */ (find("output-attempt"));
+  #box = find("output");
+  #options = part(this.#choice, (/** @type {number[]} */ attempts) => [
+    element("option", { value: "" }, "latest"),
+    ...attempts.map((attempt) => element("option", {}, String(attempt))),
+  ]);
+  #sections = part(this.#box, (/** @type {Section[]} */ sections) =>
+    sections.map((section) => ("note" in section ? element("i", {}, section.note) : section.text)),
+  );
+
+  /** @param {() => void} chosen is called when the user wants another attempt */
+  constructor(chosen) {
+    this.#choice.addEventListener("change", chosen);
+  }
+
+  /** @param {{work_id: string, created_at: string}} item */
+  async refresh({ work_id: id, created_at: created }) {
+    const opened = this.#item !== `${id} ${created}`;
+    if (opened) {
+      this.#item = `${id} ${created}`;
+      this.#choice.value = "";
+      this.#sections([]);
+    }
+    const attempt = this.#choice.value;
+    const output = await ask(`work/${encoded(id)}/output${queryOf({ attempt })}`).catch((/** @type {Error} */ problem) => problem.message);
+    if (typeof output === "string") {
+      this.#sections([{ note: output }]);
+      return;
+    }
+    const wanted = this.#choice.value;
+    this.#options(output.attempts);
+    this.#choice.value = wanted;
+    find("output-choice").hidden = wanted === "" && output.attempts.every((/** @type {number} */ each) => each === output.attempt);
+    const follows = this.#box.scrollHeight - this.#box.scrollTop - this.#box.clientHeight < FOLLOW_PIXELS;
+    this.#sections(sectionsOf(output));
+    if (follows) {
+      this.#box.scrollTop = this.#box.scrollHeight;
+    }
+  }
+}
+
+/** @param {any} output @returns {Section[]} */
+function sectionsOf({ enabled, parts, ended, cut_off: cutOff, unreachable }) {
+  if (!enabled) {
+    return [{ note: "This cluster keeps no output (spec.work.output)." }];
+  }
+  /** @type {Section[]} */
+  const sections = parts.map((/** @type {{text: string, missing?: number}} */ { text, missing }) =>
+    missing === undefined ? { text: terminalText(text) } : { note: `[${formatCount(missing)} bytes are missing]` },
+  );
+  const notes = [
+    parts.length === 0 && (ended ? "No output is kept for this attempt." : "No output yet."),
+    parts.length > 0 && cutOff && "[The worker ended abruptly, so the last lines may be missing.]",
+    unreachable.length > 0 && `[Output on ${unreachable.join(", ")} cannot be read now.]`,
+  ];
+  return [...sections, ...notes.flatMap((note) => (note ? [{ note }] : []))];
+}

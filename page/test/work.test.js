@@ -1,0 +1,119 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { describeProgress, formatRate, hashOf, selectionOf, terminalText } from "../src/work/model.js";
+import { TOKEN, until, withAgents } from "./agents.js";
+import { assertAccessible, assertFits, launch, PHONE, visit } from "./browser.js";
+
+/** @typedef {import("./agents.js").Agent} Agent */
+/** @typedef {import("playwright-core").Page} Page */
+
+const HOSTILE = `"><img src=x onerror=alert(1)><script>alert(2)</script>`;
+const ONE_VOTER = {
+  RINGRIFT_MEMBERSHIP_MODE: "swim",
+  RINGRIFT_CONSENSUS_MODE: "raft",
+  RINGRIFT_RAFT_PROFILE: "throttled",
+  RINGRIFT_PROTECT_READS: "true",
+  RAFT_VOTERS: "n-0",
+};
+const MANY = 40_000;
+
+test("a selection survives its address", () => {
+  const selection = { prefix: "a&b=c#", type: "<b> +", status: "failed", id: "x/1" };
+  assert.deepEqual(selectionOf(hashOf(selection)), selection);
+  assert.equal(selectionOf("#default%2Fwork"), null);
+});
+
+test("output looks as it would in a terminal", () => {
+  assert.equal(terminalText("\x1b[31mred\x1b[0m\r\n 10%\r 50%\r100%\r\ndone"), "red\n100%\ndone");
+});
+
+test("progress names failures and the time that is left", () => {
+  assert.equal(describeProgress({ total: 1200, completed: 590, failed: 10 }, 0.5), "600 of 1,200 ended (10 failed). About 20 min left at 30/min.");
+  assert.equal(formatRate(1 / 1800), "2.0/h");
+});
+
+/** Runs one attempt of the next item of a type. @param {Agent} agent @param {string} type @param {string} output @param {string} step @param {object} report */
+async function attempt(agent, type, output, step, report) {
+  const [item] = (await agent.change("POST", "/work/claim", { node_id: "gpu-1", work_types: [type] })).items;
+  const holder = { node_id: "gpu-1", attempt: item.attempt };
+  await agent.change("POST", `/work/${item.work_id}/start`, holder);
+  await agent.change("POST", `/work/${item.work_id}/output`, { ...holder, offset: 0, text: output });
+  await agent.change("POST", `/work/${item.work_id}/${step}`, { ...holder, ...report });
+}
+
+/** @param {Agent} agent */
+async function submit(agent) {
+  await until("a queue", () => agent.change("POST", "/work", { work_id: "first", work_type: HOSTILE }));
+  for (let first = 0; first < MANY; first += 1000) {
+    await agent.change("POST", "/work", Array.from({ length: 1000 }, (_, i) => ({ work_id: `many-${first + i}`, work_type: "many" })));
+  }
+  const config = { note: HOSTILE, seed: 2 ** 60 + 2048 };
+  await agent.change("POST", "/work", [0, 1, 2].map((i) => ({ work_id: `lr-${i}`, work_type: "train", config, max_attempts: 2 })));
+  await attempt(agent, "train", "the first cause\n", "fail", { error: "out of memory", retry_seconds: 0 });
+  await attempt(agent, "train", ` 10%\r100%\n${HOSTILE}\n`, "fail", { error: `ValueError: ${HOSTILE}` });
+}
+
+/** @param {Page} page @param {Agent} agent */
+async function findFailure(page, agent) {
+  await page.getByRole("link", { name: "Work", exact: true }).click();
+  await page.locator("#sweep", { hasText: "1 of 40,004 ended (1 failed)." }).waitFor();
+  await page.locator("#types tr", { hasText: HOSTILE }).waitFor();
+  await page.locator("#items tr").nth(49).waitFor();
+  assert.equal(await page.locator("#items tr").count(), 50);
+  await page.getByRole("button", { name: "Older" }).click();
+  await page.locator("#items tr", { hasText: "many-39950" }).waitFor();
+
+  await page.getByLabel("Id prefix").fill("lr-");
+  await page.locator("#sweep", { hasText: "1 of 3 ended (1 failed)." }).waitFor();
+  await attempt(agent, "train", "step 1\n", "complete", { result: { loss: 0.25 } });
+  await page.locator("#sweep", { hasText: /2 of 3 ended.*left at/ }).waitFor();
+
+  await page.getByRole("link", { name: "1 failed of train" }).click();
+  await page.locator("#items tr", { hasText: "ValueError" }).getByRole("link", { name: "lr-0" }).click();
+  await page.locator("#output", { hasText: HOSTILE }).waitFor();
+  assert.doesNotMatch((await page.locator("#output").textContent()) ?? "", / 10%/);
+  assert.match((await page.locator("#item-attempts").textContent()) ?? "", /failed on gpu-1.*out of memory.*ValueError/);
+  assert.match((await page.getByRole("group", { name: "Config" }).textContent()) ?? "", /"seed": 1152921504606849000/);
+  await page.locator("#output-attempt").selectOption("1");
+  await page.locator("#output", { hasText: "the first cause" }).waitFor();
+  assert.equal(await page.locator("body img, body script:not([type=module]), [onerror]").count(), 0);
+  await assertAccessible(page);
+  await page.setViewportSize(PHONE);
+  await assertFits(page);
+
+  await page.goto(`${agent.url}/ui#work?id=gone`);
+  await page.locator("#item-facts", { hasText: "There is no work gone" }).waitFor();
+}
+
+/** The agent trusts loopback, so the refusal that other callers get is made here. @param {Page} page */
+async function logIn(page) {
+  await page.route(/\/work/, (route) =>
+    route.request().headers().authorization === `Bearer ${TOKEN}` ? route.continue() : route.fulfill({ status: 401, json: { error: "Reads are protected" } }),
+  );
+  await page.reload();
+  await page.locator("#work-problem", { hasText: "Reads are protected" }).waitFor();
+  assert.equal(await page.locator("#items tr").count(), 0);
+  await page.getByLabel("Token").fill(TOKEN);
+  await page.getByRole("button", { name: "Show work" }).click();
+  await page.locator("#items tr").first().waitFor();
+  await page.locator("#login").waitFor({ state: "hidden" });
+}
+
+test("leads from 40,000 work items to why one of them failed, and only reads", async () => {
+  const browser = await launch();
+  try {
+    await withAgents(1, ONE_VOTER, async ([agent]) => {
+      assert.ok(agent);
+      await submit(agent);
+      await visit(browser, `${agent.url}/ui`, async (page) => {
+        const methods = new Set();
+        page.on("request", (request) => methods.add(request.method()));
+        await findFailure(page, agent);
+        await logIn(page);
+        assert.deepEqual([...methods], ["GET"]);
+      });
+    });
+  } finally {
+    await browser.close();
+  }
+});
