@@ -126,6 +126,8 @@ metrics:
     enabled: false                  # needs the Prometheus operator
     labels: {}
     maxBackupAgeHours: 50           # raise it if a cluster's spec.backup.schedule is rarer than daily
+    maxFailedWorkPercent: 10        # of a type's items that ended in the last 30 minutes; 0 alerts on every failure
+    maxWorkWaitHours: 24            # behind busy workers; work that no worker takes alerts after 15 minutes
   podMonitors:
     labels: {}                      # of the PodMonitors that the operator makes for clusters, wherever the Prometheus operator is
   # The page that alerts link to, each to one of its headings: a copy of yours, say. Empty: docs/on-call.md where the chart's sources are.

@@ -214,6 +214,59 @@ spec:
             summary: {{ printf "No backup of %s has ever succeeded." $cluster | quote }}
             description: {{ printf "%s asks for backups, but there is none to restore. The condition BackedUp says more: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "backups-fail") }}
+        - alert: RingRiftWorkFailing
+          # increase() misses the first value of a new series, which may be a type's only failure.
+          expr: |-
+            label_replace(
+              sum by (namespace, job, type) (
+                ringrift_work_finished_total{status="failed"} unless ringrift_work_finished_total offset 30m
+                or increase(ringrift_work_finished_total{status="failed"}[30m]))
+              / sum by (namespace, job, type) (
+                ringrift_work_finished_total{status!="cancelled"} unless ringrift_work_finished_total offset 30m
+                or increase(ringrift_work_finished_total{status!="cancelled"}[30m]))
+              > {{ dig "maxFailedWorkPercent" 10 .Values.metrics.prometheusRule }} / 100,
+              "name", "$1", "job", ".+/(.+)")
+          for: 2m
+          labels:
+            severity: warning
+          annotations:
+            summary: {{ printf "Work of the type {{ $labels.type }} fails in %s." $cluster | quote }}
+            description: {{ printf "{{ $value | humanizePercentage }} of the {{ $labels.type }} items that ended in %s within 30 minutes have failed for good. Which, and why: RINGRIFT_URL=kube://%s ringrift work list --type {{ $labels.type }} --status failed" $cluster $cluster | quote }}
+            runbook_url: {{ include "ringrift.runbook" (list . "work-fails") }}
+        - alert: RingRiftWorkWaiting
+          # A backlog behind busy workers is normal, so it gets much longer than work that no worker takes.
+          expr: |-
+            label_replace(
+              max by (namespace, job, type) (ringrift_work_oldest_seconds) > {{ dig "maxWorkWaitHours" 24 .Values.metrics.prometheusRule }} * 3600
+              or max by (namespace, job, type) (ringrift_work_oldest_seconds) > 15 * 60
+                unless on (namespace, job, type) (
+                  max_over_time(ringrift_work_items{status=~"claimed|running"}[15m]) > 0
+                  or increase(ringrift_work_wait_seconds_count[15m]) > 0),
+              "name", "$1", "job", ".+/(.+)")
+          for: 2m
+          labels:
+            severity: warning
+          annotations:
+            summary: {{ printf "Work of the type {{ $labels.type }} waits too long in %s." $cluster | quote }}
+            description: {{ printf "A {{ $labels.type }} item in %s has waited for {{ $value | humanizeDuration }}. Why: RINGRIFT_URL=kube://%s ringrift work list --type {{ $labels.type }} --status pending" $cluster $cluster | quote }}
+            runbook_url: {{ include "ringrift.runbook" (list . "work-waits") }}
+        - alert: RingRiftPoolStuck
+          # A pool that gains ready pods is growing, however slowly its nodes come.
+          expr: |-
+            label_join(
+              max by (namespace, name, pool) (ringrift_cluster_pool_desired_pods)
+                > max by (namespace, name, pool) (ringrift_cluster_pool_pods{state="ready"})
+                unless max by (namespace, name, pool) (ringrift_cluster_pool_pods{state="ready"})
+                  > max by (namespace, name, pool) (ringrift_cluster_pool_pods{state="ready"} offset 5m)
+              or max by (namespace, name, pool) (ringrift_cluster_pool_degraded) == 1,
+              "job", "/", "namespace", "name")
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: {{ printf "The pool {{ $labels.pool }} of %s is stuck." $cluster | quote }}
+            description: {{ printf "For 15 minutes the pool {{ $labels.pool }} of %s has been degraded, or has lacked pods and gained none. Why: kubectl describe rrp -n {{ $labels.namespace }} {{ $labels.pool }}" $cluster | quote }}
+            runbook_url: {{ include "ringrift.runbook" (list . "a-pool-is-stuck") }}
         - alert: RingRiftOperatorFails
           expr: |-
             label_join(

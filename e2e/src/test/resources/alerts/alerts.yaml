@@ -149,6 +149,76 @@ tests:
           - {labels: 'ALERTS{alertname="RingRiftBackupFails", alertstate="firing", severity="warning", namespace="games", name="full", job="games/full"}', value: 1}
           - {labels: 'ALERTS{alertname="RingRiftBackupNeverSucceeded", alertstate="firing", severity="warning", namespace="games", name="never", job="games/never"}', value: 1}
 
+  - name: a sweep with a few failures, a type that begins to fail, and a new type whose only item fails
+    interval: 1m
+    input_series:
+      - {series: 'up{namespace="ringrift-system", service="ringrift-operator"}', values: '1x120'}
+      - {series: 'ringrift_work_finished_total{namespace="games", job="games/demo", pod="demo-0", type="sweep", status="completed"}', values: '0+100x120'}
+      - {series: 'ringrift_work_finished_total{namespace="games", job="games/demo", pod="demo-0", type="sweep", status="failed"}', values: '0+1x120'}
+      - {series: 'ringrift_work_finished_total{namespace="games", job="games/demo", pod="demo-0", type="nightly", status="completed"}', values: '50x120'}
+      - {series: 'ringrift_work_finished_total{namespace="games", job="games/demo", pod="demo-0", type="nightly", status="failed"}', values: '0x50 1x69'}
+      - {series: 'ringrift_work_finished_total{namespace="games", job="games/demo", pod="demo-0", type="new", status="failed"}', values: '_x50 1x69'}
+    promql_expr_test:
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 45m
+        exp_samples: []
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 55m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RingRiftWorkFailing", alertstate="firing", severity="warning", namespace="games", name="demo", job="games/demo", type="nightly"}', value: 1}
+          - {labels: 'ALERTS{alertname="RingRiftWorkFailing", alertstate="firing", severity="warning", namespace="games", name="demo", job="games/demo", type="new"}', value: 1}
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 90m
+        exp_samples: []
+
+  - name: work that nobody takes, a backlog behind long or short jobs, and a backlog of a day
+    interval: 1m
+    input_series:
+      - {series: 'up{namespace="ringrift-system", service="ringrift-operator"}', values: '1x120'}
+      - {series: 'ringrift_work_oldest_seconds{namespace="games", job="games/demo", pod="demo-0", type="typo"}', values: '0+60x120'}
+      - {series: 'ringrift_work_items{namespace="games", job="games/demo", pod="demo-0", type="typo", status="running"}', values: '0x120'}
+      - {series: 'ringrift_work_oldest_seconds{namespace="games", job="games/demo", pod="demo-0", type="long"}', values: '0+60x120'}
+      - {series: 'ringrift_work_items{namespace="games", job="games/demo", pod="demo-0", type="long", status="running"}', values: '4x120'}
+      - {series: 'ringrift_work_oldest_seconds{namespace="games", job="games/demo", pod="demo-0", type="short"}', values: '0+60x120'}
+      - {series: 'ringrift_work_wait_seconds_count{namespace="games", job="games/demo", pod="demo-0", type="short"}', values: '0+500x120'}
+      - {series: 'ringrift_work_oldest_seconds{namespace="games", job="games/demo", pod="demo-0", type="old"}', values: '84000+60x120'}
+      - {series: 'ringrift_work_items{namespace="games", job="games/demo", pod="demo-0", type="old", status="running"}', values: '4x120'}
+    promql_expr_test:
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 15m
+        exp_samples: []
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 20m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RingRiftWorkWaiting", alertstate="firing", severity="warning", namespace="games", name="demo", job="games/demo", type="typo"}', value: 1}
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 45m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RingRiftWorkWaiting", alertstate="firing", severity="warning", namespace="games", name="demo", job="games/demo", type="typo"}', value: 1}
+          - {labels: 'ALERTS{alertname="RingRiftWorkWaiting", alertstate="firing", severity="warning", namespace="games", name="demo", job="games/demo", type="old"}', value: 1}
+
+  - name: a pool that lacks pods, one that is degraded, one that grows, and one at rest
+    interval: 1m
+    input_series:
+      - {series: 'up{namespace="ringrift-system", service="ringrift-operator"}', values: '1x120'}
+      - {series: 'ringrift_cluster_pool_desired_pods{namespace="games", name="demo", pool="short"}', values: '4x120'}
+      - {series: 'ringrift_cluster_pool_pods{namespace="games", name="demo", pool="short", state="ready"}', values: '3x120'}
+      - {series: 'ringrift_cluster_pool_degraded{namespace="games", name="demo", pool="broken"}', values: '1x120'}
+      - {series: 'ringrift_cluster_pool_desired_pods{namespace="games", name="demo", pool="growing"}', values: '200x120'}
+      - {series: 'ringrift_cluster_pool_pods{namespace="games", name="demo", pool="growing", state="ready"}', values: '0+1x120'}
+      - {series: 'ringrift_cluster_pool_desired_pods{namespace="games", name="demo", pool="idle"}', values: '0x120'}
+      - {series: 'ringrift_cluster_pool_pods{namespace="games", name="demo", pool="idle", state="ready"}', values: '0x120'}
+      - {series: 'ringrift_cluster_pool_degraded{namespace="games", name="demo", pool="idle"}', values: '0x120'}
+    promql_expr_test:
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 14m
+        exp_samples: []
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 30m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RingRiftPoolStuck", alertstate="firing", severity="warning", namespace="games", name="demo", job="games/demo", pool="short"}', value: 1}
+          - {labels: 'ALERTS{alertname="RingRiftPoolStuck", alertstate="firing", severity="warning", namespace="games", name="demo", job="games/demo", pool="broken"}', value: 1}
+
   - name: an operator that is gone
     interval: 30s
     input_series:

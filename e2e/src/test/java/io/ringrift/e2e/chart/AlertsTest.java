@@ -125,7 +125,7 @@ class AlertsTest {
                 .replace("\\\"", "\"");
         var unknown = new TreeSet<String>();
         SELECTOR.matcher(asked).results().forEach(selector -> {
-            Set<String> labels = documented.get(selector.group(1).replaceFirst("_(count|sum)$", ""));
+            Set<String> labels = documented.get(selector.group(1).replaceFirst("_(count|sum|bucket)$", ""));
             if (labels == null
                     || !MATCHED.matcher(selector.group())
                             .results()
@@ -138,7 +138,7 @@ class AlertsTest {
 
     /** Those of a line of docs/reference/metrics.md, and those by which Prometheus tells clusters and pods apart. */
     private static Set<String> labels(String[] cells) {
-        String own = cells[cells.length - 2].replaceFirst(":.*", "");
+        String own = cells[cells.length - 2].replaceFirst(":.*", "").replace(';', ',');
         return Stream.concat(
                         Stream.of(own.split(", ")),
                         cells[1].startsWith("`ringrift_cluster_")
