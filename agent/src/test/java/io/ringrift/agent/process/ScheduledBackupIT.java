@@ -46,6 +46,8 @@ class ScheduledBackupIT {
             assertThat(jobs.send("PUT", "/kv/b", "{\"value\": 1}").expect(503).getString("error"))
                     .contains("waits until a backup is restored");
             jobs.send("GET", "/kv/a", "").expect(503);
+            jobs.send("GET", "/work/stats?by=type", "").expect(503);
+            jobs.send("GET", "/members/work", "").expect(200);
             assertThat(jobs.run(0, "restore")).contains("Restored demo/", "Skipped as damaged", name(newest));
 
             assertThat(jobs.send("GET", "/kv/a", "").expect(200).getInteger("value"))

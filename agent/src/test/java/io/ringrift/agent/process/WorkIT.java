@@ -89,6 +89,16 @@ class WorkIT {
     }
 
     @Test
+    void programsAreToldWhatThisAgentDoesNotKnow() {
+        StateClient client = new StateClient(cluster.agent("n-3"));
+        assertThat(client.post("/work", "{\"work_type\": \"t\", \"colour\": 1}").text())
+                .contains("is not known", "\"unknown\":[\"colour\"]");
+        assertThat(client.get("/work?colour=red").text()).contains("is not known", "\"unknown\":[\"colour\"]");
+        assertThat(client.get("/colours").text())
+                .contains("There is nothing at this path", "\"reason\":\"unknown_path\"");
+    }
+
+    @Test
     void idsThatNoUrlCanNameAreRefused() {
         StateClient client = new StateClient(cluster.agent("n-3"));
         for (String id : List.of("stats", "claim", ".", "..")) {

@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.process.ReleasedVersion;
 import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.QueueCommands;
+import io.ringrift.agent.state.model.StateRequest;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -25,6 +30,27 @@ class FrozenKindsIT {
             for (int seed = 0; seed < SEEDS; seed++) {
                 before.clear();
                 compare(before, seed);
+            }
+        }
+    }
+
+    @Test
+    void afterADowngradeTheReleaseBeforeSweepsOpensTheSnapshotAndGoesOnAlike() throws Exception {
+        try (ReleasedState before = new ReleasedState(ReleasedVersion.agentJar("5135b53"))) {
+            for (int seed = 0; seed < SEEDS; seed++) {
+                Replica now = new Replica();
+                ReplicatedStateProperties.entries(new Random(seed), true).forEach(now.state::apply);
+                now.epoch = now.state.epoch();
+                now.now = now.state.nowMillis();
+                now.ask(new QueueCommands.Downgrade());
+                before.readSnapshot(now.snapshot());
+
+                byte[] claim = StateRequest.of(new Command.ClaimWork("n1", Set.of(), 9))
+                        .encode();
+                byte[] entry = ReplicatedState.batch(now.epoch, now.now + 100_000, List.of(claim));
+                assertThat(now.state.apply(entry).results().getFirst())
+                        .isEqualTo(before.apply(entry).getFirst());
+                assertThat(now.snapshot()).as("seed %d", seed).isEqualTo(before.snapshot());
             }
         }
     }

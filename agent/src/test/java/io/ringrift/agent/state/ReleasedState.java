@@ -3,6 +3,7 @@ package io.ringrift.agent.state;
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.StateRequest;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -87,6 +88,17 @@ final class ReleasedState implements AutoCloseable {
             named("Snapshot").getMethod("writeTo", sink).invoke(snapshot, writer);
         }
         return bytes.toByteArray();
+    }
+
+    void readSnapshot(byte[] snapshot) throws ReflectiveOperationException {
+        ByteArrayInputStream bytes = new ByteArrayInputStream(snapshot);
+        Class<?> source = named("Source");
+        Object reader = Proxy.newProxyInstance(
+                loader,
+                new Class<?>[] {source},
+                (proxy, method, arguments) ->
+                        bytes.read((byte[]) arguments[0], (int) arguments[1], (int) arguments[2]));
+        type.getMethod("readSnapshot", source).invoke(state, reader);
     }
 
     byte[] backup() throws ReflectiveOperationException {
