@@ -12,7 +12,10 @@ import io.ringrift.client.ApiException;
 import io.ringrift.client.Lock;
 import io.ringrift.client.LockLostException;
 import io.ringrift.client.NewWork;
+import io.ringrift.client.PastAttempt;
 import io.ringrift.client.RingRift;
+import io.ringrift.client.Sweep;
+import io.ringrift.client.WorkFailedException;
 import io.ringrift.client.WorkFailure;
 import io.ringrift.client.WorkItem;
 import io.ringrift.client.Worker;
@@ -20,12 +23,14 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -151,6 +156,47 @@ class JavaClientIT {
 
             assertThat(client.work().await(id, PATIENCE).status()).isEqualTo("cancelled");
             assertThat(why).isCompletedWithValue("cancelled");
+        }
+    }
+
+    @Test
+    void aSweepDeliversItsResultsInOrderAndReattachesByName() {
+        RingRift client = client("n-0");
+        List<String> ran = new CopyOnWriteArrayList<>();
+        List<Map<String, Integer>> configs =
+                Stream.of(1, 2, 0, 4).map(n -> Map.of("n", n)).toList();
+        Sweep sweep = client.work().sweep("divide").name("divide").window(2).options(work -> work.maxAttempts(1));
+
+        try (Worker worker = client.worker()
+                .on("divide", work -> {
+                    ran.add(work.id());
+                    return 12 / work.config().path("n").asInt();
+                })
+                .start()) {
+            List<Integer> results = new ArrayList<>();
+            try (Stream<JsonNode> stream = sweep.map(configs)) {
+                assertThatExceptionOfType(WorkFailedException.class)
+                        .isThrownBy(() -> stream.forEach(result -> results.add(result.asInt())))
+                        .withMessageContainingAll("divide-3 failed", "ArithmeticException")
+                        .satisfies(failed -> assertThat(failed.item().history())
+                                .extracting(PastAttempt::outcome)
+                                .containsExactly("failed"));
+            }
+            assertThat(results).containsExactly(12, 6);
+
+            assertThat(sweep.asCompleted(configs).map(item -> item.result().asInt()))
+                    .containsExactlyInAnyOrder(12, 6, 0, 3);
+            assertThat(ran).hasSize(4).doesNotHaveDuplicates();
+            assertThatExceptionOfType(ApiException.class)
+                    .isThrownBy(() -> sweep.map(List.of(Map.of("n", 7))).toList())
+                    .matches(refused -> refused.is("ALREADY_EXISTS"));
+            assertThat(client.work().withPrefix("divide-").delete()).isEqualTo(4);
+
+            Iterable<Map<String, Integer>> endless = Stream.generate(() -> configs.get(0))::iterator;
+            try (Stream<JsonNode> stream =
+                    client.work().sweep("divide").window(5).map(endless)) {
+                assertThat(stream.limit(12)).hasSize(12);
+            }
         }
     }
 

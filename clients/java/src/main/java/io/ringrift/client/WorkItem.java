@@ -2,6 +2,7 @@ package io.ringrift.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -90,6 +91,16 @@ public record WorkItem(JsonNode json) {
 
     public Instant createdAt() {
         return Instant.parse(json.path("created_at").asText());
+    }
+
+    /** When its latest attempt began; empty with agents before version 0.3.0. */
+    public Optional<Instant> startedAt() {
+        return Json.text(json, "started_at").map(Instant::parse);
+    }
+
+    /** Its first and its latest attempts, eight at most; empty with agents before version 0.3.0. */
+    public List<PastAttempt> history() {
+        return Json.elements(json.path("history")).map(PastAttempt::new).toList();
     }
 
     /** When its status changed last. */

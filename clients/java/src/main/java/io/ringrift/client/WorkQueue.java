@@ -36,6 +36,9 @@ public final class WorkQueue {
 
     /** Hands in up to 1,000 pieces: all or none. */
     public List<WorkItem> submit(Collection<NewWork> work) {
+        if (work.isEmpty()) {
+            return List.of();
+        }
         List<JsonNode> items = work.stream().map(NewWork::json).toList();
         try {
             return items(api.change("POST", "/work", items));
@@ -204,12 +207,32 @@ public final class WorkQueue {
         return new WorkItem(api.change("POST", path(id) + "/retry", null));
     }
 
+    /** The results for many configs, in their order. {@link #sweep} has the details and options. */
+    public Stream<JsonNode> map(String type, Iterable<?> configs) {
+        return sweep(type).map(configs);
+    }
+
+    /** The items for many configs, as they end. {@link #sweep} has the details and options. */
+    public Stream<WorkItem> asCompleted(String type, Iterable<?> configs) {
+        return sweep(type).asCompleted(configs);
+    }
+
+    /** Many items of one type, with a name or other options. */
+    public Sweep sweep(String type) {
+        return new Sweep(api, type);
+    }
+
+    /** The items whose ids begin with a prefix, such as {@code NAME-} for a sweep. */
+    public WorkSelection withPrefix(String prefix) {
+        return new WorkSelection(api, prefix);
+    }
+
     /** Counts, limits and pauses by type of work. */
     public WorkTypes types() {
         return new WorkTypes(api);
     }
 
-    /** @throws ApiException {@code NOT_FOUND}: there is none, or it ended more than a day ago */
+    /** @throws ApiException {@code NOT_FOUND}: there is none; the message says if it may have been forgotten */
     public WorkItem get(String id) {
         return new WorkItem(api.get(path(id)));
     }
@@ -237,8 +260,10 @@ public final class WorkQueue {
         return list(Map.of());
     }
 
-    /** @param filter values for any of {@code status}, {@code type} and {@code node} */
+    /** @param filter values for any of {@code status}, {@code type}, {@code node} and {@code prefix} */
     public Stream<WorkItem> list(Map<String, String> filter) {
+        Optional.ofNullable(filter.get("type")).ifPresent(type -> Names.checkType(api, type));
+        Optional.ofNullable(filter.get("node")).ifPresent(node -> Names.checkNode(api, node));
         return api.items("/work", filter).map(WorkItem::new);
     }
 
