@@ -38,7 +38,7 @@ bench: images ## memory and time to ready of agent and operator as their images 
 crd: ## regenerates crds/ and the chart's copy from the operator's types
 	@hack/crd
 
-docs: ## regenerates the REST reference from openapi.json
+docs: ## regenerates the REST and Python references
 	@hack/docs
 
 format: ## formats the Java sources

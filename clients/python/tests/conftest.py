@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+import io
 import os
 import sys
 import uuid
@@ -9,9 +10,10 @@ from pathlib import Path
 import pytest
 
 import ringrift
+from ringrift.cli import main
 
 from .agents import JAR, TOKEN, Cluster
-from .programs import Programs
+from .programs import Command, Programs
 
 # Nothing that this machine is used for may be found by a client under test, and none may find an agent by chance.
 for name in [name for name in os.environ if name.startswith("RINGRIFT_") and not name.endswith("_JAR")]:
@@ -86,3 +88,20 @@ def kubectl(cluster: Cluster, tmp_path: Path, here: Path, monkeypatch: pytest.Mo
     (home / "kubectl").chmod(0o755)
     monkeypatch.setenv("PATH", f"{home}{os.pathsep}{os.environ['PATH']}")
     return home
+
+
+@pytest.fixture
+def command(
+    environment: dict[str, str], capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> Command:
+    """Runs the command in this process. It returns the output, or the errors if there is none."""
+
+    def run(*arguments: str, status: int = 0, stdin: bytes = b"") -> str:
+        monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(stdin)))
+        with pytest.raises(SystemExit) as ended:
+            main(arguments)
+        printed = capsys.readouterr()
+        assert ended.value.code == status, printed
+        return printed.out or printed.err
+
+    return run

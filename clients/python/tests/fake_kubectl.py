@@ -1,4 +1,4 @@
-"""Stands in for kubectl: the namespace `team-a` has the cluster `demo`, whose two pods lead to one real agent.
+"""Stands in for kubectl: the namespace `default` has the cluster `worker`, whose two pods lead to one real agent.
 
 Files in its directory set what it answers. It notes each port-forward there as `forward-POD`, with its pid.
 """
@@ -17,13 +17,13 @@ def permit(home: Path, verb: str, resource: str) -> None:
     if resource in (home / "forbidden").read_text().split():
         sys.exit(
             f'Error from server (Forbidden): x is forbidden: User "ada" cannot {verb} resource "{resource}" '
-            'in API group "" in the namespace "team-a"'
+            'in API group "" in the namespace "default"'
         )
 
 
 def pod(name: str, ready: bool) -> dict[str, object]:
     return {
-        "metadata": {"name": name, "labels": {"ringrift.io/cluster": "demo"}},
+        "metadata": {"name": name, "labels": {"ringrift.io/cluster": "worker"}},
         "spec": {"containers": [], "initContainers": [{"name": "ringrift-agent"}]},
         "status": {"initContainerStatuses": [{"name": "ringrift-agent", "ready": ready}]},
     }
@@ -57,8 +57,8 @@ def main(home: Path, arguments: list[str]) -> None:
         print(json.dumps({"data": {"token": base64.b64encode((home / "token").read_bytes()).decode()}}))
     else:
         permit(home, "list", "pods")
-        if "--namespace=team-a" in arguments and arguments[2].endswith(("=demo", "/cluster")):
-            print(json.dumps({"items": [pod("demo-0", True), pod("demo-1", True), pod("demo-2", False)]}))
+        if "--namespace=default" in arguments and arguments[2].endswith(("=worker", "/cluster")):
+            print(json.dumps({"items": [pod("worker-0", True), pod("worker-1", True), pod("worker-2", False)]}))
 
 
 if __name__ == "__main__":

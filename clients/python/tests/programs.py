@@ -19,6 +19,8 @@ from .agents import until
 
 RINGRIFT = (sys.executable, "-m", "ringrift")
 
+Command = Callable[..., str]
+
 _HEADER = """
 import asyncio, multiprocessing, os, pathlib, signal, subprocess, sys, threading, time
 import ringrift

@@ -1,43 +1,21 @@
 from __future__ import annotations
 
-import io
 import json
 import os
 import subprocess
-import sys
-from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 
 import ringrift
-from ringrift.cli import main, tables
+from ringrift.cli import tables
 from ringrift.cli.inputs import parse_configs, read_text, source_of
 
-from .programs import RINGRIFT, working
-
-Command = Callable[..., str]
+from .programs import RINGRIFT, Command, working
 
 
 def read_configs(argument: str) -> list[dict[str, object]]:
     return parse_configs(read_text(argument), source_of(argument))
-
-
-@pytest.fixture
-def command(
-    environment: dict[str, str], capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
-) -> Command:
-    """Runs the command in this process. It returns the output, or the errors if there is none."""
-
-    def run(*arguments: str, status: int = 0, stdin: bytes = b"") -> str:
-        monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(stdin)))
-        with pytest.raises(SystemExit) as ended:
-            main(arguments)
-        printed = capsys.readouterr()
-        assert ended.value.code == status, printed
-        return printed.out or printed.err
-
-    return run
 
 
 def test_the_command_answers_scripts(command: Command) -> None:

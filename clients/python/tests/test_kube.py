@@ -14,7 +14,7 @@ from ringrift.settings import Settings, host_name
 from .agents import TOKEN, until
 from .programs import RINGRIFT, Programs, all_end
 
-URL = "kube://team-a/demo"
+URL = "kube://default/worker"
 
 
 def forwards(kubectl: Path) -> dict[str, int]:
@@ -45,7 +45,7 @@ def test_a_wait_moves_to_another_member_and_a_refused_token_is_read_again(kubect
         client.work.cancel(item.work_id)
 
         assert waiting.result(60).status == "cancelled"
-    assert forwards(kubectl).keys() == {"forward-demo-0", "forward-demo-1"}
+    assert forwards(kubectl).keys() == {"forward-worker-0", "forward-worker-1"}
     all_end(*forwards(kubectl).values())
 
 
@@ -60,7 +60,10 @@ def test_a_missing_permission_is_named(kubectl: Path, permission: str) -> None:
 
 
 def test_an_unknown_cluster_is_named_with_those_that_exist(kubectl: Path) -> None:
-    with ringrift.Client("kube://team-a/dmeo") as client, pytest.raises(ringrift.ConfigurationError, match="has: demo"):
+    with (
+        ringrift.Client("kube://default/wroker") as client,
+        pytest.raises(ringrift.ConfigurationError, match="has: worker"),
+    ):
         client.leader()
 
 

@@ -66,6 +66,7 @@ def test_what_could_be_misread_is_refused(text: str, problem: str) -> None:
 
 def test_options_decide_what_is_ambiguous() -> None:
     assert read_csv("a;b\n1.000;1.10", "", decimal=",", as_text=["b"]) == [{"a": 1000, "b": "1.10"}]
+    assert read_csv("a;b\n1.500,5;2", "") == [{"a": 1500.5, "b": 2}]
     assert read_csv("prompt\none; two", "", delimiter=",") == [{"prompt": "one; two"}]
 
 

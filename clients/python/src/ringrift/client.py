@@ -88,7 +88,10 @@ class Client:
         self.close()
 
     def close(self) -> None:
-        """While a worker of this client runs, it does nothing: the worker still has to report. `stop` ends a worker."""
+        """Closes the connections. While a worker of this client runs, it does nothing: the worker still has to report.
+
+        `stop` ends a worker.
+        """
         inside = self._portal.inside_if_started
         if inside is None or not inside.transport.workers:
             self._portal.close()

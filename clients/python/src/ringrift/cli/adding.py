@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import asyncio
 import itertools
 import logging
 import re
@@ -18,6 +19,7 @@ from ..aio import AsyncClient
 from ..errors import RingRiftError
 from ..model import WorkItem, read
 from ..names import unknown_type
+from ..sweep.feed import READS_AT_ONCE
 from ..sweep.progress import ProgressLine
 from ..sweep.submitter import Document, Submitter, refuse_other_work
 from ..sweep.window import DEFAULT_WINDOW, Window, new_name
@@ -251,12 +253,15 @@ async def _add_and_wait(
 
 async def _whole_items(client: AsyncClient, answers: list[Document]) -> list[Any]:
     """An answer to `if_exists` is brief. An item that is already forgotten stays so."""
-    items: list[Any] = []
-    for answer in answers:
-        item: Any = answer
+
+    async def whole(answer: Document) -> Any:
         with suppress(RingRiftError):
-            item = read(WorkItem, answer) if "work_type" in answer else await client.work.get(answer["work_id"])
-        items.append(item)
+            return read(WorkItem, answer) if "work_type" in answer else await client.work.get(answer["work_id"])
+        return answer
+
+    items: list[Any] = []
+    for start in range(0, len(answers), READS_AT_ONCE):
+        items += await asyncio.gather(*map(whole, answers[start : start + READS_AT_ONCE]))
     return items
 
 

@@ -31,7 +31,7 @@ _GROUPED = {
 class CellReader:
     """Reads the columns of one file, which has one decimal mark.
 
-    :param decimal: the mark, if the user has given it. Only then may numbers have separators of thousands, because
+    :param decimal: the mark, if the user has given it. Only then may whole numbers have separators of thousands, because
         64,128 may also be a list
     """
 
@@ -54,7 +54,7 @@ class CellReader:
         return [numbers.get(line) for line, _ in column]
 
     def _number(self, name: str, line: int, text: str) -> int | float:
-        if self._is_given and _GROUPED[self._mark].fullmatch(text):
+        if (self._is_given or self._mark in text) and _GROUPED[self._mark].fullmatch(text):
             text = re.sub(rf"[^-+0-9{self._mark}]", "", text)
         if _INTEGER.fullmatch(text):
             return int(text)
@@ -87,4 +87,5 @@ def _is_numeric(text: str) -> bool:
 
 def _proves(mark: str, text: str) -> bool:
     """Whether a cell is a number only if this is the decimal mark."""
-    return mark in text and bool(_DECIMAL[mark].fullmatch(text)) and not _GROUPED[_OTHER_MARK[mark]].fullmatch(text)
+    is_number = mark in text and bool(_DECIMAL[mark].fullmatch(text) or _GROUPED[mark].fullmatch(text))
+    return is_number and not _GROUPED[_OTHER_MARK[mark]].fullmatch(text)

@@ -12,6 +12,7 @@ from ..aio import AsyncClient
 from ..errors import NotFound
 from ..model import WorkItem, WorkStatus
 from ..sweep.bulk import change_many
+from ..sweep.feed import Feed
 from ..terminal import escaped
 from ..transport import segment
 from . import adding, logs, waiting
@@ -122,6 +123,11 @@ async def _results(client: AsyncClient, parsed: Arguments) -> int:
     if chosen.ids is None:
         found = client.work.list(parsed.status, None, chosen.work_type, prefix=chosen.prefix)
         items = sorted([item async for item in found], key=_by_number)
+        if (
+            not parsed.status
+            and (await Feed(client.request, chosen.prefix, chosen.work_type, brief=True).poll(0)).missed
+        ):
+            chosen.warn_of_gaps([item.work_id for item in items])
         if not items and not parsed.status:
             raise NotFound(f"No work item has {chosen}.", status=404)
     else:

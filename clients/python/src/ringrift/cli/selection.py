@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 import argparse
+import logging
+from collections.abc import Collection
 from dataclasses import dataclass
 
 from .commands import Arguments
 from .inputs import read_text
+
+log = logging.getLogger("ringrift")
 
 
 def add_selection(parser: argparse.ArgumentParser) -> None:
@@ -39,6 +43,14 @@ class Selection:
             return Selection(ids, None, None, None)
         single = parsed.id[0] if len(parsed.id) == 1 else None
         return Selection(list(dict.fromkeys(parsed.id)) or None, single, parsed.prefix, parsed.type)
+
+    def warn_of_gaps(self, ids: Collection[str]) -> bool:
+        """For when the agent cannot rule out that items were forgotten. Numbers without a gap do rule it out."""
+        numbers = {work_id.removeprefix(self.prefix or "") for work_id in ids}
+        if ids and any(numbers == set(map(str, range(first, first + len(ids)))) for first in (0, 1)):
+            return False
+        log.warning("Finished items with %s may have been forgotten. `work add --wait` loses no result.", self)
+        return True
 
     def __str__(self) -> str:
         filters = {"prefix": self.prefix, "type": self.work_type}

@@ -19,6 +19,7 @@ Row = tuple[int, list[str]]
 _DELIMITERS = "\t;,|"
 _SAMPLE_ROWS = 100
 _DECLARED = re.compile(r'"?sep=(.)"?[,;\t]*(?:\n|$)', re.IGNORECASE)
+_TOTAL = re.compile(r"((grand )?totals?|sum|summe|gesamt):?", re.IGNORECASE)
 _YAML = re.compile(r"---|- |[\w-]+:\s")
 
 log = logging.getLogger("ringrift")
@@ -53,6 +54,8 @@ def read_csv(
         rows = [(line, cells) for line, cells in rows if cells != header]
         if not rows:
             raise ValueError("it has a header, but no rows")
+        if _TOTAL.fullmatch(rows[-1][1][0].strip()):
+            log.warning("%s: line %d looks like a row of totals, but it becomes a work item too.", source, rows[-1][0])
         cells = {name: [(line, _cell(row, index)) for line, row in rows] for name, index in columns.items()}
         reader = CellReader([column for name, column in cells.items() if name not in as_text], delimiter, decimal)
         values = [

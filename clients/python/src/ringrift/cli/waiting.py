@@ -47,16 +47,16 @@ class Outcomes:
     def __init__(self, parsed: Arguments, prefix: str | None = None) -> None:
         self.prints_results = parsed.json
         self._prefix = prefix
-        self._failures = 0
+        self.failures = 0
         self.statuses: dict[str, str] = {}
         self.is_incomplete = False
 
     def add(self, item: WorkItem) -> None:
         self.statuses[item.work_id] = item.status
-        self._failures += item.status != "completed"
+        self.failures += item.status != "completed"
         if self.prints_results:
             print_line(as_json(item))
-        elif item.status != "completed" and self._failures <= _FAILURES_SHOWN:
+        elif item.status != "completed" and self.failures <= _FAILURES_SHOWN:
             cause = str(item.error or "").strip().partition("\n")[0]
             print_line(shortened(escaped(f"{item.work_id} {item.status}" + (cause and f": {cause}")), 200))
 
@@ -113,7 +113,7 @@ async def _follow_ids(
             outcomes.is_incomplete = True
             log.warning("%s", escaped(str(missing)))
         progress.done += len(news.ended) + len(news.gone)
-        progress.failed += sum(item.status != "completed" for item in news.ended)
+        progress.failed = outcomes.failures
         progress.draw()
         if time.monotonic() >= until:
             return
@@ -123,35 +123,47 @@ async def _follow_filter(
     client: AsyncClient, chosen: Selection, outcomes: Outcomes, progress: ProgressLine, until: float
 ) -> None:
     feed = Feed(client.request, chosen.prefix, chosen.work_type, brief=not outcomes.prints_results)
+    query = {"prefix": chosen.prefix, "type": chosen.work_type}
     counts = await client.work.stats(prefix=chosen.prefix, work_type=chosen.work_type)
     missed = False
     while True:
+        # The counts come first, so that the feed has everything that they show as ended.
         unfinished = counts["pending"] + counts["claimed"] + counts["running"]
         is_last = not unfinished or time.monotonic() >= until
-        # The counts come first, so that the feed has everything that they show as ended.
-        count_again = time.monotonic() + _COUNT_SECONDS
-        while True:
-            news = await feed.poll(0 if is_last else _COUNT_SECONDS)
-            missed |= news.missed
-            progress.clear()
-            for item in news.ended:
-                outcomes.add(item)
-            progress.done = len(outcomes.statuses)
-            progress.failed = counts["failed"] + counts["cancelled"]
-            progress.total = max(progress.done, counts["total"])
-            progress.draw()
-            if not news.more:
-                if is_last or time.monotonic() >= count_again:
-                    break
-                await asyncio.sleep(_PAUSE_SECONDS)
+        progress.total = max(counts["total"], progress.total or 0)
+        missed |= await _drain(feed, 0 if is_last else _COUNT_SECONDS, outcomes, progress)
         if is_last:
             break
-        query = {"prefix": chosen.prefix, "type": chosen.work_type}
         counts = await client.request("GET", "/work/stats", query=query, timeout=None)
+        progress.note = "" if counts["claimed"] or counts["running"] else await _why_pending(client, query)
     progress.total = progress.done + unfinished
     progress.clear()
-    if missed:
-        outcomes.is_incomplete = outcomes.prints_results
-        log.warning("Some finished items may have been forgotten, and are missing here. `work add --wait` loses none.")
+    if missed and chosen.warn_of_gaps(outcomes.statuses):
+        outcomes.is_incomplete = outcomes.prints_results and chosen.prefix is not None
     if not progress.total:
         raise NotFound(f"No work item has {chosen}.", status=404)
+
+
+async def _drain(feed: Feed, seconds: int, outcomes: Outcomes, progress: ProgressLine) -> bool:
+    """Reads the feed for a time, and then to its end. It returns whether items may have been missed."""
+    until = time.monotonic() + seconds
+    missed = False
+    while True:
+        news = await feed.poll(seconds)
+        missed |= news.missed
+        progress.clear()
+        for item in news.ended:
+            outcomes.add(item)
+        progress.done, progress.failed = len(outcomes.statuses), outcomes.failures
+        progress.total = max(progress.done, progress.total or 0)
+        progress.draw()
+        if not news.more:
+            if time.monotonic() >= until:
+                return missed
+            await asyncio.sleep(_PAUSE_SECONDS)
+
+
+async def _why_pending(client: AsyncClient, query: dict[str, str | None]) -> str:
+    first = {**query, "status": "pending", "limit": 1, "brief": "true"}
+    items = (await client.request("GET", "/work", query=first, timeout=None))["items"]
+    return str(items[0].get("pending_message") or "") if items else ""

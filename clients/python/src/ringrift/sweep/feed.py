@@ -16,7 +16,7 @@ from ..older_agents import newer_route
 from ..transport import Request, segment
 
 IDLE_SECONDS = 5
-_READS_AT_ONCE = 16
+READS_AT_ONCE = 16
 _POLL_SECONDS = 1.0
 
 
@@ -54,7 +54,9 @@ class Feed:
             await self.skip_to_now()
             return News(missed=True)
         self._cursor = page["cursor"]
-        return News([read(WorkItem, item) for item in page["items"]], missed=page["missed"], more=page["more"])
+        # A brief item has no config.
+        ended = [read(WorkItem, {"config": None, **item}) for item in page["items"]]
+        return News(ended, missed=page["missed"], more=page["more"])
 
     async def _get(self, cursor: str | None, wait: int, timeout: float | None) -> Any:
         query = {**self._query, "cursor": cursor, "wait_seconds": wait}
@@ -107,8 +109,8 @@ class Follower:
             elif self._close(work_id):
                 news.ended.append(item)
 
-        for start in range(0, len(ids), _READS_AT_ONCE):
-            for outcome in await asyncio.gather(*map(one, ids[start : start + _READS_AT_ONCE]), return_exceptions=True):
+        for start in range(0, len(ids), READS_AT_ONCE):
+            for outcome in await asyncio.gather(*map(one, ids[start : start + READS_AT_ONCE]), return_exceptions=True):
                 if outcome is not None:
                     raise outcome
         return news

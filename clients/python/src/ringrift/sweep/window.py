@@ -105,9 +105,9 @@ class Window:
         if not self._started:
             return
         self._progress.finish()
-        if self._resumable and self._unfinished:
+        if self._resumable and self._follower.open:
             log.warning(
-                "The submitted items of %s go on. Use the same name to continue, or: ringrift work cancel --prefix %s-",
+                "The submitted items of %s go on. Use this name again to continue, or: ringrift work cancel --prefix %s-",
                 self.name,
                 self.name,
             )

@@ -1,0 +1,175 @@
+package io.ringrift.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The recipes for submitters work as written, on a machine that has only the Python package and a kubeconfig. */
+@Tag("long")
+@OnKubernetes
+@Order(4)
+class RecipesIT {
+    private static final String CONNECT = "export RINGRIFT_URL=kube://default/worker\n";
+
+    @TempDir
+    private static Path home;
+
+    private static Kubernetes kubernetes;
+
+    @BeforeAll
+    static void install(Kubernetes given, Release release) {
+        kubernetes = given;
+        Command.run(Tools.project("hack/images").toString(), "worker").ok();
+        String cluster = kubernetes.kubeconfig().getParent().getFileName().toString();
+        String image = Tools.project("target/images/worker.tar").toString();
+        Command.run(Tools.project("hack/cluster").toString(), "load", cluster, image)
+                .ok();
+        shell("""
+                kubectl apply -f '%s'
+                python3 -m venv venv
+                venv/bin/pip install -q '%s'
+                kubectl wait --for=condition=RolledOut rrc/worker --timeout=150s
+                """.formatted(Tools.project("samples/worker.yaml"), Tools.project("clients/python")))
+                .ok();
+    }
+
+    @AfterAll
+    static void remove() throws IOException {
+        for (String page : List.of("submitting.md", "every-night.md")) {
+            kubernetes.kubectlWith(blocks(page, "yaml"), "delete", "--ignore-not-found", "-f", "-");
+        }
+        kubernetes.kubectl("delete", "--ignore-not-found", "job/nightly-now", "rrc/worker");
+    }
+
+    @Test
+    void aSweepRunsFromALaptop() throws IOException {
+        Files.writeString(home.resolve("sweep.py"), blocks("sweeps.md", "python"));
+
+        assertThat(shell(blocks("sweeps.md", "sh") + "python sweep.py").ok())
+                .contains("4 completed\n", "0\n1\n2\n", "{'typo': 1} failed KeyError");
+        assertThat(Files.readAllLines(home.resolve("seeds.jsonl")))
+                .hasSize(4)
+                .allMatch(line -> line.contains("counted"));
+    }
+
+    @Test
+    void anotherPodAndCiSubmitWithWhatThePageGivesThem() throws IOException {
+        kubernetes
+                .kubectlWith(blocks("submitting.md", "yaml"), "apply", "-f", "-")
+                .ok();
+        String asCi = """
+                token=$(kubectl create token ci)
+                kubectl config view --flatten > ci.yaml
+                export KUBECONFIG=ci.yaml
+                kubectl config set-credentials ci --token="$token"
+                kubectl config set-context --current --user=ci
+                """;
+        String step = blocks("submitting.md", "sh");
+
+        shell("kubectl wait --for=condition=Complete job/submit --timeout=2m").ok();
+        shell(asCi + "CI_COMMIT_SHA=1a2b3c\n" + step + step).ok();
+        assertThat(Files.readAllLines(home.resolve("results.jsonl"))).hasSize(4);
+
+        // Each rule that is taken away is one that the command needs earlier than the one before.
+        List<String> permissions = List.of("list pods", "create pods/portforward", "get secrets");
+        for (int rule = permissions.size() - 1; rule >= 0; rule--) {
+            String removal = "[{\"op\": \"remove\", \"path\": \"/rules/" + rule + "\"}]";
+            kubernetes
+                    .kubectl("patch", "role", "submit-work", "--type=json", "-p", removal)
+                    .ok();
+            Command.Result denied = shell(asCi + step);
+            assertThat(denied.err()).contains("default:ci lacks the permission to " + permissions.get(rule));
+            assertThat(denied.exit()).isEqualTo(77);
+        }
+    }
+
+    @Test
+    void aNightlyRunThatStartsTwiceAddsOneItem() throws IOException {
+        kubernetes
+                .kubectlWith(blocks("every-night.md", "yaml"), "apply", "-f", "-")
+                .ok();
+        String run = blocks("every-night.md", "sh");
+
+        shell(run + "kubectl delete job nightly-now").ok();
+
+        assertThat(shell(run).ok().lines().filter(line -> line.matches("nightly-\\d{4}-.*")))
+                .hasSize(1);
+    }
+
+    @Test
+    void waitsSurviveTheReplacementOfEveryMemberAndANewToken() throws IOException {
+        // With a window of one, the second item is submitted after the changes, and needs the new token.
+        Files.writeString(home.resolve("survivor.py"), """
+                import ringrift
+                configs = [{"to": 0}, {"to": 1}]
+                results = ringrift.Client().work.map("count", configs, name="survivor", window=1)
+                print([result["counted"] for result in results])
+                """);
+        shell(CONNECT + """
+                ringrift work pause count
+                ringrift work add count '{"to": 0}' --id awaited
+                (python survivor.py; echo "map: $?") > map.out 2>&1 &
+                (ringrift work wait awaited; echo "wait: $?") > wait.out 2>&1 &
+                until ringrift work get survivor-1; do sleep 1; done
+                kubectl patch secret worker-credential -p '{"stringData": {"token": "a-new-token-for-this-test"}}'
+                kubectl annotate rrc worker ringrift.io/revoke-old-tokens=1
+                """).ok();
+        try {
+            for (int member = 0; member < 3; member++) {
+                shell("""
+                        kubectl delete pod worker-%1$d
+                        until kubectl wait --for=condition=Ready pod/worker-%1$d; do sleep 1; done
+                        """.formatted(member)).ok();
+            }
+            await().atMost(Duration.ofMinutes(6))
+                    .pollInterval(Duration.ofSeconds(2))
+                    .until(() -> shell("""
+                            kubectl get secret worker-token-ring -o jsonpath='{.data.token}' | base64 -d | grep a-new
+                            kubectl wait --for=condition=CredentialCurrent rrc/worker --timeout=0
+                            """).exit() == 0);
+        } finally {
+            shell(CONNECT + "ringrift work resume count").ok();
+        }
+
+        await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
+            assertThat(home.resolve("map.out")).content().endsWith("[0, 1]\nmap: 0\n");
+            assertThat(home.resolve("wait.out")).content().endsWith("wait: 0\n");
+        });
+    }
+
+    /** The page's code in one language, as one script or one stream of documents. */
+    private static String blocks(String page, String language) throws IOException {
+        return Pattern.compile("(?s)```" + language + "\n(.*?)```")
+                .matcher(Files.readString(Tools.project("docs/use").resolve(page)))
+                .results()
+                .map(block -> block.group(1))
+                .collect(Collectors.joining(language.equals("yaml") ? "---\n" : ""));
+    }
+
+    private static Command.Result shell(String script) {
+        String path = String.join(
+                File.pathSeparator,
+                home.resolve("venv/bin").toString(),
+                Path.of(Tools.kubectl()).getParent().toString(),
+                System.getenv("PATH"));
+        return Command.run(
+                Map.of("KUBECONFIG", kubernetes.kubeconfig().toString(), "PATH", path),
+                "",
+                List.of("bash", "-ec", "cd '" + home + "'\n" + script));
+    }
+}
