@@ -20,6 +20,7 @@ final class ProgressLine {
     }
 
     /** Java 22 to 24 have a console even without a terminal, and only they and later ones can be asked. */
+    @SuppressWarnings("SystemConsoleNull") // It is null without a terminal on the other versions.
     static boolean isTerminal() {
         Console console = System.console();
         try {
