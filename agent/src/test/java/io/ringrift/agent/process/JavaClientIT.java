@@ -192,7 +192,8 @@ class JavaClientIT {
                     .matches(refused -> refused.is("ALREADY_EXISTS"));
             assertThat(client.work().withPrefix("divide-").delete()).isEqualTo(4);
 
-            Iterable<Map<String, Integer>> endless = Stream.generate(() -> configs.get(0))::iterator;
+            Iterable<Map<String, Integer>> endless =
+                    () -> Stream.generate(() -> configs.get(0)).iterator();
             try (Stream<JsonNode> stream =
                     client.work().sweep("divide").window(5).map(endless)) {
                 assertThat(stream.limit(12)).hasSize(12);

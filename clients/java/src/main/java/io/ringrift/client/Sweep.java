@@ -75,7 +75,7 @@ public final class Sweep {
      * failed or was cancelled, and {@link ApiException} with {@code ALREADY_EXISTS} if the name was used for other
      * configs.
      *
-     * @param configs of any length; pass a stream as {@code stream::iterator}
+     * @param configs of any length; they are iterated once
      */
     public Stream<JsonNode> map(Iterable<?> configs) {
         return items(configs, true).map(item -> {
