@@ -15,7 +15,6 @@ import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.telemetry.RateLimitedLog;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -143,9 +142,6 @@ final class OutputStore {
                 .map(DiskUse::usedBytes)
                 .orElse(0L);
         long free = dataDir.toFile().getUsableSpace();
-        if (free == 0 && !Files.isDirectory(dataDir)) {
-            throw new IOException("the directory is missing");
-        }
         long spare = new DiskShare(free + files.bytes(), raftBytes, stateBytes()).spare();
         return Math.min(wanted.isStored() ? wanted.sizeBytes() : 0, spare / 2);
     }
