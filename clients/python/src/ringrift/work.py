@@ -234,13 +234,16 @@ class AsyncWork:
         clock = asyncio.get_running_loop().time
         until = math.inf if timeout is None else clock() + to_seconds("timeout", timeout)
         waits = True
-        # Once an agent has answered, the address is right, and an outage is waited out.
-        item = await self.get(work_id)
-        while not item.is_over and (left := until - clock()) > 0:
-            query = {"wait_seconds": int(min(_LONGEST_WAIT, left))} if waits and left >= 1 else None
-            if query is None:
+        item: WorkItem | None = None
+        while item is None or (not item.is_over and clock() < until):
+            left = until - clock()
+            longest, patience = _LONGEST_WAIT, None if left == math.inf else left + 30
+            if item is None:
+                # An outage is waited out only once an agent has answered, because until then the address may be wrong.
+                longest, patience = 1, 30
+            query = {"wait_seconds": int(min(longest, left))} if waits and left >= 1 else None
+            if query is None and item is not None:
                 await asyncio.sleep(min(_POLL_EVERY, left))
-            patience = None if left == math.inf else left + 30
             try:
                 item = read(WorkItem, await self._request("GET", _path(work_id), query=query, timeout=patience))
             except (InvalidRequest, UpgradePending) as refused:
