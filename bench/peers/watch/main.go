@@ -16,10 +16,7 @@ import (
 	"ringrift.io/bench/peers/kv"
 )
 
-const (
-	key   = "watched"
-	pause = 100 * time.Millisecond
-)
+const key = "watched"
 
 func main() {
 	target := flag.String("target", "", "agent or etcd")
@@ -27,6 +24,7 @@ func main() {
 	follower := flag.String("follower", "", "host:port at which the client waits")
 	token := flag.String("token", "", "the agent's bearer token")
 	count := flag.Int("count", 100, "writes")
+	pause := flag.Duration("pause", 100*time.Millisecond, "before each write")
 	flag.Parse()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute+time.Duration(*count)*time.Second)
 	defer cancel()
@@ -50,7 +48,7 @@ func main() {
 		log.Fatalf("-target is %q: allowed are agent and etcd", *target)
 	}
 	for range *count {
-		time.Sleep(pause)
+		time.Sleep(*pause)
 		start := time.Now()
 		if err := write(); err != nil {
 			log.Fatal(err)

@@ -1,0 +1,139 @@
+"""Measures RingRift and Celery in turn, and prints a table. bench/celery starts the servers."""
+
+import argparse
+import os
+import statistics
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import celery_worker
+
+import ringrift
+
+SINGLE_JOBS = 300
+SWEEP_JOBS = 3000
+WORKER_START_SECONDS = 5
+
+
+@dataclass
+class System:
+    """A system under test. Each list of results has one value for each round."""
+
+    name: str
+    one: Callable[[int], int]
+    sweep: Callable[[int], list[int]]
+    pids: Sequence[int]
+    latency_ms: list[float] = field(default_factory=list)
+    rate: list[float] = field(default_factory=list)
+    cpu_ms: list[float] = field(default_factory=list)
+
+    def measure_latency(self) -> None:
+        took = []
+        for number in range(SINGLE_JOBS):
+            began = time.perf_counter()
+            assert self.one(number) == number
+            took.append((time.perf_counter() - began) * 1000)
+        self.latency_ms.append(statistics.median(took))
+
+    def measure_rate(self) -> None:
+        cpu, began = self.cpu_seconds(), time.perf_counter()
+        assert self.sweep(SWEEP_JOBS) == list(range(SWEEP_JOBS))
+        self.rate.append(SWEEP_JOBS / (time.perf_counter() - began))
+        self.cpu_ms.append((self.cpu_seconds() - cpu) * 1000 / SWEEP_JOBS)
+
+    def cpu_seconds(self) -> float:
+        """Of the servers, the workers and this process."""
+        stats = (Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split() for pid in [*self.pids, os.getpid()])
+        return sum(int(stat[11]) + int(stat[12]) for stat in stats) / os.sysconf("SC_CLK_TCK")
+
+
+@contextmanager
+def worker(arguments: Sequence[str], log: Path, **variables: str) -> Iterator[int]:
+    with log.open("w") as output:
+        process = subprocess.Popen(
+            [sys.executable, *arguments],
+            cwd=Path(__file__).parent,
+            env=os.environ | variables,
+            stdout=output,
+            stderr=output,
+        )
+        try:
+            yield process.pid
+        finally:
+            process.kill()
+            process.wait()
+
+
+def start_ringrift(stack: ExitStack, options: argparse.Namespace) -> System:
+    urls = [f"http://{address}" for address in options.followers.split(",")]
+    workers = [
+        stack.enter_context(worker(["ringrift_worker.py"], options.logs / f"ringrift-{number}.log", RINGRIFT_URL=url))
+        for number, url in enumerate(urls)
+    ]
+    work = stack.enter_context(ringrift.Client(urls[0])).work
+    return System(
+        "RingRift",
+        lambda number: work.wait(work.submit("nothing", {"number": number}).work_id).result,
+        lambda count: list(work.map("nothing", ({"number": number} for number in range(count)))),
+        [*map(int, options.agent_pids.split(",")), *workers],
+    )
+
+
+def start_celery(stack: ExitStack, options: argparse.Namespace) -> System:
+    # The solo pool runs jobs in the worker's own process, as RingRift does, and is Celery's fastest for empty jobs.
+    command = ["-m", "celery", "-A", "celery_worker", "worker", "--pool=solo", "--without-gossip", "--without-mingle"]
+    workers = [
+        stack.enter_context(worker([*command, f"--hostname={name}"], options.logs / f"celery-{name}.log"))
+        for name in "ab"
+    ]
+
+    def sweep(count: int) -> list[int]:
+        results = [celery_worker.nothing.delay(number) for number in range(count)]
+        return [result.get(timeout=60) for result in results]
+
+    return System(
+        "Celery",
+        lambda number: celery_worker.nothing.delay(number).get(timeout=60),
+        sweep,
+        [options.redis_pid, *workers],
+    )
+
+
+def row(what: str, ours: Sequence[float], theirs: Sequence[float], digits: int) -> str:
+    ratios = [our / their for our, their in zip(ours, theirs, strict=True)]
+    return (
+        f"| {what} | {statistics.median(theirs):.{digits}f} | {statistics.median(ours):.{digits}f} "
+        f"| {statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f}) | {ratios[0]:.2f} |"
+    )
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--rounds", type=int, required=True)
+    parser.add_argument("--logs", type=Path, required=True)
+    parser.add_argument("--followers", required=True, help="two addresses, with a comma between them")
+    parser.add_argument("--agent-pids", required=True)
+    parser.add_argument("--redis-pid", type=int, required=True)
+    options = parser.parse_args()
+    with ExitStack() as stack:
+        celery, ours = start_celery(stack, options), start_ringrift(stack, options)
+        time.sleep(WORKER_START_SECONDS)
+        for _ in range(options.rounds):
+            for measure in (System.measure_latency, System.measure_rate):
+                measure(celery)
+                measure(ours)
+    print(
+        "| median of the rounds | Celery | RingRift | ratio (range) | ratio in the first round |\n|---|---|---|---|---|"
+    )
+    print(row(f"one job from submit to result, p50 of {SINGLE_JOBS}, ms", ours.latency_ms, celery.latency_ms, 1))
+    print(row(f"{SWEEP_JOBS:,} jobs from the first submit to the last result, per second", ours.rate, celery.rate, 0))
+    print(row("CPU of all processes for each of these jobs, ms", ours.cpu_ms, celery.cpu_ms, 2))
+
+
+if __name__ == "__main__":
+    main()
