@@ -59,6 +59,8 @@ def test_last_attempts_are_spared_only_while_another_worker_works() -> None:
     backoff.observe(completed=1, others_hold=False, now=2)
     assert backoff.spares_last_attempts(3)
     assert not backoff.spares_last_attempts(10)
+    backoff.assume_others()
+    assert backoff.spares_last_attempts(10)
 
 
 @pytest.mark.parametrize("bad", [30, 1000])

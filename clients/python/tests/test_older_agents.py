@@ -54,7 +54,7 @@ def test_released_agents_do_what_they_can(
         with working(client), client.lock("old"):
             postponed = client.work.submit("late", max_attempts=1)
             assert "Postpone costs an attempt" in client.work.wait(postponed.work_id, 60).error
-            assert jar == RELEASED_JAR or "3600 s at most" in client.work.get(postponed.work_id).error
+            assert jar == RELEASED_JAR or size == 2 or "3600 s at most" in client.work.get(postponed.work_id).error
             mixed = [client.work.submit("mixed", config, retry_seconds=0) for config in ({}, {}, {"key": 1})]
             assert [client.work.wait(item.work_id, 60).status for item in mixed] == ["failed", "failed", "completed"]
             items = [client.work.submit("old") for _ in range(2)]

@@ -63,6 +63,10 @@ class Backoff:
         self._next_rest = min(_LONGEST_REST_SECONDS, 2 * self._next_rest)
         return True
 
+    def assume_others(self) -> None:
+        """No agent has answered, so last attempts wait until the next `observe`."""
+        self._others_hold = True
+
     def rest(self, now: float) -> float:
         """Seconds until the worker may claim again."""
         return max(0.0, self._resting_until - now)

@@ -10,6 +10,7 @@ import base64
 import dataclasses
 import faulthandler
 import functools
+import gc
 import importlib
 import inspect
 import json
@@ -21,6 +22,7 @@ import signal
 import socket
 import sys
 import threading
+import time
 import traceback
 import types
 from collections.abc import Awaitable, Callable
@@ -34,6 +36,7 @@ from ..signals import die_of
 from ..transport import close_connections
 from ..values import encode
 from . import inherited
+from .execution import COLLECT_AFTER_SECONDS
 from .handle import Work
 from .mailbox import Mailbox
 from .outcome import SIGNALLED, Outcome
@@ -179,7 +182,7 @@ def _serve(function: Callable[[Work], Any], assignment: dict[str, Any], channel:
     """Runs one item, or if the process is kept, items until the worker has no more."""
     while assignment["item"] is not None:
         os.environ.update(assignment["environment"])
-        work = IsolatedWork(assignment, channel)
+        began, work = time.monotonic(), IsolatedWork(assignment, channel)
         outcome = work.run(function)
         if work._in_child():
             return
@@ -191,6 +194,8 @@ def _serve(function: Callable[[Work], Any], assignment: dict[str, Any], channel:
         if not assignment["keep"]:
             return
         del work, outcome
+        if time.monotonic() - began > COLLECT_AFTER_SECONDS:
+            gc.collect()
         assignment = channel.receive("item")
 
 

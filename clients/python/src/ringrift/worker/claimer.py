@@ -11,7 +11,7 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
-from ..errors import Internal, InvalidRequest, LimitExceeded, RingRiftError, UpgradePending
+from ..errors import ApiError, Internal, InvalidRequest, LimitExceeded, RingRiftError, UpgradePending
 from ..model import WorkItem, read
 from ..transport import warn_once
 from ..work import Request, is_unknown
@@ -58,6 +58,7 @@ class Claimer:
         self._fenced: bool | None = None
         self._too_old_until = -math.inf
         self._found_work = False
+        self._has_unfinished = True
 
     def healthy_types(self) -> list[str]:
         return [work_type for work_type, backoff in self._backoffs.items() if not backoff.is_failing]
@@ -96,7 +97,9 @@ class Claimer:
             await self._observe()
         resting = [name for name in failing if self._backoffs[name].rest(time.monotonic())]
         awake = [name for name in failing if name not in resting]
-        wait = 0 if self._found_work or self.rest() else min(wait_seconds, _FAILING_WAIT_SECONDS)
+        if self._has_unfinished or resting:
+            wait_seconds = min(wait_seconds, _FAILING_WAIT_SECONDS)
+        wait = 0 if self._found_work or self.rest() else wait_seconds
         claims = await self._ask_holding_back(awake, resting, most, wait)
         if not claims and awake:
             await self._observe()
@@ -134,12 +137,20 @@ class Claimer:
 
     async def _observe(self, claimed: Sequence[Claim] = ()) -> None:
         """Looks whether other workers hold or complete items of the types that fail here."""
+        self._has_unfinished = False
         for name in self._failing():
-            with suppress(RingRiftError):
-                completed, held = await self._counts(name)
-                # An item that is being reported counts as another's. That only delays a last attempt.
-                ours = self._running(name) + sum(claim.item.work_type == name for claim in claimed)
-                self._take_in(name, completed, held > ours)
+            try:
+                counts = await self._counts(name)
+            except RingRiftError as error:
+                self._has_unfinished = True
+                if not (isinstance(error, ApiError) and error.status < 500):  # A refusal would not pass.
+                    self._backoffs[name].assume_others()
+                continue
+            held = counts.get("claimed", 0) + counts.get("running", 0)
+            self._has_unfinished |= held + counts.get("pending", 0) > 0
+            # An item that is being reported counts as another's. That only delays a last attempt.
+            ours = self._running(name) + sum(claim.item.work_type == name for claim in claimed)
+            self._take_in(name, counts.get("completed", 0), held > ours)
 
     def _take_in(self, work_type: str, completed: int, others_hold: bool) -> None:
         backoff, now = self._backoffs[work_type], time.monotonic()
@@ -151,19 +162,19 @@ class Claimer:
                 backoff.rest(now),
             )
 
-    async def _counts(self, work_type: str) -> tuple[int, int]:
-        """How many items of a type are completed, and how many are held."""
+    async def _counts(self, work_type: str) -> Mapping[str, int]:
+        """How many items of a type have each status."""
         try:
             stats = await self._request("GET", "/work/stats", query={"by": "type"}, timeout=_QUICK_SECONDS)
         except (InvalidRequest, UpgradePending):
             stats = {}
         # Agents before 0.2.0 only count all types together.
-        counts = (
+        counts: Mapping[str, int] = (
             stats["types"].get(work_type, {})
             if "types" in stats
             else await self._request("GET", "/work/stats", timeout=_QUICK_SECONDS)
         )
-        return counts.get("completed", 0), counts.get("claimed", 0) + counts.get("running", 0)
+        return counts
 
     async def _ask(
         self, types: Sequence[str], most: int, wait_seconds: int, fields: Mapping[str, Any] | None = None

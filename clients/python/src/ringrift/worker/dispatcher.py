@@ -127,7 +127,7 @@ class Worker:
             self._output,
             Monitor(self._transport, self._node_id, self._attempts, lambda: self._shutdown_deadline),
         ):
-            recovery = asyncio.create_task(fail_abandoned(self._request, self._node_id))
+            recovery = asyncio.create_task(fail_abandoned(self._request, self._transport.settings, self._node_id))
             try:
                 await asyncio.wait([recovery, self._halted], return_when=asyncio.FIRST_COMPLETED)
                 await self._dispatch(claimer)

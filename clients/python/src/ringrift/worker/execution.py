@@ -9,6 +9,9 @@ from ..output.pipes import Sink
 from .handle import Work
 from .outcome import Outcome
 
+# A garbage collection can take a tenth of a second, which is too much after each of many short items.
+COLLECT_AFTER_SECONDS = 1.0
+
 
 class Execution(Protocol):
     """One run of a function or command. It belongs to the worker's event loop."""

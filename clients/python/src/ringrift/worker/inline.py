@@ -20,7 +20,7 @@ from ..process.awaited import awaited_process
 from ..process.owned import Processes, owned_processes
 from ..running import Running
 from ..signals import pass_on_sigterm
-from .execution import function_name
+from .execution import COLLECT_AFTER_SECONDS, function_name
 from .handle import Work
 from .outcome import INTERRUPTED, SIGNALLED, Outcome
 from .sigterm import SigtermWatch
@@ -28,8 +28,6 @@ from .sources import SourceWatch
 from .stacks import format_stack
 from .startup import marking_children
 
-# A collection can take a tenth of a second, which is too much after each of many short items.
-_COLLECT_AFTER_SECONDS = 1.0
 _PROCESS_POLL_SECONDS = 0.05
 _SIGKILL = getattr(signal, "SIGKILL", signal.SIGTERM)  # Windows has none.
 
@@ -80,7 +78,7 @@ class InlineExecution:
             await asyncio.sleep(_PROCESS_POLL_SECONDS)
         self.kill()
         # Models usually contain cycles, and the next attempt needs their memory.
-        if time.monotonic() - self._began > _COLLECT_AFTER_SECONDS:
+        if time.monotonic() - self._began > COLLECT_AFTER_SECONDS:
             gc.collect()
         elif outcome.kind != "completed":
             gc.collect(1 if _older_collections() == collections else 2)  # Its objects may all be young still.

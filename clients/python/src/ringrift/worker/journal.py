@@ -11,6 +11,8 @@ import logging
 import os
 import secrets
 import sys
+import time
+import zlib
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -18,6 +20,7 @@ from typing import BinaryIO
 
 from ..errors import NotFound, RingRiftError
 from ..model import WorkItem, read
+from ..settings import Settings
 from ..transport import segment
 from ..work import Request
 from .claim import Claim
@@ -30,13 +33,14 @@ log = logging.getLogger("ringrift")
 
 WORKER_DIED = "its worker died, for example of SIGKILL or for lack of memory, and was started again"
 _PREFIX = "ringrift-claims."
+_FORGET_SECONDS = 24 * 3600
 
 
 class Journal:
     """The file of one worker. If it cannot be written, claims still end with their leases."""
 
-    def __init__(self, node_id: str) -> None:
-        self._path = _directory() / f"{_PREFIX}{node_id}.{secrets.token_hex(8)}"
+    def __init__(self, settings: Settings, node_id: str) -> None:
+        self._path = _directory() / f"{_prefix(settings, node_id)}{secrets.token_hex(8)}"
         self._file: BinaryIO | None = None
         self._content = b"[]"
 
@@ -65,9 +69,9 @@ class Journal:
         return file
 
 
-async def fail_abandoned(request: Request, node_id: str) -> None:
+async def fail_abandoned(request: Request, settings: Settings, node_id: str) -> None:
     """Fails the attempts that dead workers of this node and machine still hold."""
-    for path, entries in _abandoned(node_id):
+    for path, entries in _abandoned(_prefix(settings, node_id)):
         with suppress(RingRiftError, OSError):
             for work_id, attempt, created_at in entries:
                 with suppress(NotFound):
@@ -79,19 +83,26 @@ async def fail_abandoned(request: Request, node_id: str) -> None:
             path.unlink()
 
 
-def _abandoned(node_id: str) -> Iterator[tuple[Path, list[tuple[str, int | None, str]]]]:
+def _abandoned(prefix: str) -> Iterator[tuple[Path, list[tuple[str, int | None, str]]]]:
     if sys.platform == "win32":
         return
     for path in list(_directory().glob(f"{_PREFIX}*")):
         entries = None
         with suppress(OSError, ValueError, TypeError):
-            if path.lstat().st_uid == os.getuid():
+            if (status := path.lstat()).st_uid == os.getuid():
                 with path.open("rb") as file:
                     fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-                    entries = [(str(name), attempt, created) for name, attempt, created in json.load(file)]
-        # The empty files of other nodes are removed too.
-        if entries == [] or (entries and path.name.startswith(f"{_PREFIX}{node_id}.")):
+                    if path.name.startswith(prefix):
+                        entries = [(str(name), attempt, created) for name, attempt, created in json.load(file)]
+                    elif time.time() > status.st_mtime + _FORGET_SECONDS:  # No successor has come.
+                        path.unlink()
+        if entries is not None:
             yield path, entries
+
+
+def _prefix(settings: Settings, node_id: str) -> str:
+    """One machine may work for several clusters under the same node id."""
+    return f"{_PREFIX}{node_id}.{zlib.crc32(ascii(settings.urls).encode()):08x}."
 
 
 def _directory() -> Path:

@@ -49,7 +49,7 @@ class Monitor:
         shutdown_deadline: Callable[[], float],
     ) -> None:
         self._transport = Transport(transport.settings, transport.tls)
-        self._journal = Journal(node_id)
+        self._journal = Journal(transport.settings, node_id)
         self._attempts = attempts
         self._shutdown_deadline = shutdown_deadline
         self._worker_loop = asyncio.get_running_loop()

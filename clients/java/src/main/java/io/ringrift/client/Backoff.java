@@ -69,6 +69,11 @@ final class Backoff {
         return true;
     }
 
+    /** No agent has answered, so last attempts wait until the next {@link #observe}. */
+    synchronized void assumeOthers() {
+        streak.othersHold = isFailing();
+    }
+
     /** How long work of this type is still not to be claimed. */
     synchronized Duration rest(long nowNanos) {
         return Duration.ofNanos(Math.max(0, streak.restsUntil.orElse(nowNanos) - nowNanos));

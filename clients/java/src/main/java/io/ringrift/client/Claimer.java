@@ -34,6 +34,7 @@ final class Claimer {
     private volatile Duration pause = Duration.ZERO;
     private long observedNanos = System.nanoTime() - OBSERVE_EVERY.toNanos();
     private boolean foundWork;
+    private boolean hasUnfinished = true;
     private boolean warnedOfOldAgents;
 
     /** @param running counts the items of a type whose function runs in this worker */
@@ -89,7 +90,8 @@ final class Claimer {
         Set<String> resting = types(Claimer::rests);
         Set<String> awake = types(backoff -> backoff.isFailing() && !rests(backoff));
         boolean allRest = resting.size() == backoffs.size();
-        List<WorkItem> claimed = holdBack(awake, resting, most, foundWork || allRest ? Duration.ZERO : FAILING_WAIT);
+        Duration wait = hasUnfinished || !resting.isEmpty() ? FAILING_WAIT : LONGEST_WAIT;
+        List<WorkItem> claimed = holdBack(awake, resting, most, foundWork || allRest ? Duration.ZERO : wait);
         if (claimed.isEmpty() && !awake.isEmpty()) {
             observe(List.of());
             Set<String> alone = types(backoff -> backoff.isFailing() && !rests(backoff) && !spares(backoff));
@@ -150,17 +152,24 @@ final class Claimer {
             stats = stats();
         } catch (RingRiftException | CancellationException unknown) {
             Log.write(Level.DEBUG, "What other workers do is not known: " + unknown.getMessage());
+            hasUnfinished = true;
+            // A refusal would not pass.
+            if (!(unknown instanceof ApiException refused && refused.status() < 500)) {
+                backoffs.values().forEach(Backoff::assumeOthers);
+            }
             return;
         }
+        hasUnfinished = false;
         for (String type : types(Backoff::isFailing)) {
             WorkType counts =
                     new WorkType(stats.has("types") ? stats.path("types").path(type) : stats);
             // An item that is being reported counts as another's. That only delays a last attempt.
             long ours = running.applyAsLong(type)
                     + claimed.stream().filter(item -> item.type().equals(type)).count();
-            boolean othersHold = counts.count("claimed") + counts.count("running") > ours;
+            long held = counts.count("claimed") + counts.count("running");
+            hasUnfinished |= held + counts.count("pending") > 0;
             long now = System.nanoTime();
-            if (backoffs.get(type).observe(counts.count("completed"), othersHold, now)) {
+            if (backoffs.get(type).observe(counts.count("completed"), held > ours, now)) {
                 Log.write(
                         Level.WARNING,
                         "Work of type " + type

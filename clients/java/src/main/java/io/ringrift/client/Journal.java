@@ -60,7 +60,7 @@ final class Journal {
 
     /** Fails the attempts that dead workers of this node and machine still hold. */
     void failAbandoned() {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + api.nodeId() + ".*")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, prefix() + "*")) {
             for (Path other : files) {
                 if (!other.getFileName().toString().contains(PROCESS)) {
                     failAbandoned(other);
@@ -69,6 +69,12 @@ final class Journal {
         } catch (IOException unreadable) {
             Log.write(Level.DEBUG, "The claims of earlier workers are not known: " + unreadable);
         }
+    }
+
+    /** One machine may work for several clusters under the same node id. */
+    String prefix() {
+        return PREFIX + api.nodeId() + "."
+                + Integer.toHexString(api.transport().urls().hashCode()) + ".";
     }
 
     private void failAbandoned(Path other) {
@@ -137,7 +143,7 @@ final class Journal {
         path = made;
         file = FileChannel.open(made, StandardOpenOption.WRITE);
         file.lock();
-        path = Files.move(made, directory.resolve(PREFIX + api.nodeId() + "." + PROCESS + "." + UUID.randomUUID()));
+        path = Files.move(made, directory.resolve(prefix() + PROCESS + "." + UUID.randomUUID()));
     }
 
     private void delete() throws IOException {

@@ -11,6 +11,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +54,10 @@ final class Transport {
                 .connectTimeout(CONNECT);
         tls.ifPresent(builder::sslContext);
         http = builder.build();
+    }
+
+    List<String> urls() {
+        return settings.urls();
     }
 
     /** @param agents asks an agent for its node id, which is done once */

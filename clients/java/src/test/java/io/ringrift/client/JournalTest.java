@@ -35,7 +35,7 @@ class JournalTest {
         Journal dying = journal(agent);
         dying.add(item);
         try (Stream<Path> files = Files.list(directory)) {
-            Files.copy(files.findFirst().orElseThrow(), directory.resolve("ringrift-java-claims.n-0.dead"));
+            Files.copy(files.findFirst().orElseThrow(), directory.resolve(dying.prefix() + "dead"));
         }
         dying.remove(item);
     }
@@ -52,7 +52,7 @@ class JournalTest {
             assertThat(agent.asked()).noneMatch(asked -> asked.method().equals("POST"));
 
             dieWith(item(ITEM), agent);
-            Files.writeString(directory.resolve("ringrift-java-claims.n-0.torn"), "[[\"w");
+            Files.writeString(directory.resolve(living.prefix() + "torn"), "[[\"w");
             journal(agent).failAbandoned();
 
             assertThat(agent.asked())
