@@ -14,8 +14,14 @@ public sealed interface Effect {
      *
      * @param expected the node that should answer; empty where only the address is known
      * @param timeout after which no answer is waited for
+     * @param lateAfter when an answer stops counting, if that is before the timeout
      */
-    record Send(Optional<String> expected, Address to, Message message, Duration timeout) implements Effect {}
+    record Send(Optional<String> expected, Address to, Message message, Duration timeout, Optional<Duration> lateAfter)
+            implements Effect {
+        public boolean isLate(Duration now) {
+            return lateAfter.filter(limit -> now.compareTo(limit) > 0).isPresent();
+        }
+    }
 
     /** Answer the request that came with this exchange number. */
     record Reply(long exchange, Message message) implements Effect {}

@@ -9,6 +9,7 @@ import io.ringrift.agent.coordinator.AgentView.SwimView;
 import io.ringrift.agent.coordinator.Message.Body;
 import io.ringrift.agent.election.Leadership;
 import io.ringrift.agent.election.bully.Bully;
+import io.ringrift.agent.election.bully.BullyMessage;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.membership.Directory;
 import io.ringrift.agent.membership.FailureDetector;
@@ -17,6 +18,7 @@ import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.membership.MembershipTable;
 import io.ringrift.agent.membership.Verdict;
+import io.ringrift.agent.membership.pacing.ConnectionPacer;
 import io.ringrift.agent.membership.polling.HttpMembership;
 import io.ringrift.agent.membership.polling.PollEffect;
 import io.ringrift.agent.membership.polling.PollMessage;
@@ -39,6 +41,8 @@ import java.util.stream.Stream;
 public final class HybridCoordinator {
     private final OwnRun own;
     private final Directory directory = new Directory();
+    private final ConnectionPacer pacer = new ConnectionPacer();
+    private final SendQueue queue = new SendQueue(pacer);
     private final FailureDetector swim;
     private final HttpMembership http;
     private final MembershipRouter membership;
@@ -71,11 +75,11 @@ public final class HybridCoordinator {
         this.configStatus = configStatus;
         this.swim = swim;
         own = new OwnRun(new Identity(config.nodeId(), boot.instanceId(), boot.incarnation()));
-        http = new HttpMembership(config.nodeId(), directory, config.http(), now);
+        http = new HttpMembership(config.nodeId(), directory, pacer, config.http(), now);
         membership = new MembershipRouter(http, swim, config.pool().isPresent());
         seeds = new SwimSeeds(config.nodeId(), directory, http, swim);
         Bully bully = new Bully(own.identity(), boot.remembered(), random, now);
-        outbox = new Outbox(own, directory, this::letterhead);
+        outbox = new Outbox(own, directory, queue, this::letterhead);
         raft = new RaftSide(config, boot, bully, directory, outbox);
         Optional<LeaderPoller> poller = config.pool().map(pool -> new LeaderPoller(directory, outbox, random));
         leadership = new LeadershipRouter(config.nodeId(), bully, raft, poller);
@@ -115,6 +119,9 @@ public final class HybridCoordinator {
         } else {
             outbox.drop(exchange, DropReason.FOREIGN_CLUSTER);
         }
+        if (message.body() instanceof Body.Bully(BullyMessage.Heartbeat _)) {
+            pacer.heartbeatReceived(now);
+        }
         return settle(now);
     }
 
@@ -124,11 +131,24 @@ public final class HybridCoordinator {
      * @param sent the effect that asked for it
      */
     public List<Effect> answered(Effect.Send sent, Message answer, Duration now) {
+        sent.expected().ifPresent(nodeId -> pacer.answered(nodeId, now));
+        if (sent.isLate(now)) {
+            return settle(now);
+        }
         if (isOfThisCluster(answer)) {
             conversation.answered(sent, answer, now);
         } else {
             outbox.drop(0, DropReason.FOREIGN_CLUSTER);
         }
+        // If the answer was the peer's own, nothing waits any more. Another node may have taken its address.
+        sent.expected().ifPresent(nodeId -> http.unanswered(nodeId, now));
+        return settle(now);
+    }
+
+    /** A request got no answer that could be read: it failed, or its time ran out. */
+    public List<Effect> unanswered(Effect.Send sent, Duration now) {
+        sent.expected().ifPresent(nodeId -> pacer.failed(nodeId, now));
+        sent.expected().ifPresent(nodeId -> http.unanswered(nodeId, now));
         return settle(now);
     }
 
@@ -200,6 +220,7 @@ public final class HybridCoordinator {
     /** When {@link #tick} is wanted next, if nothing comes in before. */
     public Duration nextDeadline() {
         Duration next = min(http.nextDeadline(), leadership.nextDeadline());
+        next = min(next, queue.nextDeadline().orElse(next));
         return min(
                 next,
                 min(
@@ -216,6 +237,7 @@ public final class HybridCoordinator {
         directory.nodeIds().stream()
                 .sorted()
                 .forEach(nodeId -> outbox.send(nodeId, new Body.Polling(new PollMessage.Goodbye())));
+        queue.releaseAll(outbox::sendNow);
         own.leave();
         tellLeadership(now);
         return outbox.drain();
@@ -266,10 +288,11 @@ public final class HybridCoordinator {
 
     /** Brings everything in line after an input, and does what is due. */
     private List<Effect> settle(Duration now) {
+        pacer.update(directory.nodeIds().size(), membership.table().members().size() - 1, now);
         if (membership.observe(config.membershipMode(), now)) {
             outbox.emit(new AgentEvent.FallbackChanged(AgentEvent.Protocol.MEMBERSHIP, membership.fallback(), now));
         }
-        if (http.nextDeadline().compareTo(now) <= 0) {
+        if (http.isDue(now)) {
             http.tick(now).forEach(this::poll);
         }
         seeds.news(membership).ifPresent(outbox::seeds);
@@ -282,6 +305,7 @@ public final class HybridCoordinator {
         outbox.bully(leadership.settle(config.consensusMode(), own.takesPart(), membership.table(), http, now));
         tellLeadership(now);
         seekLeader(now);
+        queue.release(leadership.bully()::isAsking, (nodeId, body) -> outbox.sendQueued(nodeId, body, now), now);
         return outbox.drain();
     }
 
@@ -298,7 +322,10 @@ public final class HybridCoordinator {
     }
 
     private void tellLeadership(Duration now) {
-        leadership.news(now).ifPresent(news -> outbox.emit(new AgentEvent.LeaderChanged(news, now)));
+        leadership.news(now).ifPresent(news -> {
+            pacer.leaderKnown(news.leader().isPresent(), now);
+            outbox.emit(new AgentEvent.LeaderChanged(news, now));
+        });
     }
 
     private void poll(PollEffect effect) {

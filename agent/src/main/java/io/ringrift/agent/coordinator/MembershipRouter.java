@@ -65,6 +65,9 @@ final class MembershipRouter {
     /** Takes how SWIM does now; returns whether the fallback became active or ended. HTTP polls exactly whom it has to. */
     boolean observe(MembershipMode mode, Duration now) {
         boolean changed = mode == MembershipMode.HTTP ? fallback.end() : fallback.observe(trouble(), now);
+        if (mode == MembershipMode.HTTP && sources != null && sources.mode != mode) {
+            http.dropDoubts(now);
+        }
         cover(mode, now);
         http.spare(mode == MembershipMode.SWIM ? covered.keySet() : Set.of(), now);
         return changed;

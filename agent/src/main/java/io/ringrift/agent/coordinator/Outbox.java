@@ -29,13 +29,15 @@ final class Outbox {
     private final OwnRun own;
     private final Directory directory;
     private final Supplier<Letterhead> letterhead;
+    private final SendQueue queue;
     private final Map<Long, Message.Target> open = new HashMap<>();
     private List<Effect> effects = new ArrayList<>();
 
     /** What a message says of its sender beside the identity. */
     record Letterhead(AgentConfig config, BullyStatus election, VoterStatus raft) {}
 
-    Outbox(OwnRun own, Directory directory, Supplier<Letterhead> letterhead) {
+    Outbox(OwnRun own, Directory directory, SendQueue queue, Supplier<Letterhead> letterhead) {
+        this.queue = queue;
         this.own = own;
         this.directory = directory;
         this.letterhead = letterhead;
@@ -65,13 +67,36 @@ final class Outbox {
     }
 
     void send(String nodeId, Body body) {
+        if (queue.isNeeded()) {
+            queue.add(nodeId, body);
+        } else {
+            sendNow(nodeId, body);
+        }
+    }
+
+    void sendNow(String nodeId, Body body) {
         directory.nextAddress(nodeId).ifPresent(address -> ask(Optional.of(nodeId), address, body, TIMEOUT));
     }
 
+    /** Sends a request that has waited in the queue. */
+    void sendQueued(String nodeId, Body body, Duration now) {
+        Optional<Address> address = directory.nextAddress(nodeId);
+        if (address.isPresent()) {
+            ask(Optional.of(nodeId), address.get(), body, SendQueue.CONNECTION_TIMEOUT, Optional.of(now.plus(TIMEOUT)));
+        } else {
+            queue.notSent(nodeId, now);
+        }
+    }
+
     void ask(Optional<String> nodeId, Address address, Body body, Duration timeout) {
+        ask(nodeId, address, body, timeout, Optional.empty());
+    }
+
+    private void ask(
+            Optional<String> nodeId, Address address, Body body, Duration timeout, Optional<Duration> lateAfter) {
         OptionalLong instance = nodeId.map(directory::instance).orElse(OptionalLong.empty());
         Message message = message(new Message.Target(nodeId, instance), body);
-        effects.add(new Effect.Send(nodeId, address, message, timeout));
+        effects.add(new Effect.Send(nodeId, address, message, timeout, lateAfter));
     }
 
     void resolve(String host) {

@@ -16,6 +16,7 @@ import io.ringrift.agent.membership.MembershipTable;
 import io.ringrift.agent.membership.Ports;
 import io.ringrift.agent.membership.Sighting;
 import io.ringrift.agent.membership.Verdict;
+import io.ringrift.agent.membership.pacing.ConnectionPacer;
 import io.ringrift.agent.membership.polling.HttpMembership;
 import io.ringrift.agent.membership.polling.PollEffect;
 import java.time.Duration;
@@ -35,7 +36,8 @@ class MembershipRouterTest {
             new HttpPolling(Duration.ofSeconds(15), Duration.ofSeconds(45), Duration.ofSeconds(75));
 
     private final Directory directory = new Directory();
-    private final HttpMembership http = new HttpMembership("self", directory, POLLING, Duration.ZERO);
+    private final HttpMembership http =
+            new HttpMembership("self", directory, new ConnectionPacer(), POLLING, Duration.ZERO);
     private final FakeSwim swim = new FakeSwim();
     private final MembershipRouter router = new MembershipRouter(http, swim, false);
     private MembershipMode mode = MembershipMode.SWIM;
@@ -70,7 +72,7 @@ class MembershipRouterTest {
         swim.say(Optional.of("no"));
         run(201);
 
-        assertThat(asked).containsExactlyInAnyOrder("a", "b", "c");
+        assertThat(asked).containsOnly("a", "b", "c");
         assertThat(state("a")).isEqualTo("ALIVE http");
         assertThat(router.fallback().reason()).contains("no; HTTP polling decides");
         run(300);

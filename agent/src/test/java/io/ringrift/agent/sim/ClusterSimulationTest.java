@@ -33,13 +33,25 @@ class ClusterSimulationTest {
         }
     }
 
+    /** With more than 16 peers, connections are paced and most members probe before they ask everybody. */
+    @Test
+    void soDoesALargeCluster() {
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + Math.max(1, SEEDS / 10); seed++) {
+            run(seed, 20);
+        }
+    }
+
     @Test
     void sameSeedSameRun() {
         assertThat(run(7)).isEqualTo(run(7)).isNotEqualTo(run(8));
     }
 
     private static long run(long seed) {
-        Simulation simulation = new Simulation(seed, seed % 4 == 0 ? 3 : 5);
+        return run(seed, seed % 4 == 0 ? 3 : 5);
+    }
+
+    private static long run(long seed, int size) {
+        Simulation simulation = new Simulation(seed, size);
         Safety safety = new Safety(simulation);
         simulation.check = safety::check;
         Chaos chaos = new Chaos(simulation, safety, Duration.ofSeconds(5));

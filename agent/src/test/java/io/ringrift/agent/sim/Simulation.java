@@ -10,7 +10,9 @@ import io.ringrift.agent.coordinator.Message;
 import io.ringrift.agent.election.Leadership;
 import io.ringrift.agent.election.bully.Remembered;
 import io.ringrift.agent.membership.Address;
+import io.ringrift.agent.membership.FailureDetector;
 import io.ringrift.agent.membership.SwimOff;
+import io.ringrift.agent.membership.pacing.ConnectionPacer;
 import io.ringrift.agent.raft.RaftOrder;
 import io.ringrift.agent.raft.RaftReport;
 import java.time.Duration;
@@ -24,7 +26,9 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -51,8 +55,14 @@ public final class Simulation {
     /** Called after every event with the node it happened at. */
     public Consumer<Node> check = node -> {};
 
+    /** Makes a node's SWIM when it starts. */
+    Function<Node, FailureDetector> swim = node -> new SwimOff();
+    /** If present, messages cost CPU and travel there, without loss or cuts. */
+    Optional<BudgetedNetwork> budget = Optional.empty();
+
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::order));
+    private final Map<String, Node> hosts = new HashMap<>();
     private long now;
     private long order;
     private long trace = 0xcbf29ce484222325L;
@@ -155,16 +165,30 @@ public final class Simulation {
         now = end;
     }
 
+    /** Runs until the condition holds, and returns how long that took; fails if it is longer than allowed. */
+    Duration runUntil(BooleanSupplier condition, Duration longest) {
+        Duration start = now();
+        while (!condition.getAsBoolean()) {
+            if (now().minus(start).compareTo(longest) > 0) {
+                throw new AssertionError("seed " + seed + ": the condition does not hold after " + longest);
+            }
+            runFor(Duration.ofMillis(100));
+        }
+        return now().minus(start);
+    }
+
     /** Starts a process, with the promise's file as it is. */
     public void start(Node node, boolean newAddress) {
         node.bootedAt = now;
         node.instance = random.nextLong();
         node.frozenUntil = 0;
         node.addresses += newAddress ? 1 : 0;
+        hosts.put(node.id, node);
+        hosts.put(node.host(), node);
         node.exchanges.clear();
         Boot boot =
                 new Boot(node.instance, 1_000_000 + now / 1_000_000, node.stored, node.raftOnly, raft.remembered(node));
-        node.core = new HybridCoordinator(boot, config(node), STATUS, new SwimOff(), random.split(), node.clock());
+        node.core = new HybridCoordinator(boot, config(node), STATUS, swim.apply(node), random.split(), node.clock());
         note(node, "start");
         apply(node, node.core.tick(node.clock()));
     }
@@ -274,9 +298,10 @@ public final class Simulation {
         long ticket = ++node.ticket;
         Duration wait = node.core.nextDeadline().minus(node.clock());
         long real = (long) (wait.toNanos() / node.clockSpeed);
+        Runnable tick = () -> apply(node, node.core.tick(node.clock()));
         input(node, Duration.ofNanos(Math.max(1_000_000, real + 1)), () -> {
             if (node.ticket == ticket) {
-                apply(node, node.core.tick(node.clock()));
+                budget.ifPresentOrElse(network -> network.run(node.index, Duration.ZERO, tick), tick);
             }
         });
     }
@@ -333,36 +358,67 @@ public final class Simulation {
 
     private void send(Node from, Effect.Send send) {
         Optional<Node> to = at(send.to());
+        Runnable unanswered = () -> apply(from, from.core.unanswered(send, from.clock()));
+        Consumer<Message> answered = answer -> apply(from, from.core.answered(send, answer, from.clock()));
+        if (budget.isPresent() && to.isPresent()) {
+            BudgetedNetwork.Handler handler =
+                    reply -> serve(to.get(), from, send, answer -> reply.accept(() -> answered.accept(answer)));
+            budget.get().request(from.index, to.get().index, send.timeout(), handler, unanswered);
+            return;
+        }
+        // Only a paced cluster has a use for failures, and the others run faster without these events.
+        Consumer<Message> awaited = nodes.size() > ConnectionPacer.UNPACED_PEERS
+                ? withTimeout(from, send.timeout(), answered, unanswered)
+                : answered;
         if (to.isEmpty() || lost(from, to.get())) {
             return;
         }
         long answerBy = now + send.timeout().toNanos();
         Node receiver = to.get();
-        input(receiver, latency(), () -> {
-            long exchange = ++receiver.exchange;
-            receiver.exchanges.put(exchange, answer -> answer(receiver, from, send, answer, answerBy));
-            apply(receiver, receiver.core.receive(exchange, send.message(), from.host(), receiver.clock()));
-        });
+        input(
+                receiver,
+                latency(),
+                () -> serve(
+                        receiver,
+                        from,
+                        send,
+                        answer -> answer(receiver, from, () -> awaited.accept(answer), answerBy)));
     }
 
-    private void answer(Node from, Node to, Effect.Send sent, Message answer, long answerBy) {
+    private Consumer<Message> withTimeout(
+            Node node, Duration timeout, Consumer<Message> answered, Runnable unanswered) {
+        AtomicBoolean hasAnswer = new AtomicBoolean();
+        input(node, timeout, () -> {
+            if (!hasAnswer.get()) {
+                unanswered.run();
+            }
+        });
+        return answered.andThen(answer -> hasAnswer.set(true));
+    }
+
+    private void serve(Node receiver, Node from, Effect.Send send, Consumer<Message> reply) {
+        long exchange = ++receiver.exchange;
+        receiver.exchanges.put(exchange, reply);
+        apply(receiver, receiver.core.receive(exchange, send.message(), from.host(), receiver.clock()));
+    }
+
+    private void answer(Node from, Node to, Runnable answered, long answerBy) {
         if (lost(from, to)) {
             return;
         }
         input(to, latency(), () -> {
             // A frozen sender finds the answer in its socket when it wakes, however late.
             if (now <= answerBy || to.frozenUntil >= answerBy) {
-                apply(to, to.core.answered(sent, answer, to.clock()));
+                answered.run();
             }
         });
     }
 
     /** A name leads to the machine, a literal address only as long as the machine has it. */
     private Optional<Node> at(Address address) {
-        return nodes.stream()
+        return Optional.ofNullable(hosts.get(address.host()))
                 .filter(node -> address.host().equals(node.id) || address.host().equals(node.host()))
-                .filter(Node::runs)
-                .findFirst();
+                .filter(Node::runs);
     }
 
     private boolean lost(Node from, Node to) {

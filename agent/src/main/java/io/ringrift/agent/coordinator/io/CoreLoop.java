@@ -316,11 +316,16 @@ public final class CoreLoop {
                     troubles.note(send.to(), Optional.ofNullable(result.cause()));
                     if (result.failed()) {
                         counters.unanswered();
+                        input(now -> core.unanswered(send, now));
                         return;
+                    }
+                    if (send.isLate(now())) {
+                        counters.unanswered();
                     }
                     Optional<Message> answer = MessageCodec.decode(result.result());
                     if (answer.isEmpty()) {
                         counters.drop(DropReason.MALFORMED);
+                        input(now -> core.unanswered(send, now));
                     } else {
                         input(now -> core.answered(send, answer.get(), now));
                     }

@@ -342,6 +342,11 @@ public final class Bully {
         return settled(now);
     }
 
+    /** Whether this round of asking is still under way, so that its requests are worth sending. */
+    public boolean isAsking(long round) {
+        return candidacy.isAsking(round);
+    }
+
     /** When {@link #tick} is wanted next. */
     public Duration nextDeadline() {
         return deadline;

@@ -6,8 +6,12 @@ import io.ringrift.agent.election.bully.BullyMessage.Election;
 import io.ringrift.agent.election.bully.BullyMessage.ElectionAnswer;
 import io.ringrift.agent.election.bully.BullyMessage.Outcome;
 import io.ringrift.agent.election.bully.BullyMessage.StepDown;
+import io.ringrift.agent.membership.pacing.ConnectionPacer;
+import io.ringrift.agent.time.Durations;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** When this node stands, and how far it has come: it asks everybody (a round), then claims an epoch. */
 final class Candidacy {
@@ -16,6 +20,8 @@ final class Candidacy {
     private static final Duration CLAIM_WAIT = Duration.ofSeconds(2);
     /** The best living member stands within this time, so that the others need not stand at all. */
     private static final Duration FIRST = Duration.ofMillis(200);
+
+    private static final int PROBES = 2;
 
     private final Situation situation;
     private final Voter voter;
@@ -27,6 +33,15 @@ final class Candidacy {
     private boolean yielding;
     /** The epoch that its leader gave up in this node's favour; 0 for none. */
     private long inherited;
+
+    /** How many of its probes in a row found nobody who takes over. */
+    private int futileProbes;
+
+    /** How many members answered its last round, if that was too few; 0 otherwise. */
+    private int answeredBefore;
+
+    /** How often it has probed or asked since it last knew a leader. */
+    private int attempts;
 
     private long rounds;
 
@@ -56,12 +71,14 @@ final class Candidacy {
     void yieldToBetter(Duration now) {
         round = Optional.empty();
         yielding = true;
-        standAt = Optional.of(now.plus(OK_WAIT).plus(situation.jitter(ELECTION_WAIT)));
+        answeredBefore = 0;
+        futileProbes = 0;
+        standAt = Optional.of(byRank(now.plus(OK_WAIT).plus(situation.jitter(ELECTION_WAIT))));
     }
 
-    /** A lesser one asked: stand at once, unless something is under way already. */
+    /** A lesser one asked: a front runner stands at once, unless something is under way already. Others keep their turn. */
     void standBefore(Duration now) {
-        if (!yielding && round.isEmpty()) {
+        if (!yielding && round.isEmpty() && betterCount() <= Ranking.FRONT_RUNNERS) {
             standAt = Optional.of(now);
         }
     }
@@ -74,17 +91,17 @@ final class Candidacy {
 
     /** The leader gave its epoch up for another node: leave it the time to claim. */
     void letSucceed(Duration now) {
-        standAt = Optional.of(now.plus(ELECTION_WAIT).plus(situation.jitter(ELECTION_WAIT)));
+        standAt = Optional.of(byRank(now.plus(ELECTION_WAIT).plus(situation.jitter(ELECTION_WAIT))));
     }
 
     /** What waits in the sockets after a pause is heard before anybody stands. */
     void notBefore(Duration chance) {
-        standAt = standAt.filter(at -> at.compareTo(chance) > 0).or(() -> Optional.of(chance));
+        standAt = standAt.filter(at -> at.compareTo(chance) > 0).or(() -> Optional.of(byRank(chance)));
     }
 
     void retryLater(Duration now) {
         failedAt = Optional.of(now);
-        standAt = Optional.of(now.plus(Bully.HEARTBEAT).plus(situation.jitter(Bully.HEARTBEAT)));
+        standAt = Optional.of(byRank(now.plus(Bully.HEARTBEAT).plus(situation.jitter(Bully.HEARTBEAT))));
     }
 
     /** Another was promised this node's vote. */
@@ -98,17 +115,32 @@ final class Candidacy {
         pause();
         failedAt = Optional.empty();
         yielding = false;
+        futileProbes = 0;
+        answeredBefore = 0;
         inherited = 0;
+        attempts = 0;
+    }
+
+    private Duration byRank(Duration turnOfFrontRunner) {
+        return turnOfFrontRunner.plus(Ranking.delay(betterCount(), attempts));
+    }
+
+    private int betterCount() {
+        return situation.betterOnes(Optional.empty()).size();
     }
 
     // ---- asking
+
+    boolean isAsking(long number) {
+        return round.filter(asked -> asked.number == number).isPresent();
+    }
 
     /** Stands if it is time; call only while it may. */
     void stand(Optional<Holder> lost, Duration now) {
         if (standAt.isEmpty()) {
             boolean first = situation.betterOnes(lost).isEmpty();
             Duration delay = first ? situation.jitter(FIRST) : ELECTION_WAIT.plus(situation.jitter(ELECTION_WAIT));
-            standAt = Optional.of(now.plus(delay));
+            standAt = Optional.of(byRank(now.plus(delay)));
         }
         if (now.compareTo(standAt.get()) < 0) {
             return;
@@ -118,21 +150,33 @@ final class Candidacy {
         if (inherited > 0) {
             claim(inherited, now);
             inherited = 0;
+            return;
+        }
+        attempts++;
+        Set<String> better = situation.betterOnes(lost);
+        if (better.size() > Ranking.FRONT_RUNNERS && futileProbes < PROBES) {
+            probe(situation.nearestFirst(better).subList(0, futileProbes == 0 ? 1 : Ranking.FRONT_RUNNERS), now);
         } else {
-            ask(lost, now);
+            ask(better, now);
         }
     }
 
-    private void ask(Optional<Holder> lost, Duration now) {
-        Round asked = new Round(++rounds, now.plus(ELECTION_WAIT), situation.betterOnes(lost));
+    private void probe(List<String> better, Duration now) {
+        round = Optional.of(new Round(++rounds, now.plus(ELECTION_WAIT), Set.copyOf(better), true));
+        situation.send(better, new Election(rounds));
+    }
+
+    private void ask(Set<String> better, Duration now) {
+        Round asked = new Round(++rounds, now.plus(ELECTION_WAIT), better, false);
         asked.go.add(situation.self.nodeId());
         round = Optional.of(asked);
-        situation.sendAll(new Election(asked.number));
+        Set<String> everybody = situation.electorate().recipients(situation.self.nodeId());
+        situation.send(situation.nearestFirst(everybody), new Election(asked.number));
         concludeEarly(asked, now);
     }
 
     void onElectionAnswer(String from, ElectionAnswer answer, Duration now) {
-        if (round.filter(r -> r.number == answer.round()).isEmpty()) {
+        if (!isAsking(answer.round())) {
             return;
         }
         Round asked = round.get();
@@ -152,25 +196,63 @@ final class Candidacy {
         }
     }
 
-    /** Wins before the time is up once every better node has answered; without a quorum once everybody said GO. */
+    /**
+     * Wins before the time is up once every better node has answered; without a quorum once everybody said GO. A round that has not won yet lasts
+     * for as long as answers keep coming, so a busy candidate does not start again and again.
+     */
     private void concludeEarly(Round asked, Duration now) {
-        int others = situation.electorate().recipients(situation.self.nodeId()).size();
-        boolean heardEnough = situation.needsMajority() || asked.go.size() > others;
-        if (asked.awaited.isEmpty() && heardEnough && wins(asked)) {
+        if (asked.isProbe) {
+            if (asked.awaited.isEmpty()) {
+                conclude(asked, now);
+            }
+        } else if (!wins(asked)) {
+            asked.deadline = now.plus(ELECTION_WAIT);
+        } else if (asked.awaited.isEmpty() && (situation.needsMajority() || allSaidGo(asked))) {
             conclude(asked, now);
+        } else {
+            asked.deadline = Durations.max(asked.awaitUntil, now);
         }
+    }
+
+    private boolean allSaidGo(Round asked) {
+        return asked.go.size()
+                > situation.electorate().recipients(situation.self.nodeId()).size();
     }
 
     private void conclude(Round asked, Duration now) {
         round = Optional.empty();
-        if (wins(asked)) {
+        if (asked.isProbe) {
+            concludeProbe(asked, now);
+        } else if (wins(asked)) {
             claim(0, now);
         } else if (asked.answered(situation.members()) >= situation.quorum()) {
             // A quorum is there but not free yet: another's lease still runs, or it has only just started.
-            standAt = Optional.of(now.plus(situation.jitter(ELECTION_WAIT)));
+            standAt = Optional.of(byRank(now.plus(situation.jitter(ELECTION_WAIT))));
+        } else if (isGettingThrough(asked)) {
+            answeredBefore = asked.answered(situation.members());
+            standAt = Optional.of(now);
         } else {
+            answeredBefore = 0;
             retryLater(now);
         }
+    }
+
+    /** In a large cluster a round may only have opened connections. It is repeated for as long as that brings more answers. */
+    private boolean isGettingThrough(Round asked) {
+        return situation.members().size() > ConnectionPacer.UNPACED_PEERS
+                && (asked.answered(situation.members()) > 1 || betterCount() <= Ranking.FRONT_RUNNERS)
+                && asked.answered(situation.members()) > answeredBefore;
+    }
+
+    /** None of the probed members takes over. If one of them knows a leader, its heartbeat is probably on the way. */
+    private void concludeProbe(Round probe, Duration now) {
+        if (probe.leaderKnown) {
+            retryLater(now);
+            return;
+        }
+        futileProbes++;
+        // Silent members may only be busy. The wait gives them time, and costs far less than asking everybody.
+        standAt = Optional.of(probe.answered.isEmpty() ? byRank(now) : now);
     }
 
     /** Without a quorum nothing but the word of those who follow a leader keeps a node from leading beside it. */
@@ -218,7 +300,10 @@ final class Candidacy {
         }
         Claim own = claim.get();
         if (outcome == Outcome.ACCEPTED) {
-            own.accepted.add(from);
+            if (own.accepted.add(from)) {
+                // A claim that still gains promises is slow, not lost. The lease limits how long it may take.
+                own.deadline = now.plus(CLAIM_WAIT);
+            }
             return;
         }
         own.refused.add(from);

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -21,6 +22,10 @@ final class LeaderLease {
     private final Map<Long, Duration> rounds = new LinkedHashMap<>();
     private final Map<String, Duration> acknowledged = new HashMap<>();
     private long sequence;
+    /** The end is asked for several times after each message, and takes a sort of all members. */
+    private Optional<End> known = Optional.empty();
+
+    private record End(Set<String> members, int quorum, Duration at) {}
 
     /** A lease that the acknowledged claim begins. */
     LeaderLease(String self, Duration claimSentAt, Set<String> acceptedBy) {
@@ -35,6 +40,7 @@ final class LeaderLease {
         rounds.put(++sequence, now);
         rounds.keySet().removeIf(round -> round <= sequence - ROUNDS);
         acknowledged.put(self, now);
+        known = Optional.empty();
         return sequence;
     }
 
@@ -42,11 +48,20 @@ final class LeaderLease {
         Duration sentAt = rounds.get(round);
         if (sentAt != null) {
             acknowledged.merge(nodeId, sentAt, Durations::max);
+            known = Optional.empty();
         }
     }
 
     /** When it ends, by the members and the quorum as they are now; zero where too few have acknowledged. */
     Duration end(Set<String> members, int quorum) {
+        if (known.filter(end -> end.quorum == quorum && end.members.equals(members))
+                .isEmpty()) {
+            known = Optional.of(new End(Set.copyOf(members), quorum, computeEnd(members, quorum)));
+        }
+        return known.get().at;
+    }
+
+    private Duration computeEnd(Set<String> members, int quorum) {
         List<Duration> times = new ArrayList<>();
         for (String member : members) {
             if (acknowledged.containsKey(member)) {

@@ -7,7 +7,12 @@ import java.util.Set;
 /** One round of asking whether this node may stand. */
 final class Round {
     final long number;
-    final Duration deadline;
+    /** Until then better members are waited for, even if a quorum has said GO. */
+    final Duration awaitUntil;
+    /** Only a few better members are asked, to find out whether one of them takes over. */
+    final boolean isProbe;
+
+    Duration deadline;
     final Set<String> go = new HashSet<>();
     /** Living members that come before this node and have not answered yet. */
     final Set<String> awaited;
@@ -15,9 +20,11 @@ final class Round {
     final Set<String> answered = new HashSet<>();
     boolean leaderKnown;
 
-    Round(long number, Duration deadline, Set<String> awaited) {
+    Round(long number, Duration deadline, Set<String> awaited, boolean isProbe) {
         this.number = number;
         this.deadline = deadline;
+        this.awaitUntil = deadline;
+        this.isProbe = isProbe;
         this.awaited = new HashSet<>(awaited);
     }
 

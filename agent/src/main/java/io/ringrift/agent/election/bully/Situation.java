@@ -151,6 +151,14 @@ final class Situation {
         electorate.recipients(self.nodeId()).forEach(nodeId -> effects.add(new BullyEffect.Send(nodeId, message)));
     }
 
+    void send(List<String> nodeIds, BullyMessage message) {
+        nodeIds.forEach(nodeId -> effects.add(new BullyEffect.Send(nodeId, message)));
+    }
+
+    List<String> nearestFirst(Set<String> nodeIds) {
+        return Ranking.nearestFirst(self.nodeId(), nodeIds, ranking());
+    }
+
     void reply(long exchange, BullyMessage message) {
         effects.add(new BullyEffect.Reply(exchange, message));
     }

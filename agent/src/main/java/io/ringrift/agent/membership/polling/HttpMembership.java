@@ -12,6 +12,7 @@ import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.membership.Sighting;
 import io.ringrift.agent.membership.Verdict;
+import io.ringrift.agent.membership.pacing.ConnectionPacer;
 import io.ringrift.agent.membership.polling.PollMessage.Hint;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +25,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Membership by HTTP polling: every node polls every other once an interval, each peer at its own phase of it. Any message from
+ * Membership by HTTP polling: every node polls every other once an interval, each peer at its own phase of it
+ * ({@link PollSchedule} has the rules for large clusters). Any message from
  * a peer's current run counts as heard; silence makes it SUSPECTED and then FAILED.
  *
  * <p>A configured peer that was never heard is no member until {@code failedAfter} has passed since it was configured, and FAILED
@@ -51,24 +53,23 @@ public final class HttpMembership implements FailureDetector {
 
     private static final Duration LONGEST_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration IDLE = Duration.ofSeconds(60);
-    /** Multiples of the golden ratio spread any number of peers evenly over the interval. */
-    private static final double GOLDEN_RATIO = 0.6180339887498949;
 
     private final String self;
     private final Directory directory;
+    private final PollSchedule schedule;
     private final Seeds seeds = new Seeds();
     private final Map<String, Watch> watches = new TreeMap<>();
     private HttpPolling polling;
     private Set<String> spared = Set.of();
     private boolean everHeard;
-    private int ordinal;
     private long version;
     private Duration deadline;
     private Duration noVerdictBefore = Duration.ZERO;
 
     /** A core that polls nobody until it is configured and run. */
-    public HttpMembership(String self, Directory directory, HttpPolling polling, Duration now) {
+    public HttpMembership(String self, Directory directory, ConnectionPacer pacer, HttpPolling polling, Duration now) {
         this.self = self;
+        this.schedule = new PollSchedule(self, pacer);
         this.directory = directory;
         this.polling = polling;
         this.deadline = now;
@@ -90,7 +91,11 @@ public final class HttpMembership implements FailureDetector {
         directory.configure(named);
         seeds.configure(discovered, defaultPort, now);
         watches.forEach((nodeId, watch) -> watch.configured = named.containsKey(nodeId));
-        named.keySet().forEach(nodeId -> watch(nodeId, now).configured = true);
+        for (String nodeId : named.keySet()) {
+            Watch watch = watch(nodeId, now);
+            watch.configured = true;
+            watch.awaitsFirstPoll |= !watch.polledBefore;
+        }
         forget(watches.entrySet().stream()
                 .filter(entry -> !entry.getValue().configured && !isMember(entry.getValue()))
                 .map(Map.Entry::getKey)
@@ -110,6 +115,8 @@ public final class HttpMembership implements FailureDetector {
         watches.forEach((nodeId, watch) -> {
             if (spared.contains(nodeId) && !nodeIds.contains(nodeId)) {
                 watch.silentSince = now;
+                watch.clearPolls();
+                schedule.resume(nodeId, watch, polling, now);
             }
         });
         spared = Set.copyOf(nodeIds);
@@ -138,7 +145,29 @@ public final class HttpMembership implements FailureDetector {
         if (watch != null && !watch.isGone()) {
             watch.doubtedSince = Optional.of(now);
             watch.nextPoll = now.plus(SHUTTING_DOWN);
+            watch.clearPolls();
             deadline = now;
+        }
+    }
+
+    /** This node has stopped the other detector too, so the goodbyes were probably for a lower stage, and need no quick answer. */
+    public void dropDoubts(Duration now) {
+        watches.forEach((nodeId, watch) -> {
+            if (watch.doubtedSince.isPresent()) {
+                watch.doubtedSince = Optional.empty();
+                watch.clearPolls();
+                schedule.resume(nodeId, watch, polling, now);
+                deadline = now;
+            }
+        });
+    }
+
+    /** A request to this peer has ended without a sign of life. */
+    public void unanswered(String nodeId, Duration now) {
+        Watch watch = watches.get(nodeId);
+        if (watch != null && watch.awaitsDecidingPoll) {
+            watch.awaitsDecidingPoll = false;
+            deadline = min(deadline, now);
         }
     }
 
@@ -173,11 +202,11 @@ public final class HttpMembership implements FailureDetector {
     public void heard(String nodeId, Directory.Admission admission, boolean asked, Duration now) {
         Watch watch = watch(nodeId, now);
         boolean sameRun = admission == Directory.Admission.KNOWN || admission == Directory.Admission.CHANGED;
-        if (asked && !sameRun) {
-            watch.nextPoll = now;
-            deadline = min(deadline, now);
+        if (!sameRun) {
+            schedule.firstHeard(watch, asked, now);
         }
-        if (sameRun && watch.state.equals(Optional.of(MemberState.LEFT))) {
+        watch.saidGoodbye &= sameRun;
+        if (watch.saidGoodbye && watch.state.equals(Optional.of(MemberState.LEFT))) {
             return; // It still answers while it shuts down; only another run comes back.
         }
         everHeard = true;
@@ -186,6 +215,11 @@ public final class HttpMembership implements FailureDetector {
         watch.heardAt = Optional.of(now);
         watch.doubtedSince =
                 watch.doubtedSince.filter(since -> sameRun && now.minus(since).compareTo(SHUTTING_DOWN) < 0);
+        watch.clearPolls();
+        schedule.heard(nodeId, watch, asked, polling, now);
+        if (!sameRun) {
+            deadline = min(deadline, max(watch.nextPoll, now));
+        }
         boolean changed = watch.enter(MemberState.ALIVE, now);
         if (changed || admission != Directory.Admission.KNOWN) {
             version++;
@@ -194,7 +228,9 @@ public final class HttpMembership implements FailureDetector {
 
     /** The current run of a node said goodbye. */
     public void left(String nodeId, Duration now) {
-        if (watch(nodeId, now).enter(MemberState.LEFT, now)) {
+        Watch watch = watch(nodeId, now);
+        watch.saidGoodbye = true;
+        if (watch.enter(MemberState.LEFT, now)) {
             version++;
         }
     }
@@ -222,12 +258,13 @@ public final class HttpMembership implements FailureDetector {
     /** Does what is due. */
     public List<PollEffect> tick(Duration now) {
         forgivePause(now);
+        List<String> due = schedule.takeDue(watches, spared, polling, now);
         if (now.compareTo(noVerdictBefore) >= 0) {
             watches.forEach((nodeId, watch) -> version += !isSpared(nodeId) && watch.judge(polling, now) ? 1 : 0);
         }
         forget(expired(now));
         List<PollEffect> effects = new ArrayList<>();
-        watches.forEach((nodeId, watch) -> poll(nodeId, watch, now, effects));
+        due.stream().filter(watches::containsKey).forEach(nodeId -> poll(nodeId, now, effects));
         seeds.dueHosts(now, !everHeard).forEach(host -> effects.add(new PollEffect.Resolve(host)));
         seeds.dueAddresses(now, polling.interval(), this::lives)
                 .forEach(address -> effects.add(new PollEffect.Ask(Optional.empty(), address, timeout())));
@@ -237,7 +274,12 @@ public final class HttpMembership implements FailureDetector {
 
     /** When {@link #tick} is wanted next. */
     public Duration nextDeadline() {
-        return deadline;
+        return min(deadline, schedule.retryAt().orElse(deadline));
+    }
+
+    /** Whether {@link #tick} has something to do now. */
+    public boolean isDue(Duration now) {
+        return nextDeadline().compareTo(now) <= 0 || schedule.hasRoom(now);
     }
 
     /** Whether there is a view of the cluster: a peer was heard since the start, or there is none. */
@@ -289,15 +331,12 @@ public final class HttpMembership implements FailureDetector {
                 false);
     }
 
-    private void poll(String nodeId, Watch watch, Duration now, List<PollEffect> effects) {
-        if (isSpared(nodeId) || watch.nextPoll.compareTo(now) > 0) {
-            return;
-        }
+    private void poll(String nodeId, Duration now, List<PollEffect> effects) {
         directory
                 .nextAddress(nodeId)
-                .ifPresent(address -> effects.add(new PollEffect.Ask(Optional.of(nodeId), address, timeout())));
-        watch.nextPoll = now.plus(watch.polledBefore ? polling.interval() : watch.phase);
-        watch.polledBefore = true;
+                .ifPresentOrElse(
+                        address -> effects.add(new PollEffect.Ask(Optional.of(nodeId), address, timeout())),
+                        () -> schedule.notSent(nodeId, watches.get(nodeId), now));
     }
 
     private void forgivePause(Duration now) {
@@ -308,7 +347,10 @@ public final class HttpMembership implements FailureDetector {
         noVerdictBefore = now.plus(timeout());
         for (Watch watch : watches.values()) {
             watch.silentSince = min(watch.silentSince.plus(late), now);
-            watch.nextPoll = now;
+            // A large cluster that is starved of CPU would answer each pause with a burst, and so cause the next.
+            if (!schedule.isLarge()) {
+                watch.nextPoll = now;
+            }
         }
     }
 
@@ -342,7 +384,9 @@ public final class HttpMembership implements FailureDetector {
                 continue;
             }
             Watch watch = entry.getValue();
-            next = min(next, watch.nextPoll);
+            if (!watch.isHeld()) {
+                next = min(next, watch.nextPoll);
+            }
             Optional<Duration> judgement = watch.nextJudgement(polling);
             if (judgement.isPresent()) {
                 next = min(next, max(judgement.get(), noVerdictBefore));
@@ -365,9 +409,7 @@ public final class HttpMembership implements FailureDetector {
         if (known != null) {
             return known;
         }
-        double fraction = (++ordinal * GOLDEN_RATIO) % 1.0;
-        Watch watch =
-                new Watch(false, Duration.ofNanos((long) (polling.interval().toNanos() * fraction)), now);
+        Watch watch = new Watch(false, schedule.nextPhase(polling), now);
         watches.put(nodeId, watch);
         deadline = min(deadline, now);
         return watch;

@@ -10,6 +10,7 @@ import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.membership.Sightings;
 import io.ringrift.agent.membership.Verdict;
+import io.ringrift.agent.membership.pacing.ConnectionPacer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,8 @@ class HttpMembershipTest {
             new HttpPolling(Duration.ofSeconds(15), Duration.ofSeconds(45), Duration.ofSeconds(75));
 
     private final Directory directory = new Directory();
-    private final HttpMembership http = new HttpMembership("self", directory, TIMES, Duration.ZERO);
+    private final HttpMembership http =
+            new HttpMembership("self", directory, new ConnectionPacer(), TIMES, Duration.ZERO);
     private final List<PollEffect> effects = new ArrayList<>();
 
     @ParameterizedTest
@@ -192,6 +194,19 @@ class HttpMembershipTest {
         heard("b", 2, 13);
         runUntil(16);
         assertThat(states()).isEqualTo(Map.of("a", MemberState.LEFT, "b", MemberState.ALIVE));
+    }
+
+    @Test
+    void aPeerThatOnlySeemedToHaveLeftComesBack() {
+        start(named("a"));
+        heard("a", 1, 0);
+        http.doubt("a", seconds(10));
+        runUntil(16);
+        assertThat(states()).isEqualTo(Map.of("a", MemberState.LEFT));
+
+        heard("a", 1, 17);
+
+        assertThat(states()).isEqualTo(Map.of("a", MemberState.ALIVE));
     }
 
     @Test
