@@ -85,6 +85,7 @@ final class StatusDocument {
         if (nodeId == null) {
             throw new IllegalArgumentException("the agent's status names no node_id");
         }
+        long poolMembers = livingPoolMembers(status);
         return new AgentReport(
                 nodeId,
                 number(config, "generation"),
@@ -112,15 +113,20 @@ final class StatusDocument {
                         .map(StatusDocument::shared)
                         .collect(Collectors.toUnmodifiableSet()),
                 status.containsKey("pools"),
+                (int) (poolMembers / 10 * 10),
                 new AgentSecurity(
                         Optional.ofNullable(status.getBoolean("protect_reads")),
                         Optional.ofNullable(status.getJsonObject("token_ring")).map(StatusDocument::ring),
-                        array(status, "pools").stream()
-                                .anyMatch(pool -> pool instanceof JsonObject counts
-                                        && number(counts, "alive").orElse(0)
-                                                        + number(counts, "suspected")
-                                                                .orElse(0)
-                                                > 0)));
+                        poolMembers > 0));
+    }
+
+    private static long livingPoolMembers(JsonObject status) {
+        return array(status, "pools").stream()
+                .mapToLong(pool -> pool instanceof JsonObject counts
+                        ? number(counts, "alive").orElse(0)
+                                + number(counts, "suspected").orElse(0)
+                        : 0)
+                .sum();
     }
 
     private static AgentSecurity.Ring ring(JsonObject ring) {

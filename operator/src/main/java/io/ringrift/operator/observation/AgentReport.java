@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
  * @param view state by node id of every member that it knows, itself among them
  * @param reads what of the replicated state it reads that the first version does not, in words
  * @param knowsPools false for an agent that would count pool members towards a majority
+ * @param poolMembers how many live, rounded down to tens, so that not each new pod changes the report
  * @param security whether it protects reads, and which tokens it holds
  */
 @RecordBuilder
@@ -43,6 +44,7 @@ public record AgentReport(
         Map<String, String> view,
         Set<String> reads,
         boolean knowsPools,
+        int poolMembers,
         AgentSecurity security)
         implements AgentReportBuilder.With {
     private static final Pattern FOREIGN_DISK = Pattern.compile("holds the state of cluster ([A-Za-z0-9._/-]+),");

@@ -87,6 +87,7 @@ final class ClusterConditions {
                         DATA_DURABLE,
                         VolumeReport.CONDITION,
                         DisksCondition.TYPE,
+                        SizeCondition.TYPE,
                         VotersCondition.TYPE,
                         MeshCondition.TYPE,
                         SecurityConditions.READS_PROTECTED,
@@ -280,6 +281,7 @@ final class ClusterConditions {
                                 CONFIG_ACCEPTED, true, "NotRefused", "No agent refused its configuration."));
         DataLossCondition.put(conditions, facts.cluster(), seen);
         DisksCondition.put(conditions, seen);
+        SizeCondition.put(conditions, facts.cluster().getSpec().agent(), seen);
         MeshCondition.put(conditions, seen, httpPort());
         facts.workload().ifPresent(state -> workloadAccepted());
         if (facts.cluster().getSpec().workloadRef() == null) {

@@ -52,6 +52,8 @@ public final class Transitions {
         restored(before.backup(), after.backup()).ifPresent(transitions::add);
         changed(before, after, BackupCondition.TYPE, "BackupsFailing", "BackupsRecovered")
                 .ifPresent(transitions::add);
+        changed(before, after, SizeCondition.TYPE, "TooLargeForLowerStages", "SizeFitsAllStages")
+                .ifPresent(transitions::add);
         changed(before, after, DisksCondition.TYPE, "DisksFilling", "DisksHaveRoom")
                 .ifPresent(transitions::add);
         changed(before, after, ClusterConditions.WORKLOAD_ACCEPTED, "WorkloadRefused", "WorkloadAccepted")

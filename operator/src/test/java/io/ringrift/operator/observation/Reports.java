@@ -42,6 +42,7 @@ public final class Reports {
                 view,
                 Set.of(),
                 true,
+                0,
                 AgentSecurity.UNKNOWN);
     }
 

@@ -357,6 +357,25 @@ class StatusReportTest {
         return withRaft(healthy(node, 1, "demo-2", 4), peer).withSource(Optional.of("raft"));
     }
 
+    @Test
+    void poolPodsCountTowardsTheSizeThatTheLowerStagesAllow() {
+        RingRiftCluster cluster = cluster("{stage: 0}", null);
+        RingRiftClusterStatus before = report(cluster, allHealthy(), NOW);
+        ClusterObservation withPool = three(
+                healthy("demo-0", 1, "demo-2", 4).withPoolMembers(500),
+                healthy("demo-1", 1, "demo-2", 4),
+                healthy("demo-2", 1, "demo-2", 4));
+
+        RingRiftClusterStatus large = report(cluster, withPool, LATER);
+
+        assertThat(condition(before, "SizeFitsAllStages").getStatus()).isEqualTo("True");
+        assertThat(condition(large, "SizeFitsAllStages").getReason()).isEqualTo("TooManyMembers");
+        assertThat(condition(large, "Degraded").getStatus()).isEqualTo("False");
+        assertThat(Transitions.between(before, large))
+                .extracting(Transition::reason)
+                .containsExactly("TooLargeForLowerStages");
+    }
+
     private static ClusterObservation withRoom(String room) {
         AgentReport.RaftPeer peer = peer("demo-2", 7, "demo-0").withDiskRoom(Optional.of(room));
         return three(
