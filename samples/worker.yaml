@@ -35,6 +35,7 @@ spec:
               @client.worker("count")
               def count(work):
                   number = work.last_progress or 0
+                  print(f"starting at {number} with {work.config}")
                   while number < work.config["to"]:
                       time.sleep(1)
                       number += 1
