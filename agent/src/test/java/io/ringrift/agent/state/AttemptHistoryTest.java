@@ -200,6 +200,15 @@ class AttemptHistoryTest {
     }
 
     @Test
+    void aFailingWorkerTakesTheOldestAndTheNewestItemInTurn() {
+        queue.add("t", 0, 1_000, 0);
+
+        var claimed = (Answer.Claimed) replica.ask(new Command.ClaimWork("n1", Set.of("t"), 4, Set.of("t")));
+
+        assertThat(claimed.items()).extracting(WorkItem::id).containsExactly("t0", "t999", "t1", "t998");
+    }
+
+    @Test
     void aFullStateDropsTheHistoryAndTakesTheReport() {
         replica.add(work("a", "t"));
         WorkItem item = start("n1");

@@ -60,17 +60,27 @@ final class ClaimLanes {
     }
 
     /**
-     * Returns the item that this claim gets next.
+     * Returns the item that this claim gets next. A failing worker gets the oldest and the newest item in turn, so that
+     * a corrected submission does not wait for all attempts of a bad one.
      *
      * @param open whether items of a type may be claimed now
-     * @param ordinary the best of the items that are in no lane
      */
-    Optional<WorkItem> best(Command.ClaimWork claim, Predicate<String> open, Optional<WorkItem> ordinary) {
-        if (heads.isEmpty()) {
+    Optional<WorkItem> best(Command.ClaimWork claim, Predicate<String> open, WorkIndex index) {
+        Optional<WorkItem> ordinary = index.best(claim.types(), open);
+        if (heads.isEmpty() && claim.spared().isEmpty()) {
             return ordinary;
         }
         List<WorkItem> candidates = new ArrayList<>();
         ordinary.ifPresent(candidates::add);
+        // Each claim lowers the count by one, so the turns need no state of their own.
+        boolean newestFirst = claim.spared().stream()
+                                .mapToLong(type -> index.type(type).claimable())
+                                .sum()
+                        % 2
+                == 1;
+        claim.spared().stream()
+                .filter(type -> newestFirst && open.test(type))
+                .forEach(type -> index.type(type).newestOfBest().ifPresent(candidates::add));
         if (claim.types().isEmpty()) {
             heads.stream()
                     .filter(item -> open.test(item.type()) && !uncollected.withholds(item))
@@ -88,7 +98,7 @@ final class ClaimLanes {
         return candidates.stream()
                 .min(Comparator.comparingInt((WorkItem item) -> -item.priority())
                         .thenComparingInt(item -> claim.spared().contains(item.type()) ? item.attempts() : 0)
-                        .thenComparingLong(WorkItem::sequence));
+                        .thenComparingLong(item -> newestFirst ? -item.sequence() : item.sequence()));
     }
 
     /** Counts the claimable items of this type that a claim would skip. */

@@ -82,7 +82,7 @@ public final class WorkQueue {
         List<WorkItem> claimed = new ArrayList<>();
         int bytes = 0;
         while (claimed.size() < by.max() && !cordons.isCordoned(by.node())) {
-            Optional<WorkItem> best = table.lanes.best(by, types::isOpen, index.best(by.types(), types::isOpen));
+            Optional<WorkItem> best = table.lanes.best(by, types::isOpen, index);
             bytes += best.map(item -> item.config().length + item.outcome().length)
                     .orElse(0);
             if (best.isEmpty() || (bytes > PAGE_BYTES && !claimed.isEmpty())) {

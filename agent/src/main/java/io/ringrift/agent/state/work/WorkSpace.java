@@ -59,7 +59,7 @@ final class WorkSpace {
         Command.ClaimWork claim = new Command.ClaimWork("", Set.of(item.type()), 1);
         return item.isReady()
                 && table.lanes
-                        .best(claim, type -> true, table.index.type(item.type()).best())
+                        .best(claim, type -> true, table.index)
                         .filter(other -> other.priority() >= item.priority())
                         .isEmpty();
     }
