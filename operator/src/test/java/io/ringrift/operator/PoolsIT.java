@@ -9,6 +9,8 @@ import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
+import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -188,6 +190,26 @@ class PoolsIT {
         cluster.nodes.agent(1).knowsPools(false);
         awaitReason("fixed", "AgentsTooOld");
         await().atMost(PATIENCE).until(() -> pods().isEmpty());
+    }
+
+    @Tag("long")
+    @Test
+    void aPassThatThrowsShowsInTheStatusUntilOneSucceeds() {
+        create("fixed", "cluster: demo, replicas: 0");
+        awaitReason("fixed", "Ready");
+        var roles = api.client().rbac().roles().inNamespace(namespace).withName("ringrift-operator");
+        // A new pool reads the cluster's ConfigMap.
+        List<PolicyRule> rules = roles.get().getRules();
+roles.edit(role -> {
+            role.getRules().forEach(rule -> rule.getResources().remove("configmaps"));
+            return role;
+        });
+        create("failing", "cluster: demo, replicas: 0");
+        awaitReason("failing", "ReconcileFailed");
+        assertThat(status("failing").degradation().orElseThrow().getMessage()).contains("configmaps");
+
+        roles.edit(role -> new RoleBuilder(role).withRules(rules).build());
+awaitReason("failing", "Ready");
     }
 
     private void create(String name, String spec) {

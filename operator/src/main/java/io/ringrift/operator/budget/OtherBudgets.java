@@ -28,7 +28,8 @@ public final class OtherBudgets {
                 .sorted()
                 .map(name ->
                         "PodDisruptionBudget " + name + " selects pods of this cluster beside the operator's own, and"
-                                + " Kubernetes evicts no pod that two budgets select: set spec.disruptionBudget to false, or have "
+                                + " Kubernetes evicts no pod that two budgets select: "
+ + (model.spec().disruptionBudget() ? "set spec.disruptionBudget to false" : "remove spec.work.holdDrains") + ", or have "
                                 + name + " select others")
                 .toList();
     }

@@ -5,6 +5,7 @@ import io.ringrift.operator.api.WorkStatus;
 import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.podupdate.RollPlanner;
 import io.ringrift.operator.podupdate.RollPod;
+import io.ringrift.operator.podupdate.RollView;
 import io.ringrift.operator.podupdate.WorkGate;
 import java.time.Duration;
 import java.util.Comparator;
@@ -81,13 +82,23 @@ public final class DrainPlanner {
                                         .flatMap(drain -> drain.interruption().stream()),
                                 vacating.stream().flatMap(drain -> drain.announcement().stream()))
                         .toList(),
-                vacating.stream()
-                        .filter(drain -> drain.isOver() && !view.roll().holdsOnlyCopy(drain.pod()))
-                        .map(Drain::pod)
-                        .sorted(Comparator.comparing(view::mayBeBusy).thenComparing(RollPlanner.order(view.roll())))
-                        .toList(),
-                watch,
+                toEvict(vacating),
+watch,
                 drains.stream().map(this::recheck).min(Comparator.naturalOrder()));
+    }
+
+    /** The cluster may have no budget, so of the working voters one goes at a time, and only while all others are there. */
+    private List<RollPod> toEvict(List<Drain> vacating) {
+        RollView roll = view.roll();
+        Map<Boolean, List<RollPod>> byVote = vacating.stream()
+                .filter(drain -> drain.isOver() && !roll.holdsOnlyCopy(drain.pod()))
+                .map(Drain::pod)
+                .sorted(Comparator.comparing(view::mayBeBusy).thenComparing(RollPlanner.order(roll)))
+                .collect(Collectors.partitioningBy(pod -> roll.electors().contains(pod.name()) && !pod.down()));
+        boolean allVote = roll.electors().stream()
+                .map(roll.pods()::get)
+                .allMatch(pod -> pod != null && !pod.leaving() && pod.answers());
+        return Stream.concat(byVote.get(false).stream(), byVote.get(true).stream().limit(allVote ? 1 : 0)).toList();
     }
 
     private List<Drain> replacements() {

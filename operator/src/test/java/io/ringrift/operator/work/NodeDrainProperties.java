@@ -67,6 +67,18 @@ class NodeDrainProperties {
         assertThat(cluster.interrupted).containsExactly("of-1");
     }
 
+    @Example
+    void theOperatorItselfTakesOneVoterAtATime() {
+        SimulatedWorkers cluster = cluster(5);
+        cluster.holdDrains = false; // No budget refuses anything.
+        cluster.pods().forEach(pod -> cluster.toVacate.put(pod, NodeState.DRAINING));
+        for (int second = 0; second < 60; second++) {
+            cluster.tick();
+            assertThat(cluster.readyVoters()).isGreaterThanOrEqualTo(2);
+        }
+        assertThat(cluster.evicted).containsExactly("w-4", "w-3", "w-2", "w-1", "w-0");
+    }
+
     private static SimulatedWorkers busyCluster() {
         SimulatedWorkers cluster = cluster(3);
         IntStream.range(0, 3).forEach(ordinal -> cluster.give("w-" + ordinal, "of-" + ordinal, 1_000_000));

@@ -77,7 +77,9 @@ final class PoolRecorder {
 
     /** Throws nothing. */
     void recordFailure(RingRiftPool pool, Reason reason) {
-        RingRiftPoolStatus failed = PoolReport.failed(pool, failure.orElse(status), reason, clock.instant());
+        // A pass that fails at writing its status must not count as a recovery, or each would warn anew.
+status = failure.orElse(status);
+RingRiftPoolStatus failed = PoolReport.failed(pool, status, reason, clock.instant());
         failure = Optional.of(failed);
         writtenAt = Instant.MIN;
         try {

@@ -27,7 +27,7 @@ public final class NodeVacator {
         this.clock = clock;
     }
 
-    /** Returns when to try again. The cluster's budget decides how many voters may go. */
+    /** Returns when to try again. */
     public Optional<Duration> vacate(ResourceID cluster, RollView roll, List<RollPod> pods) {
         for (RollPod pod : pods.stream().limit(MOST_AT_ONCE).toList()) {
             boolean underTwoBudgets = evictions
@@ -35,17 +35,10 @@ public final class NodeVacator {
                     .filter(refusal -> refusal.contains("more than one PodDisruptionBudget"))
                     .isPresent();
             // Kubernetes would never evict it. One pod at a time, while all others are well, is safe under both.
-            if (underTwoBudgets && pod.equals(pods.getFirst()) && isWhole(roll)) {
+            if (underTwoBudgets && pod.equals(pods.getFirst()) && RollPlanner.isSettled(roll, clock.instant())) {
                 evictions.deleteOrEvict(cluster, pod.name(), pod.uid(), () -> {});
             }
         }
         return pods.isEmpty() ? Optional.empty() : Optional.of(TRY_AGAIN);
-    }
-
-    private boolean isWhole(RollView roll) {
-        return RollPlanner.isSettled(roll, clock.instant())
-                && roll.electors().stream()
-                        .map(roll.pods()::get)
-                        .allMatch(pod -> pod != null && !pod.leaving() && pod.answers());
     }
 }
