@@ -3,6 +3,7 @@ package io.ringrift.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -94,7 +95,21 @@ class AdoptedWorkloadIT {
     }
 
     @Test
+    @Tag("long")
     @Order(4)
+    void changesToTheVotersThatAreLeftWhenTheOwnerScalesIn() {
+        cluster.walkTo(3);
+        cluster.kubectl("scale", "statefulset", "theirs", "--replicas=2").ok();
+        await().atMost(ROLLED).ignoreExceptions().untilAsserted(() -> {
+            JsonNode status = cluster.status();
+            assertThat(status.at("/rollout/voters").toString()).isEqualTo("[\"theirs-0\"]");
+            assertThat(status.path("phase").asText()).isEqualTo("Stable");
+        });
+        assertThat(cluster.condition("Degraded").path("reason").asText()).isNotEqualTo("RolloutFailed");
+    }
+
+    @Test
+    @Order(5)
     void isTakenOutWithTheResource() {
         cluster.kubectl("delete", "rrc", "adopted", "--timeout=60s").ok();
         cluster.kubectl("rollout", "status", "statefulset", "theirs", "--timeout=" + ROLLED.toSeconds() + "s")

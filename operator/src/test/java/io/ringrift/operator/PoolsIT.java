@@ -200,7 +200,7 @@ class PoolsIT {
         var roles = api.client().rbac().roles().inNamespace(namespace).withName("ringrift-operator");
         // A new pool reads the cluster's ConfigMap.
         List<PolicyRule> rules = roles.get().getRules();
-roles.edit(role -> {
+        roles.edit(role -> {
             role.getRules().forEach(rule -> rule.getResources().remove("configmaps"));
             return role;
         });
@@ -209,7 +209,7 @@ roles.edit(role -> {
         assertThat(status("failing").degradation().orElseThrow().getMessage()).contains("configmaps");
 
         roles.edit(role -> new RoleBuilder(role).withRules(rules).build());
-awaitReason("failing", "Ready");
+        awaitReason("failing", "Ready");
     }
 
     private void create(String name, String spec) {

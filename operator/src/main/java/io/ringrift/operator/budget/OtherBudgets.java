@@ -29,7 +29,10 @@ public final class OtherBudgets {
                 .map(name ->
                         "PodDisruptionBudget " + name + " selects pods of this cluster beside the operator's own, and"
                                 + " Kubernetes evicts no pod that two budgets select: "
- + (model.spec().disruptionBudget() ? "set spec.disruptionBudget to false" : "remove spec.work.holdDrains") + ", or have "
+                                + (model.spec().disruptionBudget()
+                                        ? "set spec.disruptionBudget to false"
+                                        : "remove spec.work.holdDrains")
+                                + ", or have "
                                 + name + " select others")
                 .toList();
     }

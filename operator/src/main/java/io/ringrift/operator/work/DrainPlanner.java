@@ -83,7 +83,7 @@ public final class DrainPlanner {
                                 vacating.stream().flatMap(drain -> drain.announcement().stream()))
                         .toList(),
                 toEvict(vacating),
-watch,
+                watch,
                 drains.stream().map(this::recheck).min(Comparator.naturalOrder()));
     }
 
@@ -98,7 +98,9 @@ watch,
         boolean allVote = roll.electors().stream()
                 .map(roll.pods()::get)
                 .allMatch(pod -> pod != null && !pod.leaving() && pod.answers());
-        return Stream.concat(byVote.get(false).stream(), byVote.get(true).stream().limit(allVote ? 1 : 0)).toList();
+        return Stream.concat(
+                        byVote.get(false).stream(), byVote.get(true).stream().limit(allVote ? 1 : 0))
+                .toList();
     }
 
     private List<Drain> replacements() {

@@ -78,8 +78,8 @@ final class PoolRecorder {
     /** Throws nothing. */
     void recordFailure(RingRiftPool pool, Reason reason) {
         // A pass that fails at writing its status must not count as a recovery, or each would warn anew.
-status = failure.orElse(status);
-RingRiftPoolStatus failed = PoolReport.failed(pool, status, reason, clock.instant());
+        status = failure.orElse(status);
+        RingRiftPoolStatus failed = PoolReport.failed(pool, status, reason, clock.instant());
         failure = Optional.of(failed);
         writtenAt = Instant.MIN;
         try {
