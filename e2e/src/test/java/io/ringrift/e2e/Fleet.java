@@ -29,10 +29,9 @@ final class Fleet implements AutoCloseable {
     Fleet(Kubernetes kubernetes, String namespace, String clusterSpec, String poolSpec) {
         cluster = RingRift.of(kubernetes, namespace, "fleet", "{stage: 4, replicas: 3, " + clusterSpec + "}");
         String pool =
-                "{apiVersion: ringrift.io/v1alpha1, kind: RingRiftPool, metadata: {name: gpu}, spec: {cluster: fleet, " + poolSpec + "}}";
-        kubernetes
-                .kubectlWith(pool, "apply", "-n", namespace, "-f", "-")
-                .ok();
+                "{apiVersion: ringrift.io/v1alpha1, kind: RingRiftPool, metadata: {name: gpu}, spec: {cluster: fleet, "
+                        + poolSpec + "}}";
+        kubernetes.kubectlWith(pool, "apply", "-n", namespace, "-f", "-").ok();
     }
 
     void awaitRolledOut() {

@@ -14,7 +14,6 @@ import io.ringrift.operator.work.Interruptions;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -78,11 +77,9 @@ public final class MemberEndings {
 
     private void interrupted(RingRiftCluster cluster, Pod pod) {
         PodObservation seen = PodObservation.of(pod);
-        long grace = Objects.requireNonNullElse(pod.getMetadata().getDeletionGracePeriodSeconds(), 0L);
-        queues.heldAt(
-                        ResourceID.fromResource(cluster),
-                        seen.name(),
-                        seen.endsBy().orElseThrow().minusSeconds(grace))
+        // The kubelet hears of the deletion at the same moment, so the last reading is from before the SIGTERM.
+        queues.latest(ResourceID.fromResource(cluster))
+                .heldBy(seen.name())
                 .ifPresent(work -> events.publish(
                         cluster, Interruptions.event(seen.name(), seen.node(), PodFailure.disruption(pod), work)));
     }

@@ -6,7 +6,6 @@ import io.ringrift.operator.agents.AgentSync;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.kube.LifecycleSource;
 import io.ringrift.operator.node.NodeView;
-import io.ringrift.operator.observation.HeldWork;
 import io.ringrift.operator.observation.QueueObservation;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,7 +13,6 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -66,7 +64,7 @@ public final class QueueWatcher extends LifecycleSource {
         boolean ending;
 
         QueueObservation latest = new QueueObservation.Pending();
-        QueueObservation previous = latest;
+
         Instant readAt = Instant.MIN;
         Object announced = List.of();
         int failures;
@@ -88,14 +86,6 @@ public final class QueueWatcher extends LifecycleSource {
         boolean unknown =
                 watch == null || watch.ending || (watch.latest instanceof QueueObservation.Read && isStale(watch));
         return unknown ? new QueueObservation.Pending() : watch.latest;
-    }
-
-    /** What the member held when its pod was deleted. By a later reading its worker may have given that back. */
-    public synchronized Optional<HeldWork> heldAt(ResourceID cluster, String member, Instant deleted) {
-        return Optional.ofNullable(watches.get(cluster))
-                .flatMap(watch -> watch.latest
-                        .heldBy(member)
-                        .or(() -> watch.previous.heldBy(member).filter(any -> !watch.readAt.isBefore(deleted))));
     }
 
     private boolean isStale(Watch watch) {
@@ -191,7 +181,7 @@ public final class QueueWatcher extends LifecycleSource {
             return false;
         }
         boolean wasStale = watch.latest instanceof QueueObservation.Read && isStale(watch);
-        watch.previous = watch.latest;
+
         watch.latest = withoutReleased(queue, watch);
         watch.readAt = began;
         if (watch.purpose == Purpose.REPORTING) {
