@@ -24,18 +24,6 @@ import org.junit.jupiter.api.TestInstance;
 @Order(4)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PoolFailuresIT {
-    /** The pod keeps off the operator's node and prefers one of the others, so the scheduler would choose that again. */
-    private static final String POOL = """
-            scaling: {workTypes: [train], max: 1},
-            template: {spec: {
-              affinity: {nodeAffinity: {
-                requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [
-                  {matchExpressions: [{key: kubernetes.io/hostname, operator: NotIn, values: [%s]}]}]},
-                preferredDuringSchedulingIgnoredDuringExecution: [{weight: 100, preference:
-                  {matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [%s]}]}}]}},
-              volumes: [{name: scratch, emptyDir: {sizeLimit: 10Mi}}],
-              containers: [{%s, volumeMounts: [{name: scratch, mountPath: /scratch}]}]}}""";
-
     private Faults faults;
     private Fleet fleet;
 
@@ -49,8 +37,7 @@ class PoolFailuresIT {
                 .filter(node -> !node.equals(spared))
                 .toList()
                 .getLast();
-        fleet = new Fleet(
-                kubernetes, "pool-failures", "storage: {size: 1Gi}", POOL.formatted(spared, preferred, Fleet.WORKER));
+        fleet = new Fleet(kubernetes, "pool-failures", "storage: {size: 1Gi}", pool(spared, preferred));
         fleet.awaitRolledOut();
     }
 
@@ -99,7 +86,7 @@ class PoolFailuresIT {
         Pod replacement = eventually("a replacement")
                 .until(() -> successorOf(victim), Optional::isPresent)
                 .orElseThrow();
-        catchThrowable(() -> faults.heal(victim)); // Its kubelet may have removed it already.
+        var _ = catchThrowable(() -> faults.heal(victim)); // Its kubelet may have removed it already.
 
         fleet.release("cut-off");
         fleet.awaitItem("cut-off", "completed");
@@ -133,6 +120,20 @@ class PoolFailuresIT {
         assertThat(fleet.runnerOf("good").getMetadata().getName()).isNotEqualTo(before);
         assertThat(fleet.awaitItem("crash-2", "failed").path("error").asText()).contains("exit code 3");
         fleet.release("good");
+    }
+
+    /** The pod keeps off the operator's node and prefers one of the others, so the scheduler would choose that again. */
+    private static String pool(String spared, String preferred) {
+        return """
+            scaling: {workTypes: [train], max: 1},
+            template: {spec: {
+              affinity: {nodeAffinity: {
+                requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [
+                  {matchExpressions: [{key: kubernetes.io/hostname, operator: NotIn, values: [%s]}]}]},
+                preferredDuringSchedulingIgnoredDuringExecution: [{weight: 100, preference:
+                  {matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [%s]}]}}]}},
+              volumes: [{name: scratch, emptyDir: {sizeLimit: 10Mi}}],
+              containers: [{%s, volumeMounts: [{name: scratch, mountPath: /scratch}]}]}}""".formatted(spared, preferred, Fleet.WORKER);
     }
 
     /** Another pod of the pool that has been given a node. */
