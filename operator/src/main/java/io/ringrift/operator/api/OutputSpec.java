@@ -18,8 +18,7 @@ public record OutputSpec(
         Boolean enabled,
 
         @JsonPropertyDescription("The most that output takes on each voter's disk. 0 stores none. Default: 64Mi.")
-        @Size(min = 1, max = 32)
-        @ValidationRule(
+        @Size(min = 1, max = 32) @ValidationRule(
                 value = "isQuantity(string(self)) && !quantity(string(self)).isLessThan(quantity('0'))"
                         + " && !quantity(string(self)).isGreaterThan(quantity('1Ti'))",
                 message = "size must be a quantity from 0 to 1Ti, such as 256Mi")

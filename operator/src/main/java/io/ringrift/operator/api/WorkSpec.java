@@ -26,8 +26,7 @@ import java.util.Optional;
 public record WorkSpec(
         @JsonPropertyDescription(
                 "How long a roll, a scale-in or, with holdDrains, a node drain waits for the work of a pod, from when it stops giving the pod new work. At most 30d. Unset: running work is interrupted. Lowering the stage never waits.")
-        @Size(max = 24)
-        @ValidationRule(value = Rules.FINISH_WITHIN, message = Rules.FINISH_WITHIN_MESSAGE)
+        @Size(max = 24) @ValidationRule(value = Rules.FINISH_WITHIN, message = Rules.FINISH_WITHIN_MESSAGE)
         String finishWithin,
 
         @JsonPropertyDescription(
