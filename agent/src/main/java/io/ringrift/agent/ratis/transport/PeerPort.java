@@ -184,7 +184,7 @@ final class PeerPort implements Closeable {
             }
             return hello;
         } catch (IOException refused) {
-            wire.write(Frame.refusal(0, refused.getMessage()));
+            wire.write(Frame.refusal(0, String.valueOf(refused.getMessage())));
             throw refused;
         }
     }
