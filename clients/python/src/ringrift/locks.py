@@ -43,7 +43,7 @@ class AsyncLock:
         margin: float | timedelta | None = None,
     ) -> None:
         """
-        :param ttl: seconds for which it outlives its holder's last sign of life, from 1 to 86,400
+        :param ttl: seconds for which it outlives its holder's last renewal, from 1 to 86,400
         :param wait: seconds to wait for it; None: as long as it takes
         :param margin: how many seconds before its end it counts as lost; None: a tenth of `ttl`
         """

@@ -162,7 +162,7 @@ public final class HttpMembership implements FailureDetector {
         });
     }
 
-    /** A request to this peer has ended without a sign of life. */
+    /** A request to this peer has ended without an answer. */
     public void unanswered(String nodeId, Duration now) {
         Watch watch = watches.get(nodeId);
         if (watch != null && watch.awaitsDecidingPoll) {
