@@ -1,6 +1,5 @@
 package io.ringrift.operator.model;
 
-import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
@@ -29,17 +28,16 @@ public final class VolumeRestore {
      */
     public static Optional<String> agentImage(List<Pod> pods) {
         return pods.stream()
-                .filter(pod -> !pod.isMarkedForDeletion())
-                .filter(pod -> isRestored(pod)
-                        || pod.getMetadata().getOwnerReferences().isEmpty())
+                .filter(pod -> isRestored(pod) && !pod.isMarkedForDeletion())
                 .flatMap(pod -> PodAgent.in(pod.getSpec()).stream())
-                .map(Container::getImage)
+                .flatMap(agent -> Stream.ofNullable(agent.getImage()))
                 .findFirst();
     }
 
+    /** The operator's cache lists a pod's init containers among its containers. */
     private static boolean isRestored(Pod pod) {
         return Stream.ofNullable(pod.getSpec())
-                .flatMap(spec -> spec.getInitContainers().stream())
+                .flatMap(spec -> Stream.concat(spec.getInitContainers().stream(), spec.getContainers().stream()))
                 .anyMatch(container -> WAITING_CONTAINERS.contains(container.getName()));
     }
 

@@ -176,7 +176,7 @@ final class ClusterSources {
                 : configuration;
     }
 
-    /** Of a pod's spec only the node, data volumes, the agent's ports, ids and identity, and compared variables stay. */
+    /** Of a pod's spec only the node, data volumes, the agent's image, ports, ids and identity, and compared variables stay. */
     private static Pod withoutTemplate(Pod pod) {
         PodSpec spec = new PodSpec();
         spec.setNodeName(pod.getSpec().getNodeName());
@@ -188,7 +188,8 @@ final class ClusterSources {
                             .withName(container.getName())
                             .withEnv(TemplateAdditions.compared(container));
                     if (agent.equals(Optional.of(container.getName()))) {
-                        kept.withPorts(container.getPorts())
+                        kept.withImage(container.getImage())
+                                .withPorts(container.getPorts())
                                 .withSecurityContext(container.getSecurityContext())
                                 .addAllToEnv(PodAgent.identity(container));
                     }
