@@ -291,6 +291,10 @@ spec:
       protocol: "SCTP"
   - from:
     - namespaceSelector: {}
+    - ipBlock:
+        cidr: "169.254.7.127/32"
+    - ipBlock:
+        cidr: "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128"
     ports:
     - port: 8770
       protocol: "TCP"
