@@ -63,6 +63,7 @@ function factsOf(item) {
     { name: "Node", text: item.claimed_by },
     { name: "Attempts used", text: `${item.attempts} of ${item.max_attempts}` },
     { name: "Submitted", text: clock(item.created_at) },
+    { name: "Submitted by", text: item.submitted_by },
     { name: "Started", text: item.started_at && clock(item.started_at) },
   ].filter((fact) => fact.text);
 }

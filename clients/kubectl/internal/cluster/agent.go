@@ -36,6 +36,8 @@ type AgentStatus struct {
 	Time     *time.Time `json:"time"`
 	Draining bool       `json:"draining"`
 	Reads    []string   `json:"reads"`
+	// LimitedTokensDigest is empty if the agent is too old for limited tokens.
+	LimitedTokensDigest string `json:"limited_tokens_digest"`
 	// ProtectReads is nil if the agent is too old to protect reads.
 	ProtectReads *bool `json:"protect_reads"`
 	Config       struct {

@@ -59,6 +59,11 @@ func (s *Server) PoolPods(ctx context.Context) ([]cluster.Pod, error) {
 	return s.pods(ctx, metav1.ListOptions{LabelSelector: cluster.PoolOfLabel})
 }
 
+// PoolPodsOf returns the pods of one cluster's pools.
+func (s *Server) PoolPodsOf(ctx context.Context, name string) ([]cluster.Pod, error) {
+	return s.pods(ctx, metav1.ListOptions{LabelSelector: cluster.PoolOfLabel + "=" + name})
+}
+
 // PoolPod returns the pod of that name if it belongs to a pool, or nil.
 func (s *Server) PoolPod(ctx context.Context, name string) (*cluster.Pod, error) {
 	named := fields.OneTermEqualSelector("metadata.name", name).String()

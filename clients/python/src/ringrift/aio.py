@@ -17,6 +17,7 @@ from .model import Leader, Member, read
 from .names import check_node
 from .settings import Settings, host_name
 from .signals import on_signals
+from .tokens import own_node
 from .transport import Transport, segment
 from .work import AsyncWork, Seconds, newer_route
 from .worker import Work, Worker
@@ -112,6 +113,8 @@ class AsyncClient:
     async def node_id(self) -> str:
         """The node for which this process works."""
         settings = self.transport.settings
+        if (prefix := settings.credential.node_prefix) is not None:
+            return own_node(prefix, settings.node_id or host_name())
         if settings.node_id is not None:
             return settings.node_id
         if not settings.beside_the_agent:

@@ -128,6 +128,10 @@ class Unauthorized(ApiError, code="UNAUTHORIZED"):
     """The credential is missing or not this cluster's."""
 
 
+class Forbidden(ApiError, code="FORBIDDEN"):
+    """The limited token does not allow this; nothing was applied."""
+
+
 class NotFound(ApiError, code="NOT_FOUND"):
     """There is no such thing. For a work item that may have been forgotten, `details["reason"]` is "forgotten"."""
 

@@ -100,6 +100,7 @@ class WorkItem:
     :ivar inputs: the ids that it was submitted to depend on
     :ivar started_at: when its latest attempt began
     :ivar history: its first and its latest attempts, eight at most; empty with agents before 0.3.0
+    :ivar submitted_by: the name of the limited token that submitted it; None for the cluster's credential
     """
 
     work_id: str
@@ -125,6 +126,7 @@ class WorkItem:
     inputs: list[str] | None = None
     started_at: str | None = None
     history: Sequence[PastAttempt] = ()
+    submitted_by: str | None = None
 
     def __post_init__(self) -> None:
         if self.history != ():

@@ -8,12 +8,15 @@ import os
 import re
 import socket
 from collections.abc import Mapping
-from dataclasses import dataclass
+from contextlib import suppress
+from dataclasses import dataclass, field
 from pathlib import Path
 from urllib.parse import urlsplit
 
 from .errors import ConfigurationError
 from .kube.address import KubeAddress
+from .tokens import node_prefix
+from .trust import Trust
 
 DEFAULT_URL = "http://127.0.0.1:8770"
 NODE_ID = re.compile(r"[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")
@@ -51,6 +54,13 @@ class Credential:
         self._token, self._is_stale = token or None, False
         return self._token
 
+    @property
+    def node_prefix(self) -> str | None:
+        """None unless the token is a limited one."""
+        with suppress(ConfigurationError):  # The next request reports it.
+            return node_prefix(self.read())
+        return None
+
     def _last(self, problem: str) -> str | None:
         if not self._is_stale:
             log.warning("%s. The last token is used until the file is back.", problem)
@@ -79,6 +89,7 @@ class Settings:
     node_id: str | None
     epoch: int | None = None
     kube: KubeAddress | None = None
+    trust: Trust = field(default_factory=Trust)
 
     @staticmethod
     def of(
@@ -110,7 +121,8 @@ class Settings:
             raise ConfigurationError(f"RINGRIFT_EPOCH={epoch}: allowed is the number of a leader's epoch, or none")
         address = (url or variable("RINGRIFT_URL") or DEFAULT_URL).strip()
         kube = KubeAddress.parse(address) if address.startswith("kube:") else None
-        return Settings((address,) if kube else _urls(address), credential, node, int(epoch) if epoch else None, kube)
+        urls = (address,) if kube else _urls(address)
+        return Settings(urls, credential, node, int(epoch) if epoch else None, kube, Trust.of(variable))
 
     @property
     def beside_the_agent(self) -> bool:

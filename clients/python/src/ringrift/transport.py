@@ -35,6 +35,7 @@ from .errors import (
     Unauthorized,
 )
 from .settings import Settings
+from .tokens import is_revoked
 from .values import encode
 
 Request = Callable[..., Awaitable[Any]]
@@ -192,7 +193,7 @@ class Transport:
         limits = aiohttp.ClientTimeout(total=None, sock_connect=_CONNECT_SECONDS, sock_read=silence)
         url = await self.endpoints.url()
         try:
-            response = await self._open().get(url + path, headers=headers, timeout=limits)
+            response = await self._open().get(url + path, headers=headers, timeout=limits, server_hostname=self.settings.trust.server_name)
             if response.status == 200:
                 return response
             async with response:
@@ -209,9 +210,8 @@ class Transport:
 
     def _open(self) -> aiohttp.ClientSession:
         if self._session is None:
-            connector = aiohttp.TCPConnector(
-                limit=0, keepalive_timeout=_IDLE_SECONDS, ssl=self.tls if self.tls is not None else True
-            )
+            tls = self.tls or self.settings.trust.context()
+            connector = aiohttp.TCPConnector(limit=0, keepalive_timeout=_IDLE_SECONDS, ssl=tls or True)
             self._session = aiohttp.ClientSession(
                 connector=connector, cookie_jar=aiohttp.DummyCookieJar(), headers={"Content-Type": "application/json"}
             )
@@ -229,7 +229,7 @@ class Transport:
         limits = aiohttp.ClientTimeout(total=within, sock_connect=_CONNECT_SECONDS)
         try:
             async with self._open().request(
-                method, yarl.URL(url + target, encoded=True), data=data, headers=sent, timeout=limits
+                method, yarl.URL(url + target, encoded=True), data=data, headers=sent, timeout=limits, server_hostname=self.settings.trust.server_name,
             ) as response:
                 content = await response.read()
         except (aiohttp.ClientError, asyncio.TimeoutError, OSError) as error:
@@ -251,7 +251,7 @@ class Transport:
     def _may_pass(self, error: RingRiftError) -> bool:
         """Whether somebody may do something about it while this process runs."""
         if isinstance(error, Unauthorized):
-            return self.endpoints.token_may_change
+            return self.endpoints.token_may_change and not is_revoked(error)
         return isinstance(error, RaftDisabled)
 
     def _explained(self, error: ApiError, url: str, token: str | None) -> ApiError:
@@ -277,7 +277,7 @@ def _unreachable(url: str, error: BaseException) -> AgentUnreachable:
     if isinstance(cause, ssl.SSLCertVerificationError):
         return AgentUnreachable(
             f"The certificate of {url} is not trusted ({cause.verify_message}): "
-            "set SSL_CERT_FILE to a file with its CA, or pass Client(tls=...)."
+            "set RINGRIFT_CA_FILE or SSL_CERT_FILE to a file with its CA, or pass Client(tls=...)."
         )
     if isinstance(cause, ssl.SSLError):
         return AgentUnreachable(f"TLS with {url} failed ({cause.reason or cause}): check the scheme of RINGRIFT_URL.")

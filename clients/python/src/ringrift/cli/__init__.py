@@ -19,6 +19,7 @@ from ..errors import (
     AgentUnreachable,
     ApiError,
     ConfigurationError,
+    Forbidden,
     Locked,
     LockLost,
     NoQuorum,
@@ -52,6 +53,7 @@ lock and lead end with the status of their command.
 environment:
   RINGRIFT_URL        an agent's address, or kube://NAMESPACE/NAME wherever kubectl works
   RINGRIFT_NODE_ID    the node for which a worker claims
+  RINGRIFT_CA_FILE    the CA to trust for an https address
   RINGRIFT_CLUSTER_AUTH_TOKEN or RINGRIFT_CLUSTER_AUTH_TOKEN_FILE"""
 
 
@@ -88,7 +90,7 @@ async def _run(parsed: Arguments) -> int:
             client.transport.parse_float = ExactNumber
             run: Run = parsed.run
             return await run(client, parsed)
-    except (Unauthorized, PermissionDenied) as error:
+    except (Unauthorized, Forbidden, PermissionDenied) as error:
         return _say(error, FORBIDDEN)
     except (ConfigurationError, ValueError) as error:
         return _say(error, USAGE)

@@ -11,7 +11,7 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
-from ..errors import ApiError, Internal, InvalidRequest, LimitExceeded, RingRiftError, UpgradePending
+from ..errors import ApiError, Forbidden, Internal, InvalidRequest, LimitExceeded, RingRiftError, UpgradePending
 from ..model import WorkItem, read
 from ..transport import warn_once
 from ..work import Request, is_unknown
@@ -206,7 +206,10 @@ class Claimer:
         """With a key, a worker that is killed while it waits would be granted the next item, and keep it for a lease."""
         if self._fenced is None:
             with suppress(RingRiftError):
-                self._fenced = "reads" in await self._request("GET", "/status", timeout=_QUICK_SECONDS)
+                try:
+                    self._fenced = "reads" in await self._request("GET", "/status", timeout=_QUICK_SECONDS)
+                except Forbidden:  # Only newer agents know limited tokens.
+                    self._fenced = True
         return bool(self._fenced)
 
     async def _take_back(self, wanted: dict[str, Any], key: str) -> None:

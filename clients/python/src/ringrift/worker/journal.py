@@ -18,7 +18,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import BinaryIO
 
-from ..errors import NotFound, RingRiftError
+from ..errors import Forbidden, NotFound, RingRiftError
 from ..model import WorkItem, read
 from ..settings import Settings
 from ..transport import segment
@@ -74,7 +74,7 @@ async def fail_abandoned(request: Request, settings: Settings, node_id: str) -> 
     for path, entries in _abandoned(_prefix(settings, node_id)):
         with suppress(RingRiftError, OSError):
             for work_id, attempt, created_at in entries:
-                with suppress(NotFound):
+                with suppress(Forbidden, NotFound):
                     item = read(WorkItem, await request("GET", f"/work/{segment(work_id)}", timeout=None))
                     same = (item.attempt, item.created_at, item.claimed_by) == (attempt, created_at, node_id)
                     if same and attempt is not None and item.status in ("claimed", "running"):

@@ -13,6 +13,7 @@ from contextlib import suppress
 from types import FrameType
 
 from ..errors import RingRiftError
+from ..tokens import is_revoked
 from ..transport import Transport
 from .attempt import WORKER_ENDED, Attempt
 from .claim import CANCELLED, OVER, Claim
@@ -111,6 +112,10 @@ class Monitor:
                 attempt.lose(await _reason(claim, over))
                 return
             except RingRiftError as error:
+                if is_revoked(error):
+                    attempt.revoked = True
+                    attempt.lose(str(error))
+                    return
                 attempt.log.warning("Work %s: no heartbeat: %s", attempt.item.work_id, error)
             sent_at = time.monotonic()
 

@@ -72,7 +72,10 @@ class RecipesIT {
         kubernetes
                 .kubectlWith(blocks("submitting.md", "yaml"), "apply", "-f", "-")
                 .ok();
+        String create = blocks("submitting.md", "bash").replace("kubectl ringrift", "'" + Tools.project("target/kubectl-ringrift") + "'");
+        shell(create.strip() + " > ci.token").ok();
         String asCi = """
+                export RINGRIFT_CLUSTER_AUTH_TOKEN=$(cat ci.token)
                 token=$(kubectl create token ci)
                 kubectl config view --flatten > ci.yaml
                 export KUBECONFIG=ci.yaml
@@ -83,10 +86,12 @@ class RecipesIT {
 
         shell("kubectl wait --for=condition=Complete job/submit --timeout=2m").ok();
         shell(asCi + "CI_COMMIT_SHA=1a2b3c\n" + step + step).ok();
-        assertThat(Files.readAllLines(home.resolve("results.jsonl"))).hasSize(4);
+        assertThat(Files.readAllLines(home.resolve("results.jsonl"))).hasSize(4).allMatch(line -> line.contains("submitted_by"));
+        assertThat(shell(asCi + "unset RINGRIFT_CLUSTER_AUTH_TOKEN\n" + step).err())
+                .contains("default:ci lacks the permission to get secrets");
 
         // Each rule that is taken away is one that the command needs earlier than the one before.
-        List<String> permissions = List.of("list pods", "create pods/portforward", "get secrets");
+        List<String> permissions = List.of("list pods", "create pods/portforward");
         for (int rule = permissions.size() - 1; rule >= 0; rule--) {
             String removal = "[{\"op\": \"remove\", \"path\": \"/rules/" + rule + "\"}]";
             kubernetes

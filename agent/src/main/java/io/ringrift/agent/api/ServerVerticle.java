@@ -7,6 +7,7 @@ import io.ringrift.agent.api.output.OutputRoutes;
 import io.ringrift.agent.api.state.StateRoutes;
 import io.ringrift.agent.api.status.Documents;
 import io.ringrift.agent.api.status.WallClock;
+import io.ringrift.agent.api.tokens.TokenAccess;
 import io.ringrift.agent.config.AgentConfig.Network;
 import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.http.AccessRules;
@@ -73,6 +74,7 @@ final class ServerVerticle extends VerticleBase {
                         dependencies.credential(),
                         dependencies.knownPeer(),
                         () -> dependencies.view().get().config().security().protectReads()),
+                new TokenAccess(dependencies.view(), dependencies.state(), false),
                 responder,
                 guard,
                 dependencies.clock(),

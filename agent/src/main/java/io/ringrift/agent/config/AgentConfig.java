@@ -1,5 +1,6 @@
 package io.ringrift.agent.config;
 
+import io.ringrift.agent.config.tokens.LimitedTokens;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -136,7 +137,17 @@ public record AgentConfig(
             Optional<Path> gossipKeysFile,
             Optional<Path> tlsDir,
             Optional<TokenRing> tokenRing,
-            boolean protectReads) {}
+            boolean protectReads,
+            LimitedTokens limitedTokens) {
+        public Security(
+                Optional<Secret> authToken,
+                Optional<Path> gossipKeysFile,
+                Optional<Path> tlsDir,
+                Optional<TokenRing> tokenRing,
+                boolean protectReads) {
+            this(authToken, gossipKeysFile, tlsDir, tokenRing, protectReads, LimitedTokens.NONE);
+        }
+    }
 
     /** How long finished work items stay. */
     public record Keep(Duration completed, Duration failed) {

@@ -1,11 +1,13 @@
 package io.ringrift.agent.gateway;
 
 import io.ringrift.agent.config.AgentConfig;
+import io.ringrift.agent.config.tokens.LimitedTokens;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.coordinator.io.RaftPort;
 import io.ringrift.agent.gateway.queue.HostProber;
 import io.ringrift.agent.state.Housekeeping;
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.RevokedClaims;
 import io.ringrift.agent.state.RuleUpdates;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.StateLogException;
@@ -14,9 +16,11 @@ import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.timeline.Retention;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -34,6 +38,7 @@ public final class Housekeeper {
     private final Supplier<AgentView> view;
     private final StateLog log;
     private final HostProber hosts;
+    private final RevokedClaims revoked = new RevokedClaims();
     private final AtomicBoolean underWay = new AtomicBoolean();
     private Optional<String> restoring = Optional.empty();
     private long restoringNanos;
@@ -93,9 +98,13 @@ public final class Housekeeper {
         Retention wanted =
                 new Retention(keep.completed().toMillis(), keep.failed().toMillis());
         Duration led = Duration.ofNanos(System.nanoTime() - followedNanos);
-        return log.readLocal(state -> Stream.concat(
+        LimitedTokens tokens = view.get().config().security().limitedTokens();
+        Predicate<String> hasToken = node -> tokens.ownsNode(node, Instant.now());
+        return log.readLocal(state -> Stream.of(
                         RuleUpdates.next(state, wanted, newestKind, led).stream(),
+                        revoked.next(state, hasToken, now).stream(),
                         Housekeeping.next(state, members, newestKind, now).stream())
+                .flatMap(commands -> commands)
                 .toList());
     }
 

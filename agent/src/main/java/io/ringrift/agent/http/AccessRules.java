@@ -31,6 +31,13 @@ public record AccessRules(Credential credential, Predicate<String> knownPeer, Bo
                 : withoutCredential(needed, headers, remoteHost);
     }
 
+    /** The token of an Authorization header in the Bearer scheme. */
+    public static Optional<String> bearer(MultiMap headers) {
+        return Optional.ofNullable(headers.get(HttpHeaders.AUTHORIZATION))
+                .filter(header -> header.regionMatches(true, 0, SCHEME, 0, SCHEME.length()))
+                .map(header -> header.substring(SCHEME.length()).strip());
+    }
+
     private boolean mayReadFreely(String remoteHost) {
         return !protectReads.getAsBoolean() || (isLoopback(remoteHost) && !remoteHost.endsWith(MESH_PROXY));
     }
@@ -43,10 +50,11 @@ public record AccessRules(Credential credential, Predicate<String> knownPeer, Bo
                     : "This request changes something and";
             return Optional.of(why + " needs the cluster's credential: Authorization: Bearer TOKEN.");
         }
-        if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
+        Optional<String> bearer = bearer(headers);
+        if (bearer.isEmpty()) {
             return Optional.of("The Authorization header must be: Bearer TOKEN.");
         }
-        String token = header.substring(SCHEME.length()).strip();
+        String token = bearer.get();
         if (!credential.accepts(token, now)) {
             return Optional.of("The credential is not this cluster's.");
         }

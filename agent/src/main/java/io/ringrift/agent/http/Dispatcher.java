@@ -1,6 +1,7 @@
 package io.ringrift.agent.http;
 
 import io.ringrift.agent.config.keys.HostForm;
+import io.ringrift.agent.config.tokens.LimitedToken;
 import io.ringrift.agent.http.connections.ConnectionGuard;
 import io.ringrift.agent.http.connections.ConnectionTable.Phase;
 import io.ringrift.agent.http.message.ApiException;
@@ -18,12 +19,16 @@ import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Takes a request through its checks in the order that clients rely on (404 is the router's, then 405, 401, 413, 400, 503) and to its handler.
+ * Takes a request through its checks in the order that clients rely on (404 is the router's, then 405, 401, 403, 413, 400, 503) and to its handler.
  * On the server's event loop only.
  */
 public final class Dispatcher {
@@ -34,6 +39,7 @@ public final class Dispatcher {
     private static final Duration RESTORING = Duration.ofMinutes(5);
 
     private final AccessRules access;
+    private final TokenGate tokens;
     private final Responder responder;
     private final ConnectionGuard guard;
     private final Supplier<Duration> clock;
@@ -42,14 +48,17 @@ public final class Dispatcher {
     private final BodyReader bodies = new BodyReader();
     private final TimeLimit handlers;
     private final TimeLimit restores;
+    private final Set<Exchange> withToken = new HashSet<>();
 
     public Dispatcher(
             AccessRules access,
+            TokenGate tokens,
             Responder responder,
             ConnectionGuard guard,
             Supplier<Duration> clock,
             System.Logger log) {
         this.access = access;
+        this.tokens = tokens;
         this.responder = responder;
         this.guard = guard;
         this.clock = clock;
@@ -63,6 +72,10 @@ public final class Dispatcher {
     public void look() {
         handlers.look();
         restores.look();
+        // A claim that waits must not be granted work after its token was revoked.
+        List.copyOf(withToken).stream()
+                .filter(exchange -> exchange.token().flatMap(tokens::refusal).isPresent())
+                .forEach(Exchange::missed);
     }
 
     /**
@@ -80,12 +93,19 @@ public final class Dispatcher {
             responder.methodNotAllowed(exchange, byMethod.keySet());
             return;
         }
-        var refusal = access.refusal(route.access(), request.headers(), host(request), clock.get());
-        if (refusal.isPresent()) {
-            responder.fail(exchange, new ApiException(ErrorCode.UNAUTHORIZED, refusal.get()));
+        Route permitted;
+        try {
+            permitted = authorize(exchange, route);
+        } catch (ApiException refused) {
+            responder.fail(exchange, refused);
             return;
         }
-        serve(exchange, route, context).onComplete((reply, cause) -> {
+        serve(exchange, permitted, context).onComplete((reply, failure) -> {
+            Optional<ApiException> revoked = exchange.token().flatMap(token -> {
+                withToken.remove(exchange);
+                return tokens.refusal(token);
+            });
+            Throwable cause = revoked.isPresent() ? revoked.get() : failure;
             if (cause == null) {
                 responder.answer(exchange, reply);
             } else {
@@ -93,6 +113,23 @@ public final class Dispatcher {
                 responder.fail(exchange, sentence(cause, route));
             }
         });
+    }
+
+    /** Returns the route as this request may use it. */
+    private Route authorize(Exchange exchange, Route route) {
+        HttpServerRequest request = exchange.request();
+        Optional<LimitedToken> token = tokens.identify(request.headers());
+        if (token.isPresent()) {
+            Route restricted = tokens.restrict(route, token.get());
+            exchange.identified(token.get());
+            withToken.add(exchange);
+            return restricted;
+        }
+        access.refusal(route.access(), request.headers(), host(request), clock.get())
+                .ifPresent(why -> {
+                    throw new ApiException(ErrorCode.UNAUTHORIZED, why);
+                });
+        return route;
     }
 
     /** No route has this path. */
@@ -173,7 +210,8 @@ public final class Dispatcher {
                                     request.headers(),
                                     content,
                                     host(request),
-                                    exchange::client))));
+                                    exchange::client,
+ exchange.token()))));
         } catch (RuntimeException e) {
             return Future.failedFuture(e);
         }

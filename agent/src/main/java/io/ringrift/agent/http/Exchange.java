@@ -1,5 +1,6 @@
 package io.ringrift.agent.http;
 
+import io.ringrift.agent.config.tokens.LimitedToken;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.http.HttpConnection;
@@ -15,6 +16,7 @@ final class Exchange {
     private final HttpServerRequest request;
     private final String template;
     private final Duration began;
+    private Optional<LimitedToken> token = Optional.empty();
     private Optional<Promise<Void>> gone = Optional.empty();
 
     /**
@@ -37,6 +39,14 @@ final class Exchange {
 
     Duration began() {
         return began;
+    }
+
+    Optional<LimitedToken> token() {
+        return token;
+    }
+
+    void identified(LimitedToken as) {
+        token = Optional.of(as);
     }
 
     HttpConnection connection() {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
@@ -99,7 +100,7 @@ final class Journal {
     }
 
     private void failIfHeld(JsonNode entry) {
-        api.find("/work/" + Api.segment(entry.path(0).asText()))
+        find(entry.path(0).asText())
                 .map(WorkItem::new)
                 .filter(item -> Json.tree(entry(item)).equals(entry) && item.attempt() > 0)
                 .filter(item -> item.status().equals("claimed") || item.status().equals("running"))
@@ -109,6 +110,18 @@ final class Journal {
                             item.label() + " was held by a worker that died here. Its attempt has failed.");
                     new WorkQueue(api).fail(item, WorkFailure.retry(WORKER_DIED));
                 });
+    }
+
+    private Optional<JsonNode> find(String id) {
+        try {
+            return api.find("/work/" + Api.segment(id));
+        } catch (ApiException refused) {
+            // A limited token may not read an item that another worker has claimed since.
+            if (refused.is("FORBIDDEN")) {
+                return Optional.empty();
+            }
+            throw refused;
+        }
     }
 
     private static List<String> entry(WorkItem item) {

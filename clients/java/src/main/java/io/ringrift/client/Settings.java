@@ -62,7 +62,7 @@ record Settings(
                 epoch.map(Long::valueOf));
     }
 
-    private static Optional<String> variable(Map<String, String> environment, String name) {
+    static Optional<String> variable(Map<String, String> environment, String name) {
         return Optional.ofNullable(environment.get(name)).map(String::strip).filter(value -> !value.isEmpty());
     }
 

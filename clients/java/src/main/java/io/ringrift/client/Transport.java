@@ -41,12 +41,11 @@ final class Transport {
     /** Rises when an agent does not answer; the remainder by their number is the agent that is asked. */
     private final AtomicInteger preferred = new AtomicInteger();
 
-    private volatile Optional<String> nodeId;
+    private volatile Optional<String> nodeId = Optional.empty();
 
     Transport(Settings settings, Optional<SSLContext> tls) {
         this.settings = settings;
         this.token = new TokenReader(settings);
-        this.nodeId = settings.nodeId();
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 // Agents are inside the cluster, and a proxy is for what is outside.
@@ -63,9 +62,21 @@ final class Transport {
     /** @param agents asks an agent for its node id, which is done once */
     String nodeId(Supplier<String> agents) {
         if (nodeId.isEmpty()) {
-            nodeId = Optional.of(settings.besideTheAgent() ? agents.get() : Settings.hostName());
+            nodeId = Optional.of(nodeOfLimitedToken()
+                    .or(settings::nodeId)
+                    .orElseGet(() -> settings.besideTheAgent() ? agents.get() : Settings.hostName()));
         }
         return nodeId.get();
+    }
+
+    private Optional<String> nodeOfLimitedToken() {
+        try {
+            return token.read()
+                    .flatMap(text -> LimitedTokens.ownNode(text, settings.nodeId().orElseGet(Settings::hostName)));
+        } catch (ConfigurationException unreadable) {
+            // The next change reports it.
+            return Optional.empty();
+        }
     }
 
     /**
@@ -152,7 +163,7 @@ final class Transport {
                 || (patience.isEndless()
                         && (refused.is("RAFT_DISABLED", "UPGRADE_PENDING")
                                 || (refused.is("UNAUTHORIZED")
-                                        && settings.tokenFile().isPresent())));
+                                        && settings.tokenFile().isPresent() && !LimitedTokens.isRevoked(refused))));
     }
 
     private static void pause(Call call, long began, int failures, RingRiftException failure) {

@@ -74,6 +74,11 @@ public record WorkItem(JsonNode json) {
         return Json.text(json, "claimed_by");
     }
 
+    /** The name of the limited token that submitted it; empty for the cluster's credential. */
+    public Optional<String> submittedBy() {
+        return Json.text(json, "submitted_by");
+    }
+
     /** The progress that its worker reported last; a missing node where there is none. */
     public JsonNode progress() {
         return json.path("progress");

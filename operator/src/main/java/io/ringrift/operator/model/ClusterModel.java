@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
  * @param platform where it runs
  * @param existing the workload that was made for it before, as it is stored; empty: there is none yet
  * @param state what is remembered of the replicated state; null: nothing
+ * @param limitedTokens the agents' list of limited tokens; empty if there are none
  */
 public record ClusterModel(
         String namespace,
@@ -44,9 +45,10 @@ public record ClusterModel(
         String agentImage,
         Platform platform,
         Optional<StatefulSet> existing,
-        ReplicatedStateStatus state) {
+        ReplicatedStateStatus state,
+        String limitedTokens) {
 
-    /** @throws NullPointerException when another component than the last is null */
+    /** @throws NullPointerException when another component than the state is null */
     public ClusterModel {
         Objects.requireNonNull(namespace, "namespace");
         Objects.requireNonNull(name, "name");
@@ -83,31 +85,37 @@ public record ClusterModel(
                 image(cluster, defaultAgentImage),
                 Platform.PLAIN,
                 Optional.empty(),
-                cluster.knownStatus().replicatedState());
+                cluster.knownStatus().replicatedState(),
+ "");
     }
 
     /** The same on that platform. */
     public ClusterModel on(Platform other) {
         return new ClusterModel(
-                namespace, name, uid, apiVersion, spec, members, voters, agentImage, other, existing, state);
+                namespace, name, uid, apiVersion, spec, members, voters, agentImage, other, existing, state, limitedTokens);
     }
 
     /** The same where that workload was made for it before. */
     public ClusterModel with(Optional<StatefulSet> workload) {
         return new ClusterModel(
-                namespace, name, uid, apiVersion, spec, members, voters, agentImage, platform, workload, state);
+                namespace, name, uid, apiVersion, spec, members, voters, agentImage, platform, workload, state, limitedTokens);
     }
 
     /** The same with these voters. */
     public ClusterModel withVoters(List<String> others) {
         return new ClusterModel(
-                namespace, name, uid, apiVersion, spec, members, others, agentImage, platform, existing, state);
+                namespace, name, uid, apiVersion, spec, members, others, agentImage, platform, existing, state, limitedTokens);
     }
 
     /** The same with this to be remembered of the replicated state. */
     public ClusterModel remembering(ReplicatedStateStatus other) {
         return new ClusterModel(
-                namespace, name, uid, apiVersion, spec, members, voters, agentImage, platform, existing, other);
+                namespace, name, uid, apiVersion, spec, members, voters, agentImage, platform, existing, other, limitedTokens);
+    }
+
+    public ClusterModel withLimitedTokens(String lines) {
+        return new ClusterModel(
+                namespace, name, uid, apiVersion, spec, members, voters, agentImage, platform, existing, state, lines);
     }
 
     /** The agent's image in a workload that was made for a cluster; empty if there is no agent in it. */
@@ -161,6 +169,11 @@ public record ClusterModel(
     /** The Secret with all tokens that hold, and the one that is to be sent. */
     public String tokenRingSecret() {
         return name + "-token-ring";
+    }
+
+    /** The Secret with the hashes of limited tokens. */
+    public String limitedTokensSecret() {
+        return name + "-tokens";
     }
 
     /** Whether reading the replicated state needs the credential. */

@@ -75,7 +75,7 @@ public final class ClusterObjects {
                 .collect(Collectors.toMap(secret -> secret.getMetadata().getName(), secret -> secret));
     }
 
-    private Optional<Secret> secret(ClusterModel model, String name) {
+    Optional<Secret> secret(ClusterModel model, String name) {
         return Optional.ofNullable(
                 client.secrets().inNamespace(model.namespace()).withName(name).get());
     }

@@ -15,14 +15,17 @@ import io.ringrift.operator.budget.OtherBudgets;
 import io.ringrift.operator.events.PodFailures;
 import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.Platform;
 import io.ringrift.operator.model.VolumeRestore;
 import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.PodObservation;
+import io.ringrift.operator.rollout.config.RuntimeConfig;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
 import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.secrets.ClusterSecrets;
+import io.ringrift.operator.secrets.LimitedTokens;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -62,7 +65,7 @@ final class ClusterObserver {
 
     Observation observe(RingRiftCluster cluster, Optional<StatefulSet> foreign, Context<RingRiftCluster> context) {
         String image = agentImage(cluster, context);
-        ClusterModel model = model(cluster, context);
+        ClusterModel model = withLimitedTokens(cluster, model(cluster, context), context);
         Supplier<Map<String, Secret>> secrets = objects.secrets(model);
         boolean complete = isComplete(model);
         List<Pod> pods = pods(context);
@@ -87,6 +90,23 @@ final class ClusterObserver {
         return ClusterModel.of(cluster, agentImage(cluster, context))
                 .on(platform.get().asRecordedIn(cluster.knownStatus()))
                 .with(ownWorkload(cluster, context));
+    }
+
+    /** Only a cluster with tokens waits for this read. The ConfigMap shows them if a tool has removed the annotation. */
+    private ClusterModel withLimitedTokens(
+            RingRiftCluster cluster, ClusterModel model, Context<RingRiftCluster> context) {
+        boolean hasTokens = LimitedTokens.announcement(cluster).isPresent()
+                || objects.live(context, ConfigMap.class, model.runtimeConfigMap())
+                        .map(ConfigMap::getData)
+                        .filter(data -> data.containsKey(RuntimeConfig.LIMITED_TOKENS))
+                        .isPresent();
+        return hasTokens
+                ? objects.secret(model, model.limitedTokensSecret())
+                        .filter(secret -> Labels.cluster(secret.getMetadata()).equals(Optional.of(model.name())))
+                        .map(LimitedTokens::lines)
+                        .map(model::withLimitedTokens)
+                        .orElse(model)
+                : model;
     }
 
     /** The members and voters that run, whatever a refused spec asks for. Empty if nothing has run yet. */

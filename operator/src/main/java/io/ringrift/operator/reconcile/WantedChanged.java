@@ -4,6 +4,7 @@ import io.javaoperatorsdk.operator.processing.event.source.filter.OnUpdateFilter
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.rollout.io.RolloutAnnotation;
 import io.ringrift.operator.secrets.GossipAnnotation;
+import io.ringrift.operator.secrets.LimitedTokens;
 import io.ringrift.operator.secrets.TokenHolders;
 import java.util.Objects;
 
@@ -18,6 +19,7 @@ public final class WantedChanged implements OnUpdateFilter<RingRiftCluster> {
                 || !Objects.equals(RolloutAnnotation.word(now), RolloutAnnotation.word(before))
                 || !Objects.equals(now.acknowledgedLoss(), before.acknowledgedLoss())
                 || !Objects.equals(TokenHolders.revocationOf(now), TokenHolders.revocationOf(before))
+                || !LimitedTokens.announcement(now).equals(LimitedTokens.announcement(before))
                 || !Objects.equals(GossipAnnotation.request(now), GossipAnnotation.request(before));
     }
 }

@@ -34,12 +34,12 @@ final class BulkComplete {
     /** The log answers each command with the whole item, so a batch must be small enough for large items. */
     private static final int MAX_ITEMS = 32;
 
-    private final NextWork next;
+    private final RouteBuilder routes;
 
     private record Rejection(String id, ApiException error) {}
 
-    BulkComplete(NextWork next) {
-        this.next = next;
+    BulkComplete(RouteBuilder routes) {
+        this.routes = routes;
     }
 
     Route route() {
@@ -53,6 +53,7 @@ final class BulkComplete {
     }
 
     private Future<Reply> complete(Request request) {
+        NextWork next = new NextWork(routes.stateFor(request));
         List<JsonObject> reports = reports(request);
         List<Command.ClaimWork> claims = claims(reports);
         OptionalLong epoch = RouteBuilder.epoch(request);

@@ -52,6 +52,11 @@ final class RouteBuilder {
         this.state = state;
     }
 
+    /** The state as the sender of this request may use it. */
+    StateApi stateFor(Request request) {
+        return request.token().<StateApi>map(token -> new TokenState(state, token)).orElse(state);
+    }
+
     /** A POST that takes query parameters. */
     static Route change(String path, Shape body, Map<String, Check> parameters, Handler handler) {
         return route(
@@ -154,15 +159,15 @@ final class RouteBuilder {
                 epoch(request),
                 command);
         return "stale".equals(request.query().get("consistency"))
-                ? state.askStale(asked)
+                ? stateFor(request).askStale(asked)
                 : ask(asked, patience, request);
     }
 
     private Future<byte[]> ask(StateRequest asked, Duration patience, Request request) {
         // A claim is for somebody who is there to do the work.
         return patience.isZero() && !(asked.command() instanceof Command.ClaimWork)
-                ? state.ask(asked)
-                : state.ask(asked, patience, request.client().get());
+                ? stateFor(request).ask(asked)
+                : stateFor(request).ask(asked, patience, request.client().get());
     }
 
     private static Duration patience(Request request) {

@@ -56,7 +56,7 @@ public final class StateRoutes {
     }
 
     public List<Route> table() {
-        return Stream.of(own(), new WorkRoutes(state, routes).table(), new SweepRoutes(routes).table())
+        return Stream.of(own(), new WorkRoutes(routes).table(), new SweepRoutes(routes).table())
                 .flatMap(List::stream)
                 .toList();
     }

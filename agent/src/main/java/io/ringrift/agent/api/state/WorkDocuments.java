@@ -82,7 +82,12 @@ final class WorkDocuments {
         if (item.timeline().holdMillis() > 0) {
             to.seconds("hold_seconds", item.timeline().holdMillis());
         }
-        if (!item.lease().isNone()) {
+        if (!item.timeline().submitter().isEmpty()) {
+            to.text("submitted_by", item.timeline().submitter());
+        }
+        if (item.isHeldWithToken()) {
+            lease(to, item.lease().withHeartbeatMillis(item.heartbeatMillis()), brief);
+        } else if (!item.lease().isNone()) {
             lease(to, item.lease(), brief);
         }
     }

@@ -45,14 +45,10 @@ final class WorkRoutes {
     private static final int MAX_DEPENDENCIES = 100;
     static final Check ATTEMPT = whole(1, Integer.MAX_VALUE);
 
-    private final StateApi state;
     private final RouteBuilder routes;
-    private final NextWork next;
 
-    WorkRoutes(StateApi state, RouteBuilder routes) {
-        this.state = state;
+    WorkRoutes(RouteBuilder routes) {
         this.routes = routes;
-        this.next = new NextWork(state);
     }
 
     List<Route> table() {
@@ -105,7 +101,7 @@ final class WorkRoutes {
                                         optional("next_types", texts(1, 100, ID))),
                                 true),
                         this::completeWork),
-                new BulkComplete(next).route(),
+                new BulkComplete(routes).route(),
                 routes.change(
                         "POST",
                         "/work/{id}/fail",
@@ -189,7 +185,7 @@ final class WorkRoutes {
     private Future<Reply> claimWork(Request request) {
         Command claim = WorkCommands.claim(request);
         return WorkCommands.rest(request)
-                .map(rest -> state.ask(StateRequest.of(rest)).compose(noted -> routes.ask(request, claim)))
+                .map(rest -> routes.stateFor(request).ask(StateRequest.of(rest)).compose(noted -> routes.ask(request, claim)))
                 .orElseGet(() -> routes.ask(request, claim));
     }
 
@@ -207,7 +203,7 @@ final class WorkRoutes {
         if (!StateCommands.wantsNext(request)) {
             return routes.ask(request, StateCommands.completeWork(request));
         }
-        return next.complete(request, RouteBuilder.epoch(request));
+        return new NextWork(routes.stateFor(request)).complete(request, RouteBuilder.epoch(request));
     }
 
     /** Work that was not started goes back by the older command, which older voters know too. */
@@ -222,7 +218,7 @@ final class WorkRoutes {
                 RouteBuilder.epoch(request),
                 StateCommands.interruptWork(request));
         return RouteBuilder.reply(routes.send(request, StateCommands.releaseWork(request), Duration.ZERO)
-                .compose(answer -> isRunning(answer) ? state.ask(interrupt) : Future.succeededFuture(answer)));
+                .compose(answer -> isRunning(answer) ? routes.stateFor(request).ask(interrupt) : Future.succeededFuture(answer)));
     }
 
     private static boolean isRunning(byte[] answer) {

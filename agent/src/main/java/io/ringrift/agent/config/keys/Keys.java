@@ -9,6 +9,7 @@ import io.ringrift.agent.config.AgentConfig.SwimProfile;
 import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.config.MembershipMode;
 import io.ringrift.agent.config.Secret;
+import io.ringrift.agent.config.tokens.LimitedTokens;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -202,6 +203,12 @@ public final class Keys {
                     "none",
                     "A watched file with up to 16 more tokens, one on each line. The agent accepts all, and sends the first.")
             .shown(Key.Shown.ABSOLUTE_PATH_ONLY);
+    public static final Key<LimitedTokens> LIMITED_TOKENS = Key.live(
+                    "RINGRIFT_LIMITED_TOKENS",
+                    new ValueType<>("one line for each token", LimitedTokens::parse),
+                    "none",
+                    "The names, rights and hashes of the tokens with limited rights. A line that is not valid is ignored, with a warning.")
+            .shown(Key.Shown.NEVER);
     public static final Key<Boolean> PROTECT_READS = Key.live(
             "RINGRIFT_PROTECT_READS",
             Values.BOOLEAN,
@@ -264,6 +271,7 @@ public final class Keys {
             AUTH_TOKEN,
             AUTH_TOKEN_FILE,
             TOKEN_RING_FILE,
+            LIMITED_TOKENS,
             PROTECT_READS,
             GOSSIP_KEYS_FILE,
             TLS_DIR,

@@ -16,6 +16,7 @@ import io.ringrift.agent.config.Token;
 import io.ringrift.agent.config.keys.Key;
 import io.ringrift.agent.config.keys.Keys;
 import io.ringrift.agent.config.keys.SwimTimes;
+import io.ringrift.agent.config.tokens.LimitedTokens;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -152,11 +153,14 @@ final class ConfigParser {
         SecretFiles secretFiles = new SecretFiles(settings, fixed, files, findings);
         secretFiles.checkGossipKeys();
         secretFiles.checkTls();
+        LimitedTokens tokens = settings.get(Keys.LIMITED_TOKENS).orElse(LimitedTokens.NONE);
+        tokens.ignored().forEach(why -> findings.warn(Keys.LIMITED_TOKENS.name() + ": " + why));
         return new Security(
                 secretFiles.authToken(),
                 fixed.gossipKeysFile(),
                 fixed.tlsDir(),
                 secretFiles.tokenRing(),
-                settings.value(Keys.PROTECT_READS));
+                settings.value(Keys.PROTECT_READS),
+                tokens);
     }
 }

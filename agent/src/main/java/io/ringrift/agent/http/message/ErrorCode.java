@@ -6,6 +6,7 @@ import io.ringrift.agent.state.model.Answer;
 public enum ErrorCode {
     INVALID_REQUEST(400),
     UNAUTHORIZED(401),
+    FORBIDDEN(403),
     NOT_FOUND(404),
     METHOD_NOT_ALLOWED(405),
     CONFIG_REFUSED(409),

@@ -1,9 +1,11 @@
 package io.ringrift.agent.http.message;
 
+import io.ringrift.agent.config.tokens.LimitedToken;
 import io.ringrift.agent.http.validation.Body;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -14,6 +16,7 @@ import java.util.function.Supplier;
  * @param body what {@link Body} of the route made of it: a JSON value, bytes, or null where the route takes none
  * @param remoteHost the literal address of the other end
  * @param client tells, where it is asked, when whoever sent this has gone without the answer; a few seconds later where that shows only then
+ * @param token the limited token that came with it; empty for every other request
  */
 public record Request(
         Map<String, String> path,
@@ -21,4 +24,5 @@ public record Request(
         MultiMap headers,
         Object body,
         String remoteHost,
-        Supplier<Future<Void>> client) {}
+        Supplier<Future<Void>> client,
+        Optional<LimitedToken> token) {}

@@ -56,7 +56,7 @@ public sealed interface Command {
 
     /** An overview of the queue that only a leader with {@link EntryKinds#SWEEPS} answers. */
     sealed interface QueueQuery extends Overview
-            permits QueueCommands.Search, QueueCommands.Count, QueueCommands.ReadEnded, QueueCommands.Explain {
+            permits QueueCommands.Search, QueueCommands.Count, QueueCommands.ReadEnded, QueueCommands.Explain, QueueCommands.ReadAsWorker {
         @Override
         default Traits traits() {
             return Traits.addsNoData(EntryKinds.SWEEPS);
@@ -133,6 +133,10 @@ public sealed interface Command {
             this(id, type, config, priority, maxAttempts, timeoutMillis, Terms.NONE);
         }
 
+        public NewWork submittedBy(String token) {
+            return new NewWork(id, type, config, priority, maxAttempts, timeoutMillis, terms.submittedBy(token));
+        }
+
         NewWork withoutInputs() {
             return new NewWork(
                     id,
@@ -155,6 +159,7 @@ public sealed interface Command {
      * @param dependsOn the ids of the work that has to be completed first
      * @param keepsInputs whether the results of that work are kept until this work has ended
      * @param holdMillis how long after its end it waits to be acknowledged; 0: not at all
+     * @param submitter the name of the limited token that submits it; empty for the cluster's credential
      */
     record Terms(
             long heartbeatMillis,
@@ -162,7 +167,8 @@ public sealed interface Command {
             long retryMillis,
             List<String> dependsOn,
             boolean keepsInputs,
-            long holdMillis) {
+            long holdMillis,
+            String submitter) {
         public static final Terms NONE = new Terms(0, 0, 0, List.of());
 
         public Terms(long heartbeatMillis, long notBeforeMillis, long retryMillis, List<String> dependsOn) {
@@ -178,13 +184,27 @@ public sealed interface Command {
             this(heartbeatMillis, notBeforeMillis, retryMillis, dependsOn, keepsInputs, 0);
         }
 
+        public Terms(
+                long heartbeatMillis,
+                long notBeforeMillis,
+                long retryMillis,
+                List<String> dependsOn,
+                boolean keepsInputs,
+                long holdMillis) {
+            this(heartbeatMillis, notBeforeMillis, retryMillis, dependsOn, keepsInputs, holdMillis, "");
+        }
+
+        Terms submittedBy(String token) {
+            return new Terms(heartbeatMillis, notBeforeMillis, retryMillis, dependsOn, keepsInputs, holdMillis, token);
+        }
+
         boolean isNone() {
             return equals(NONE);
         }
 
         int kind() {
             // Older voters would shorten a longer pause.
-            if (holdMillis > 0 || retryMillis > WorkLease.LONGEST_PAUSE_MILLIS) {
+            if (holdMillis > 0 || retryMillis > WorkLease.LONGEST_PAUSE_MILLIS || !submitter.isEmpty()) {
                 return EntryKinds.SWEEPS;
             }
             if (keepsInputs) {
@@ -198,15 +218,20 @@ public sealed interface Command {
      * @param types empty: whatever there is
      * @param max as many at most; fewer where they are large
      * @param spared the types of which it takes no item for its last attempt, and new items before repeated ones
+     * @param leaseMillis the lease of the limited token that claims; 0 for the cluster's credential
      */
-    record ClaimWork(String node, Set<String> types, int max, Set<String> spared) implements Command {
+    record ClaimWork(String node, Set<String> types, int max, Set<String> spared, long leaseMillis) implements Command {
+        public ClaimWork(String node, Set<String> types, int max, Set<String> spared) {
+            this(node, types, max, spared, 0);
+        }
+
         public ClaimWork(String node, Set<String> types, int max) {
             this(node, types, max, Set.of());
         }
 
         @Override
         public Traits traits() {
-            return Traits.addsNoData(spared.isEmpty() ? EntryKinds.FIRST : EntryKinds.SWEEPS);
+            return Traits.addsNoData(spared.isEmpty() && leaseMillis == 0 ? EntryKinds.FIRST : EntryKinds.SWEEPS);
         }
     }
 

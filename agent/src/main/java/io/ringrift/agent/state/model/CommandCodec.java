@@ -42,8 +42,9 @@ final class CommandCodec {
                 });
             case Command.AddWork add when add.traits().kind() == EntryKinds.SWEEPS -> QueueCommandCodec.write(out, add);
             case Command.AddWork(var items) -> out.tag(50).many(items, (to, work) -> write(to, work, work.terms()));
-            case Command.ClaimWork(var node, var types, var max, var spared)
-            when spared.isEmpty() -> out.tag(11).text(node).texts(types).number(max);
+            case Command.ClaimWork claim
+            when claim.traits().kind() == EntryKinds.FIRST ->
+                out.tag(11).text(claim.node()).texts(claim.types()).number(claim.max());
             case Command.ClaimWork claim -> QueueCommandCodec.write(out, claim);
             case Command.StartWork(var id, var node, var attempt)
             when attempt.isEmpty() -> out.tag(12).text(id).text(node);
@@ -271,7 +272,8 @@ final class CommandCodec {
                                 in.number(),
                                 in.texts(),
                                 kind >= EntryKinds.CORDONS && in.flag(),
-                                kind >= EntryKinds.SWEEPS ? in.number() : 0));
+                                kind >= EntryKinds.SWEEPS ? in.number() : 0,
+ kind >= EntryKinds.SWEEPS ? in.text() : ""));
     }
 
     static Optional<WorkItem.Status> status(Decoder in) throws IOException {

@@ -12,9 +12,32 @@ import java.util.Set;
 public final class QueueCommands {
     private QueueCommands() {}
 
+    /**
+     * The work items that a limited token may reach.
+     *
+     * @param types empty for all types
+     * @param submitter empty for the items of all submitters
+     */
+    public record Scope(Set<String> types, Optional<String> submitter) {
+        public static final Scope ALL = new Scope(Set.of(), Optional.empty());
+
+        public boolean contains(WorkItem item) {
+            return (types.isEmpty() || types.contains(item.type()))
+                    && (submitter.isEmpty() || submitter.get().equals(item.timeline().submitter()));
+        }
+    }
+
     /** Selects the work items that meet all conditions. An empty prefix matches every id. */
     public record Filter(
-            String prefix, Optional<String> type, Optional<WorkItem.Status> status, Optional<String> node) {
+            String prefix, Optional<String> type, Optional<WorkItem.Status> status, Optional<String> node, Scope scope) {
+        public Filter(String prefix, Optional<String> type, Optional<WorkItem.Status> status, Optional<String> node) {
+            this(prefix, type, status, node, Scope.ALL);
+        }
+
+        public Filter within(Scope other) {
+            return new Filter(prefix, type, status, node, other);
+        }
+
         public static Filter of(String prefix) {
             return new Filter(prefix, Optional.empty(), Optional.empty(), Optional.empty());
         }
@@ -23,7 +46,8 @@ public final class QueueCommands {
             return item.id().startsWith(prefix)
                     && (type.isEmpty() || type.get().equals(item.type()))
                     && (status.isEmpty() || status.get() == item.status())
-                    && (node.isEmpty() || node.equals(item.claimant()));
+                    && (node.isEmpty() || node.equals(item.claimant()))
+ && scope.contains(item);
         }
     }
 
@@ -91,6 +115,9 @@ public final class QueueCommands {
             return new ReadEnded(filter, brief, cursor, limit);
         }
     }
+
+    /** Reads an item if a node with this prefix claimed it last, or holds an item that has it as an input. */
+    public record ReadAsWorker(String id, String nodePrefix) implements QueueQuery {}
 
     /** Asks why these pending items are not claimed, as far as the counts of their types do not show it. */
     public record Explain(List<String> ids) implements QueueQuery {}

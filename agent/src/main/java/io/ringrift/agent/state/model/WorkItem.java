@@ -80,6 +80,16 @@ public record WorkItem(
         return attempts + lease.untaken();
     }
 
+    /** How long the latest claim lasts without a heartbeat; 0 if it needs none. */
+    public long heartbeatMillis() {
+        return Math.max(lease.heartbeatMillis(), timeline.leaseMillis());
+    }
+
+    /** Whether a worker with a limited token holds it. */
+    public boolean isHeldWithToken() {
+        return status.isHeld() && timeline.leaseMillis() > 0;
+    }
+
     /** The lowest of the {@link Formats} that can hold all of this. */
     public int version() {
         if (!timeline.isNone()) {
@@ -253,8 +263,8 @@ public record WorkItem(
     }
 
     private long deadline(long since, long now) {
-        long end = timeline.restored() && lease.heartbeatMillis() > 0 ? Long.MAX_VALUE : since + timeoutMillis;
-        return lease.heartbeatMillis() == 0 ? end : Math.min(end, now + lease.heartbeatMillis());
+        long end = timeline.restored() && heartbeatMillis() > 0 ? Long.MAX_VALUE : since + timeoutMillis;
+        return heartbeatMillis() == 0 ? end : Math.min(end, now + heartbeatMillis());
     }
 
     private WorkItem with(

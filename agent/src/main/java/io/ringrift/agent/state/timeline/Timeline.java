@@ -17,16 +17,22 @@ import java.util.stream.IntStream;
  * @param holdMillis how long after its end it waits to be acknowledged; 0 if it does not
  * @param restored whether its claim came from a backup, and its worker has not reported since
  * @param attempts oldest first. A completed attempt is not stored, because the item itself describes it.
+ * @param submitter the name of the limited token that submitted it; empty for the cluster's credential
+ * @param leaseMillis the lease of the limited token that made the latest claim; 0 for the cluster's credential
  */
 @RecordBuilder
-public record Timeline(long startedMillis, long endNumber, long holdMillis, boolean restored, List<Attempt> attempts)
+public record Timeline(long startedMillis, long endNumber, long holdMillis, boolean restored, List<Attempt> attempts, String submitter, long leaseMillis)
         implements TimelineBuilder.With {
-    public static final Timeline NONE = new Timeline(0, 0, 0, false, List.of());
+    public static final Timeline NONE = new Timeline(0, 0, 0, false, List.of(), "", 0);
 
     /** With the completed attempt, a history has eight entries. */
     public static final int MAX_ATTEMPTS = 7;
 
     private static final int INDEX_BYTES = 100;
+    private static final int TEXT_BYTES = 48;
+
+    private static final int RESTORED = 1;
+    private static final int HAS_TOKEN_FIELDS = 2;
 
     public boolean isNone() {
         return equals(NONE);
@@ -35,6 +41,7 @@ public record Timeline(long startedMillis, long endNumber, long holdMillis, bool
     /** The estimated heap in bytes. A claim adds nothing, because it cannot be refused for lack of space. */
     public long size() {
         long size = endNumber > 0 || holdMillis > 0 ? INDEX_BYTES : 0;
+        size += submitter.isEmpty() ? 0 : TEXT_BYTES + submitter.length();
         for (Attempt attempt : attempts) {
             size += attempt.size();
         }
@@ -65,13 +72,29 @@ public record Timeline(long startedMillis, long endNumber, long holdMillis, bool
     }
 
     public void write(Encoder out) throws IOException {
-        out.number(startedMillis).number(endNumber).number(holdMillis).flag(restored);
+        boolean hasTokenFields = !submitter.isEmpty() || leaseMillis > 0;
+        out.number(startedMillis).number(endNumber).number(holdMillis);
+        out.tag((restored ? RESTORED : 0) | (hasTokenFields ? HAS_TOKEN_FIELDS : 0));
         out.many(attempts, (to, attempt) -> attempt.write(to));
+        if (hasTokenFields) {
+            out.text(submitter).number(leaseMillis);
+        }
     }
 
     public static Timeline read(Decoder in) throws IOException {
-        Timeline timeline =
-                new Timeline(in.number(), in.number(), in.number(), in.flag(), List.copyOf(in.many(Attempt::read)));
+        long started = in.number();
+        long endNumber = in.number();
+        long hold = in.number();
+        int flags = in.tag((RESTORED | HAS_TOKEN_FIELDS) + 1, "flags of a timeline");
+        boolean hasTokenFields = (flags & HAS_TOKEN_FIELDS) != 0;
+        Timeline timeline = new Timeline(
+                started,
+                endNumber,
+                hold,
+                (flags & RESTORED) != 0,
+                List.copyOf(in.many(Attempt::read)),
+                hasTokenFields ? in.text() : "",
+                hasTokenFields ? in.number() : 0);
         return timeline.isNone() ? NONE : timeline;
     }
 }

@@ -15,6 +15,12 @@ final class AttemptRecorder {
     /** After a restore, a worker without heartbeats has at least this long to report. */
     private static final long RESTORE_GRACE_MILLIS = 60_000;
 
+    /**
+     * A worker with a limited token has this long for its first report. Behind NAT or a proxy, the agent does not
+     * notice that the answer to a claim has reached nobody.
+     */
+    private static final long CONFIRM_MILLIS = 60_000;
+
     private final WorkTable table;
     private final Dependencies dependencies;
 
@@ -23,8 +29,16 @@ final class AttemptRecorder {
         this.dependencies = dependencies;
     }
 
-    WorkItem claim(WorkItem pending, String node, long now) {
-        WorkItem item = table.put(startedAt(pending.claimed(node, now), now));
+    /** @param leaseMillis the lease of the limited token that claims; 0 for the cluster's credential */
+    WorkItem claim(WorkItem pending, String node, long leaseMillis, long now) {
+        WorkItem leased = pending.timeline().leaseMillis() == leaseMillis
+                ? pending
+                : pending.with(pending.timeline().withLeaseMillis(leaseMillis));
+        WorkItem claimed = leased.claimed(node, now);
+        if (leaseMillis > 0) {
+            claimed = claimed.with(Status.CLAIMED, now, Math.min(claimed.deadlineMillis(), now + CONFIRM_MILLIS));
+        }
+        WorkItem item = table.put(startedAt(claimed, now));
         table.observer.claimed(item, Math.max(0, now - pending.changedMillis()));
         return item;
     }
@@ -57,13 +71,23 @@ final class AttemptRecorder {
 
     /** Ends a claim whose deadline has passed. Returns whether its job is known to be still running. */
     boolean expire(WorkItem held, long now) {
-        long heartbeat = held.lease().heartbeatMillis();
+        if (isUnconfirmed(held)) {
+            interrupt(held, true, now);
+            return false;
+        }
+        long heartbeat = held.heartbeatMillis();
         if (heartbeat > 0 && held.deadlineMillis() < held.changedMillis() + held.timeoutMillis()) {
             lose(held, Outcome.NO_HEARTBEAT, "no heartbeat for " + heartbeat / 1000.0 + " s", now);
             return false;
         }
         lose(held, Outcome.TIMED_OUT, "timed out after " + held.timeoutMillis() / 1000.0 + " s", now);
         return table.isUpgraded() && heartbeat > 0 && !held.timeline().restored();
+    }
+
+    private static boolean isUnconfirmed(WorkItem held) {
+        return held.isHeldWithToken()
+                && held.status() == Status.CLAIMED
+                && held.deadlineMillis() <= held.changedMillis() + CONFIRM_MILLIS;
     }
 
     /** Ends an attempt without a report. A restored claim costs nothing, because it may have ended long ago. */
@@ -100,7 +124,7 @@ final class AttemptRecorder {
 
     /** Gives a claim from a backup a whole heartbeat period. */
     void restore(WorkItem held, long now) {
-        long heartbeat = held.lease().heartbeatMillis();
+        long heartbeat = held.heartbeatMillis();
         long deadline = heartbeat > 0 ? now + heartbeat : Math.max(held.deadlineMillis(), now + RESTORE_GRACE_MILLIS);
         table.put(held.with(held.status(), held.changedMillis(), deadline)
                 .with(held.timeline().withRestored(true)));

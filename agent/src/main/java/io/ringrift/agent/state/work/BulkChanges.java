@@ -56,7 +56,7 @@ final class BulkChanges {
     /** Selects by the filter. Returns where the next request continues. */
     private Optional<String> select(QueueCommands.Bulk by, List<WorkItem> selected) {
         Filter filter = by.filter();
-        if (by.action() == Action.DELETE && filter.status().orElse(Status.COMPLETED) == Status.COMPLETED) {
+        if (clearsForgotten(by) && filter.status().orElse(Status.COMPLETED) == Status.COMPLETED) {
             table.ended.forgotten.clear(filter);
         }
         int examined = 0;
@@ -76,14 +76,23 @@ final class BulkChanges {
     private void select(QueueCommands.Bulk by, List<WorkItem> selected, List<Rejection> refused) {
         for (String id : new LinkedHashSet<>(by.ids())) {
             Optional<WorkItem> item = table.find(id);
+            if (item.isPresent() && !by.filter().scope().contains(item.get())) {
+                refused.add(new Rejection(id, Answer.Code.NOT_OWNER, "Work " + id + " was not submitted with this token."));
+                continue;
+            }
             item.ifPresent(selected::add);
             if (item.isEmpty() && by.action() != Action.ACKNOWLEDGE) {
                 refused.add(rejection(id, table.ended.notFound(id)));
             }
-            if (by.action() == Action.DELETE) {
+            if (clearsForgotten(by)) {
                 table.ended.forgotten.clear(id);
             }
         }
+    }
+
+    /** Nobody knows who submitted a forgotten item, so a limited token leaves those alone. */
+    private static boolean clearsForgotten(QueueCommands.Bulk by) {
+        return by.action() == Action.DELETE && by.filter().scope().equals(QueueCommands.Scope.ALL);
     }
 
     private static boolean applies(Action action, WorkItem item) {

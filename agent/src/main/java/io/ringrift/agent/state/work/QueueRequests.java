@@ -61,6 +61,7 @@ public final class QueueRequests {
             case QueueCommands.Count(var filter) -> search.count(filter, now);
             case QueueCommands.ReadEnded feed -> ended(feed);
             case QueueCommands.Explain(var ids) -> explain(ids, now);
+            case QueueCommands.ReadAsWorker read -> search.readAsWorker(read);
         };
     }
 

@@ -31,7 +31,7 @@ final class StoppingJobs {
     }
 
     void add(WorkItem held, long now) {
-        add(new Job(held.id(), held.attempt(), held.type(), now + held.lease().heartbeatMillis()));
+        add(new Job(held.id(), held.attempt(), held.type(), now + held.heartbeatMillis()));
     }
 
     /** The worker has reported the end of this attempt, even if the report is refused as stale. */

@@ -91,7 +91,8 @@ final class Submissions {
         if (!item.type().equals(work.type()) || !Arrays.equals(item.config(), work.config())) {
             return new Receipt(id, item.status(), Disposition.DIFFERS);
         }
-        if (work.terms().holdMillis() > 0) {
+        String submitter = work.terms().submitter();
+        if (work.terms().holdMillis() > 0 && (submitter.isEmpty() || submitter.equals(item.timeline().submitter()))) {
             // A hold counts from the item's end, and the submitter has only just come back for it.
             long sinceEnd = item.status().isFinished() ? Math.max(0, now - item.changedMillis()) : 0;
             table.put(item.with(
@@ -126,6 +127,7 @@ final class Submissions {
 
     private static WorkItem item(NewWork work, long number, String id, long now) {
         long hold = work.terms().holdMillis();
+        String submitter = work.terms().submitter();
         return new WorkItem(
                 id,
                 work.type(),
@@ -142,6 +144,6 @@ final class Submissions {
                 0,
                 NOTHING,
                 WorkLease.of(work.terms(), now),
-                hold == 0 ? Timeline.NONE : Timeline.NONE.withHoldMillis(hold));
+                hold == 0 && submitter.isEmpty() ? Timeline.NONE : Timeline.NONE.withHoldMillis(hold).withSubmitter(submitter));
     }
 }

@@ -88,7 +88,7 @@ public final class WorkQueue {
             if (best.isEmpty() || (bytes > PAGE_BYTES && !claimed.isEmpty())) {
                 break;
             }
-            claimed.add(attempts.claim(best.get(), by.node(), now));
+            claimed.add(attempts.claim(best.get(), by.node(), by.leaseMillis(), now));
         }
         resting.claimed(by);
         return new Answer.Claimed(claimed);
@@ -270,7 +270,7 @@ public final class WorkQueue {
     /** Gives everybody who has to send heartbeats the whole time for the next one: while nobody led they could not. */
     public void renew(long now) {
         for (WorkItem item : index.held()) {
-            if (item.lease().heartbeatMillis() > 0) {
+            if (item.heartbeatMillis() > 0) {
                 table.put(item.beaten(item.lease().progress(), now));
             }
         }

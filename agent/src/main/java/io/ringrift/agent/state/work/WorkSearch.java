@@ -22,6 +22,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Lists, counts and follows the work items that match a filter. It changes nothing. */
 final class WorkSearch {
@@ -114,8 +115,23 @@ final class WorkSearch {
         return newest.stream().sorted(BY_SEQUENCE.reversed()).toList();
     }
 
+    /** The refusal is the same whether or not the item exists. */
+    Answer readAsWorker(QueueCommands.ReadAsWorker by) {
+        Predicate<WorkItem> isOwn = item ->
+                item.claimant().filter(node -> node.startsWith(by.nodePrefix())).isPresent();
+        return table.find(by.id())
+                .filter(item -> isOwn.test(item)
+                        || table.index.held().stream()
+                                .filter(isOwn)
+                                .anyMatch(held -> held.lease().history().inputs().contains(by.id())))
+                .<Answer>map(Answer.Work::new)
+                .orElseGet(() -> Answer.Refusal.of(Answer.Code.NOT_FOUND, "This worker has no such work item."));
+    }
+
     Answer count(Filter filter, long now) {
-        if (filter.prefix().isEmpty() && filter.type().isPresent()) {
+        boolean inScope = filter.scope().types().isEmpty()
+                || filter.type().filter(filter.scope().types()::contains).isPresent();
+        if (filter.prefix().isEmpty() && filter.type().isPresent() && inScope) {
             TypeCounts counts = types.counts(filter.type().get(), now);
             return new Answer.Types(List.of(counts), 0, counts.byStatus());
         }

@@ -34,6 +34,8 @@ public record RuntimeConfig(long generation, SortedMap<String, String> keys) {
     /** The key under which the generation itself is found. */
     public static final String GENERATION = "RINGRIFT_CONFIG_GENERATION";
 
+    public static final String LIMITED_TOKENS = "RINGRIFT_LIMITED_TOKENS";
+
     private static final String SWIM_ENABLED = "RINGRIFT_SWIM_ENABLED";
     private static final String MEMBERSHIP_MODE = "RINGRIFT_MEMBERSHIP_MODE";
     private static final String RAFT_ENABLED = "RINGRIFT_RAFT_ENABLED";
@@ -62,6 +64,9 @@ public record RuntimeConfig(long generation, SortedMap<String, String> keys) {
         keys.put("RINGRIFT_LOG_LEVEL", model.spec().agent().logLevel().name());
         if (model.protectsReads()) {
             keys.put("RINGRIFT_PROTECT_READS", "true");
+        }
+        if (!model.limitedTokens().isEmpty()) {
+            keys.put(LIMITED_TOKENS, model.limitedTokens());
         }
         membership(keys, model.spec().membership());
         consensus(keys, model.spec().consensus(), voters);

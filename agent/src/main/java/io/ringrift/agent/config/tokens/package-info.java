@@ -1,0 +1,2 @@
+/** Tokens with limited rights, as the configuration lists them. */
+package io.ringrift.agent.config.tokens;
