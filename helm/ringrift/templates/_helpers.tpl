@@ -198,6 +198,10 @@ Where nobody can be asked (`helm template`, GitOps tools, which may well say wha
 - apiGroups: [""]
   resources: [services, configmaps]
   verbs: [get, list, watch, create, patch]
+# The Service NAME-outside goes when spec.outside does.
+- apiGroups: [""]
+  resources: [services]
+  verbs: [delete]
 # By name only: the operator cannot read secrets that it did not name itself, and sees no lists of them.
 - apiGroups: [""]
   resources: [secrets]

@@ -4,6 +4,7 @@ import { element, find, write } from "../dom.js";
 import { repeat, useToken } from "../net.js";
 import { ItemPanel } from "./item.js";
 import { hashOf, selectionOf, STATUSES } from "./model.js";
+import { OutsideWorkers } from "./outside.js";
 import { Overview } from "./overview.js";
 import { ItemTable } from "./table.js";
 
@@ -12,7 +13,7 @@ const FILTERS = /** @type {const} */ (["prefix", "type", "status"]);
 
 export class WorkView {
   #form = /** @type {HTMLFormElement} */ (find("filter"));
-  #panels = [new Overview(), new ItemTable(() => this.#refreshNow()), new ItemPanel(() => this.#refreshNow())];
+  #panels = [new Overview(), new OutsideWorkers(), new ItemTable(() => this.#refreshNow()), new ItemPanel(() => this.#refreshNow())];
   #refreshNow = repeat(() => this.#refresh());
 
   constructor() {

@@ -65,6 +65,10 @@ type Spec struct {
 	Storage *struct {
 		Size string `json:"size"`
 	} `json:"storage"`
+	// Outside is nil if the cluster has no outside port.
+	Outside *struct {
+		HostNames []string `json:"hostNames"`
+	} `json:"outside"`
 	// AwaitReadiness is false where pods are unready on purpose; nil means true.
 	AwaitReadiness *bool `json:"awaitReadiness"`
 	// WorkloadRef is set where the members are the pods of somebody else's workload.

@@ -17,6 +17,13 @@ type NodeWork struct {
 	} `json:"work"`
 }
 
+// OutsideWorker is a worker with a limited token, from an agent's /members/outside.
+type OutsideWorker struct {
+	NodeWork
+	// HeardSecondsAgo is nil if the leader has not heard of it.
+	HeardSecondsAgo *float64 `json:"heard_seconds_ago"`
+}
+
 // Cordon keeps new work away from a node. Cordons of different owners are independent.
 type Cordon struct {
 	Owner  string `json:"owner"`

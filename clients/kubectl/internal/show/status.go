@@ -21,26 +21,28 @@ type Snapshot struct {
 	States map[string]string
 	// Work has the nodes that hold work or are cordoned; WorkUnknown says why not, if no agent told.
 	Work        []cluster.NodeWork
+	Outside     []cluster.OutsideWorker
 	WorkUnknown string
 	Now         time.Time
 }
 
 // Summary is a cluster in brief; its JSON is what -o json prints.
 type Summary struct {
-	Name         string        `json:"name"`
-	Namespace    string        `json:"namespace"`
-	Stage        *int          `json:"stage"`
-	Wanted       int           `json:"wantedStage"`
-	Phase        string        `json:"phase"`
-	Message      string        `json:"message"`
-	Leader       string        `json:"leader"`
-	Epoch        int64         `json:"epoch"`
-	Voters       []string      `json:"voters"`
-	WaitingFor   []string      `json:"waitingFor"`
-	Members      []Member      `json:"members"`
-	Attention    []Attention   `json:"attention"`
-	Pools        []Pool        `json:"pools,omitempty"`
-	OtherWorkers []OtherWorker `json:"otherWorkers,omitempty"`
+	Name           string          `json:"name"`
+	Namespace      string          `json:"namespace"`
+	Stage          *int            `json:"stage"`
+	Wanted         int             `json:"wantedStage"`
+	Phase          string          `json:"phase"`
+	Message        string          `json:"message"`
+	Leader         string          `json:"leader"`
+	Epoch          int64           `json:"epoch"`
+	Voters         []string        `json:"voters"`
+	WaitingFor     []string        `json:"waitingFor"`
+	Members        []Member        `json:"members"`
+	Attention      []Attention     `json:"attention"`
+	Pools          []Pool          `json:"pools,omitempty"`
+	OtherWorkers   []OtherWorker   `json:"otherWorkers,omitempty"`
+	OutsideWorkers []OutsideWorker `json:"outsideWorkers,omitempty"`
 	// WorkUnknown says why the members show no work and no cordons, although they may have some.
 	WorkUnknown string `json:"workUnknown,omitempty"`
 }
@@ -85,7 +87,9 @@ func Summarize(seen Snapshot) Summary {
 		Attention:   attention(r, seen.Now),
 		WorkUnknown: seen.WorkUnknown,
 	}
-	summary.Pools, summary.OtherWorkers = pools(seen.Pools, otherWorkers(seen.Work, summary.Members))
+	outside, inside := outsideWorkers(seen)
+	summary.OutsideWorkers = outside
+	summary.Pools, summary.OtherWorkers = pools(seen.Pools, otherWorkers(inside, summary.Members))
 	summary.Attention = append(summary.Attention, poolAttention(seen.Pools)...)
 	return summary
 }
@@ -222,7 +226,8 @@ func tree(seen Snapshot, summary Summary, most int) text.Node {
 		root = root.With(node)
 	}
 	root = root.With(leadership(seen.Resource), memberList(seen, summary.Members, most))
-	return root.With(poolList(summary.Pools, most, seen.Now)...).With(workNotes(summary, most, seen.Now)...)
+	return root.With(poolList(summary.Pools, most, seen.Now)...).
+		With(outsideList(summary.OutsideWorkers, most, seen.Now)...).With(workNotes(summary, most, seen.Now)...)
 }
 
 func headline(s Summary) string {

@@ -192,6 +192,10 @@ class UriTooLong(ApiError, code="URI_TOO_LONG"):
     """The address of the request is too long."""
 
 
+class TooManyRequests(ApiError, code="TOO_MANY_REQUESTS"):
+    """The outside port limits the rate of requests; nothing was applied."""
+
+
 class HeadersTooLarge(ApiError, code="HEADERS_TOO_LARGE"):
     """The headers of the request are too large."""
 

@@ -44,6 +44,9 @@ async def check_node(request: Request, node_id: str | None) -> None:
         # A worker on a machine without an agent is known only by what it holds.
         nodes = (await request("GET", "/members/work", timeout=_SECONDS))["nodes"]
         known.update(node["node_id"] for node in nodes if node["held"])
+        if "--" in node_id:
+            outside = (await request("GET", "/members/outside", timeout=_SECONDS))["workers"]
+            known.update(worker["node_id"] for worker in outside)
         if node_id not in known:
             log.warning("The cluster knows no node %r.%s", node_id, _suggestion(node_id, known))
 

@@ -32,6 +32,7 @@ from .errors import (
     Overloaded,
     RaftDisabled,
     RingRiftError,
+    TooManyRequests,
     Unauthorized,
 )
 from .settings import Settings
@@ -49,7 +50,7 @@ _CONNECT_SECONDS = 2.0
 _IDLE_SECONDS = 45.0
 _LONGEST_PAUSE = 2.0
 
-_TRANSIENT = (AgentUnreachable, NoQuorum, NotReady, OutcomeUnknown, Overloaded)
+_TRANSIENT = (AgentUnreachable, NoQuorum, NotReady, OutcomeUnknown, Overloaded, TooManyRequests)
 
 
 _sessions: weakref.WeakKeyDictionary[aiohttp.ClientSession, asyncio.AbstractEventLoop] = weakref.WeakKeyDictionary()

@@ -72,7 +72,7 @@ class RecipesIT {
         kubernetes
                 .kubectlWith(blocks("submitting.md", "yaml"), "apply", "-f", "-")
                 .ok();
-        String create = blocks("submitting.md", "bash").replace("kubectl ringrift", "'" + Tools.project("target/kubectl-ringrift") + "'");
+        String create = blocks("submitting.md", "bash");
         shell(create.strip() + " > ci.token").ok();
         String asCi = """
                 export RINGRIFT_CLUSTER_AUTH_TOKEN=$(cat ci.token)
@@ -101,6 +101,23 @@ class RecipesIT {
             assertThat(denied.err()).contains("default:ci lacks the permission to " + permissions.get(rule));
             assertThat(denied.exit()).isEqualTo(77);
         }
+    }
+
+    @Test
+    void aRentedMachineJoinsAndStopsWhenItsTokenIsRevoked() throws IOException {
+        Files.writeString(home.resolve("train.py"), "print('trained')");
+        String pods = "kubectl get pods -l ringrift.io/cluster=worker -o jsonpath='{.items[*].metadata.uid}'";
+        String before = shell(pods).ok();
+        String recipe = blocks("rented-machine.md", "sh").strip();
+
+        shell("(set +e\n" + recipe + "\necho \"exit $?\") > rented.out 2>&1 &").ok();
+        shell(CONNECT + "timeout 120 ringrift work add train '{}' --id rented-1 --wait").ok();
+
+        assertThat(shell("kubectl ringrift status worker || true").ok()).contains("outside workers: 1", "rented--");
+        shell("timeout 10 kubectl ringrift token revoke worker rented").ok();
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(home.resolve("rented.out")).content().contains("trained", "was revoked").endsWith("exit 77\n"));
+        assertThat(shell(pods).ok()).isEqualTo(before);
     }
 
     @Test
@@ -170,6 +187,7 @@ class RecipesIT {
         String path = String.join(
                 File.pathSeparator,
                 home.resolve("venv/bin").toString(),
+                Tools.project("target").toString(),
                 Path.of(Tools.kubectl()).getParent().toString(),
                 System.getenv("PATH"));
         return Command.run(

@@ -9,9 +9,16 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.ringrift.operator.rollout.config.RuntimeConfig;
 import io.ringrift.operator.testing.KubeApi;
 import io.ringrift.operator.testing.SharedKubeApi;
+import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -84,6 +91,54 @@ class TokensIT {
             await().atMost(TIMEOUT).until(() -> mounted(cluster) == null);
             assertThat(plugin("token", "revoke", "cli", "ci").status()).isEqualTo(6);
         }
+    }
+
+    @Test
+    void theOutsidePortComesAndGoesWithoutAChangeOfPods() throws CertificateException {
+        try (var cluster = new TestCluster(client, namespace, "out").create("{stage: 0}").run(3)) {
+            cluster.awaitCondition("Ready", "True");
+            var workload = cluster.workload().get().getSpec();
+            var service = client.services().inNamespace(namespace).withName("out-outside");
+            assertThat(service.get()).isNull();
+
+            cluster.edit("{outside: {hostNames: [work.example.com, 192.0.2.1]}}");
+            await().atMost(TIMEOUT).until(() -> service.get() != null
+                    && "8771".equals(cluster.nodes.agent(0).key("RINGRIFT_OUTSIDE_PORT")));
+            assertThat(service.get().getSpec().getType()).isEqualTo("LoadBalancer");
+            String certificate = certificate();
+            assertThat(alternativeNames(certificate)).contains(List.of(2, "work.example.com"), List.of(7, "192.0.2.1"));
+
+            cluster.edit("{outside: null}");
+            await().atMost(TIMEOUT).until(() -> service.get() == null
+                    && cluster.nodes.agent(0).key("RINGRIFT_OUTSIDE_PORT") == null);
+            assertThat(certificate()).isEqualTo(certificate);
+            assertThat(cluster.workload().get().getSpec()).isEqualTo(workload);
+        }
+    }
+
+    @Test
+    void joinPrintsOneCommand() {
+        assumeTrue(Files.exists(PLUGIN), "hack/plugin builds the plugin");
+        try (var cluster = new TestCluster(client, namespace, "join").create("{stage: 0}")) {
+            assertThat(plugin("join", "join", "gpu").output()).contains("has no outside port");
+
+            cluster.edit("{outside: {serviceType: ClusterIP}}");
+            await().atMost(TIMEOUT).until(() -> client.services().inNamespace(namespace).withName("join-outside").get() != null);
+
+            assertThat(plugin("join", "join", "--url=https://192.0.2.1:8771").output().lines().findFirst().orElseThrow())
+                    .matches("export RINGRIFT_URL='https://192.0.2.1:8771' RINGRIFT_CLUSTER_AUTH_TOKEN=rrt_outside-.*"
+                            + "SERVER_NAME=join." + namespace + ".svc .*CA_DATA=LS0t\\S+");
+            assertThat(plugin("join", "join", "gpu").output()).contains("cluster IP", ":8771'", "rrt_gpu_");
+        }
+    }
+
+    private static String certificate() {
+        return client.secrets().inNamespace(namespace).withName("out-tls").get().getData().get("tls.crt");
+    }
+
+    private static Collection<List<?>> alternativeNames(String encoded) throws CertificateException {
+        var pem = new ByteArrayInputStream(Base64.getDecoder().decode(encoded));
+        return ((X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(pem)).getSubjectAlternativeNames();
     }
 
     private static String mounted(TestCluster cluster) {

@@ -8,6 +8,8 @@ import io.ringrift.agent.api.state.StateRoutes;
 import io.ringrift.agent.api.status.Documents;
 import io.ringrift.agent.api.status.WallClock;
 import io.ringrift.agent.api.tokens.TokenAccess;
+import io.ringrift.agent.api.tokens.WorkerReports;
+import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.config.AgentConfig.Network;
 import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.http.AccessRules;
@@ -31,6 +33,7 @@ import io.vertx.ext.web.Router;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Puts the server together and runs it on one event loop. */
 final class ServerVerticle extends VerticleBase {
@@ -51,9 +54,11 @@ final class ServerVerticle extends VerticleBase {
     private final ConnectionGuard guard;
     private final EventStreams events;
     private final Responder responder;
+    private final AccessRules access;
     private final Dispatcher dispatcher;
     private final RateLimitedLog limited;
     private HttpListeners listeners;
+    private Optional<OutsidePort> outside = Optional.empty();
     private volatile int port;
 
     ServerVerticle(RestServer.Dependencies dependencies) {
@@ -69,12 +74,14 @@ final class ServerVerticle extends VerticleBase {
                 guard,
                 dependencies.clock());
         this.responder = new Responder(dependencies.metrics(), guard, dependencies.clock());
+        this.access = new AccessRules(
+                dependencies.credential(),
+                dependencies.knownPeer(),
+                () -> dependencies.view().get().config().security().protectReads());
+        WorkerReports reports = new WorkerReports(dependencies.state(), dependencies.clock());
         this.dispatcher = new Dispatcher(
-                new AccessRules(
-                        dependencies.credential(),
-                        dependencies.knownPeer(),
-                        () -> dependencies.view().get().config().security().protectReads()),
-                new TokenAccess(dependencies.view(), dependencies.state(), false),
+                access,
+                new TokenAccess(dependencies.view(), dependencies.state(), reports, false),
                 responder,
                 guard,
                 dependencies.clock(),
@@ -96,7 +103,10 @@ final class ServerVerticle extends VerticleBase {
     }
 
     void drain() {
-        context.runOnContext(here -> responder.drain());
+        context.runOnContext(here -> {
+ responder.drain();
+ outside.ifPresent(OutsidePort::drain);
+ });
     }
 
     Future<Void> awaitQuiet() {
@@ -121,21 +131,31 @@ final class ServerVerticle extends VerticleBase {
         observe(dependencies.metrics());
         Network network = dependencies.view().get().config().network();
         Documents documents = new Documents(new WallClock(dependencies.startedAt()), dependencies.version());
-        Router router = ApiRoutes.of(
+        RouteTable routes = ApiRoutes.of(
                         new AgentRoutes(dependencies, documents, events),
                         new SwimRoutes(
                                 dependencies.view(), dependencies.swim(), new WallClock(dependencies.startedAt())),
                         new StateRoutes(dependencies.state()),
                         new OutputRoutes(dependencies.output()),
-                        new RaftRoutes(dependencies.raft()))
-                .router(vertx, dispatcher);
+                        new RaftRoutes(dependencies.raft()));
+        Router router = routes.router(vertx, dispatcher);
         listeners = new HttpListeners(vertx, dependencies.tls(), server -> handle(server, router), log);
         vertx.setPeriodic(TICK_MILLIS, tick -> {
             guard.look();
             dispatcher.look();
             events.tick();
+            tickOutside(routes);
         });
         return listen(network).onSuccess(chosen -> port = chosen);
+    }
+
+    /** An agent that never has an outside port spends no memory on it. */
+    private void tickOutside(RouteTable routes) {
+        AgentConfig config = dependencies.view().get().config();
+        if (outside.isEmpty() && config.security().outsidePort().isPresent()) {
+            outside = Optional.of(new OutsidePort(vertx, dependencies, routes, access, log));
+        }
+        outside.ifPresent(open -> open.tick(config));
     }
 
     /** With TLS every address is bound by itself: the one that peers use, and what others its network interface has, where peers may find this node too. */
@@ -156,7 +176,7 @@ final class ServerVerticle extends VerticleBase {
     @Override
     public Future<?> stop() {
         events.end();
-        return listeners.close();
+        return Future.join(listeners.close(), outside.map(OutsidePort::close).orElseGet(Future::succeededFuture));
     }
 
     private void handle(HttpServer server, Router router) {

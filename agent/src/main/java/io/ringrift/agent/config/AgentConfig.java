@@ -138,14 +138,15 @@ public record AgentConfig(
             Optional<Path> tlsDir,
             Optional<TokenRing> tokenRing,
             boolean protectReads,
-            LimitedTokens limitedTokens) {
+            LimitedTokens limitedTokens,
+            Optional<Integer> outsidePort) {
         public Security(
                 Optional<Secret> authToken,
                 Optional<Path> gossipKeysFile,
                 Optional<Path> tlsDir,
                 Optional<TokenRing> tokenRing,
                 boolean protectReads) {
-            this(authToken, gossipKeysFile, tlsDir, tokenRing, protectReads, LimitedTokens.NONE);
+            this(authToken, gossipKeysFile, tlsDir, tokenRing, protectReads, LimitedTokens.NONE, Optional.empty());
         }
     }
 

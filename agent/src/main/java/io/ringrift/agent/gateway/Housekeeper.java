@@ -5,6 +5,7 @@ import io.ringrift.agent.config.tokens.LimitedTokens;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.coordinator.io.RaftPort;
 import io.ringrift.agent.gateway.queue.HostProber;
+import io.ringrift.agent.state.AbandonedCordons;
 import io.ringrift.agent.state.Housekeeping;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.RevokedClaims;
@@ -39,6 +40,7 @@ public final class Housekeeper {
     private final StateLog log;
     private final HostProber hosts;
     private final RevokedClaims revoked = new RevokedClaims();
+    private final AbandonedCordons cordons = new AbandonedCordons();
     private final AtomicBoolean underWay = new AtomicBoolean();
     private Optional<String> restoring = Optional.empty();
     private long restoringNanos;
@@ -99,10 +101,11 @@ public final class Housekeeper {
                 new Retention(keep.completed().toMillis(), keep.failed().toMillis());
         Duration led = Duration.ofNanos(System.nanoTime() - followedNanos);
         LimitedTokens tokens = view.get().config().security().limitedTokens();
-        Predicate<String> hasToken = node -> tokens.ownsNode(node, Instant.now());
+        Predicate<String> hasToken = node -> !members.living().contains(node) && tokens.ownsNode(node, Instant.now());
         return log.readLocal(state -> Stream.of(
                         RuleUpdates.next(state, wanted, newestKind, led).stream(),
                         revoked.next(state, hasToken, now).stream(),
+                        cordons.next(state, hasToken, now).stream(),
                         Housekeeping.next(state, members, newestKind, now).stream())
                 .flatMap(commands -> commands)
                 .toList());

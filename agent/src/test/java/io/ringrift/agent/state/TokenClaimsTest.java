@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.QueueAnswers;
+import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
 import io.ringrift.agent.state.timeline.Attempt;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +49,33 @@ class TokenClaimsTest {
 
         assertThat(replica.work("a")).extracting(WorkItem::status, WorkItem::attempts).containsExactly(Status.PENDING, 0);
         assertThat(replica.ask(new Command.StartWork("a", NODE))).isInstanceOf(Answer.Work.class);
+    }
+
+    @Test
+    void workersAreListedWhileTheyHoldWorkOrWereHeardInTheLastHour() {
+        replica.ask(new QueueCommands.Heard("gpu--idle"));
+        assertThat(outside()).containsExactly(NODE, "gpu--idle");
+
+        replica.pass(3_600);
+        assertThat(outside()).isEmpty();
+    }
+
+    @Test
+    void onlyTheCordonOfAWorkerThatIsSilentForAnHourEnds() {
+        Stream.of("gpu--gone", "gpu--alive", "member-0").forEach(node -> replica.cordon(node, "user", OptionalLong.empty()));
+        AbandonedCordons cordons = new AbandonedCordons();
+        assertThat(cordons.next(replica.state, node -> node.startsWith("gpu--"), replica.now)).isEmpty();
+
+        replica.pass(3_600);
+        replica.ask(new QueueCommands.Heard("gpu--alive"));
+
+        assertThat(cordons.next(replica.state, node -> false, replica.now))
+                .containsExactly(new Command.UncordonNode("gpu--gone", Optional.empty()));
+    }
+
+    private List<String> outside() {
+        return ((QueueAnswers.Outside) replica.ask(new QueueCommands.ListOutside()))
+                .workers().stream().map(worker -> worker.node().node()).toList();
     }
 
     @Test

@@ -33,7 +33,7 @@ final class Transport {
     /** So many failures in a row are logged. */
     private static final int WORTH_A_WORD = 5;
 
-    private static final String[] PASSING = {"NO_QUORUM", "NOT_READY", "OUTCOME_UNKNOWN", "OVERLOADED"};
+    private static final String[] PASSING = {"NO_QUORUM", "NOT_READY", "OUTCOME_UNKNOWN", "OVERLOADED", "TOO_MANY_REQUESTS"};
 
     private final Settings settings;
     private final TokenReader token;

@@ -66,6 +66,7 @@ public final class CrdPostProcessor implements CRDPostProcessor {
         boundEntries(property(spec, "commonMetadata", "labels"), 63);
         boundEntries(property(spec, "commonMetadata", "annotations"), 2048);
         boundEntries(property(spec, "service", "annotations"), 2048);
+        boundEntries(property(spec, "outside", "annotations"), 2048);
         boundCorrectable(root.getProperties().get("status").getProperties().get("correctable"));
         root.setDescription("A cluster of workers with failure detection, a leader and replicated state.");
         root.getProperties().get("spec").setDescription("The desired state. Only stage is required.");

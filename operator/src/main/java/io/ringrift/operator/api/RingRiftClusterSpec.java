@@ -38,6 +38,7 @@ import java.util.List;
  * @param takeOverDisksOf null: the volumes are this cluster's own
  * @param commonMetadata null: none
  * @param service null: the defaults
+ * @param outside null: no outside port
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @ValidationRule(value = Rules.VOTERS_AT_MOST_REPLICAS, message = Rules.VOTERS_AT_MOST_REPLICAS_MESSAGE)
@@ -142,7 +143,13 @@ public record RingRiftClusterSpec(
 
         @JsonPropertyDescription("The Service NAME, which leads to any ready member.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
-        ServiceSettings service) {
+        ServiceSettings service,
+
+        @JsonPropertyDescription(
+                "Opens a port for machines outside Kubernetes, and the Service NAME-outside. It has TLS, and takes only"
+                        + " limited tokens. Off unless set; {} gives the defaults. A change restarts nothing.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        OutsideSpec outside) {
     public RingRiftClusterSpec {
         stage = stage == null ? 0 : stage;
         replicas = replicas == null ? 3 : replicas;
@@ -177,7 +184,8 @@ public record RingRiftClusterSpec(
                 volumeClaimTemplates,
                 takeOverDisksOf,
                 commonMetadata,
-                service);
+                service,
+                outside);
     }
 
     /** The workload's claim templates; never null. */

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.api.ConsensusMode;
+import io.ringrift.operator.api.OutsideSpec;
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterSpec;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One cluster as the builders see it: complete, and independent of the object it was read from.
@@ -149,6 +151,24 @@ public record ClusterModel(
     /** The Service that leads to the leader. */
     public String leaderService() {
         return name + "-leader";
+    }
+
+    /** The Service that leads to the outside port. */
+    public String outsideService() {
+        return name + "-outside";
+    }
+
+    /** What the certificate has to name for the outside port. */
+    public List<String> outsideNames() {
+        if (spec.outside() == null) {
+            return List.of();
+        }
+        String service = outsideService() + "." + namespace;
+        return Stream.concat(
+                        Stream.of(outsideService(), service, service + ".svc", service + ".svc." + platform.clusterDomain()),
+                        // Certificates are also renewed while the spec is refused.
+                        spec.outside().hostNames().stream().filter(OutsideSpec::isHostName))
+                .toList();
     }
 
     /** The ConfigMap with everything that may change while pods run. */

@@ -2,6 +2,7 @@ package io.ringrift.operator.reconcile;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.ringrift.operator.budget.DesiredPodDisruptionBudget;
@@ -57,6 +58,15 @@ public record DesiredObjects(
         var unwanted = new ArrayList<HasMetadata>();
         wanted.add(runtime.configMap(model));
         wanted.addAll(DesiredServices.of(model));
+        DesiredServices.outside(model)
+                .ifPresentOrElse(
+                        wanted::add,
+                        () -> unwanted.add(new ServiceBuilder()
+                                .withNewMetadata()
+                                .withNamespace(model.namespace())
+                                .withName(model.outsideService())
+                                .endMetadata()
+                                .build()));
         // A policy over pods of somebody else would open what their owner has closed.
         boolean ours = model.spec().workloadRef() == null;
         if (ours && model.spec().security().networkPolicy()) {

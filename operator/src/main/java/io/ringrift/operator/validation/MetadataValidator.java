@@ -24,6 +24,9 @@ final class MetadataValidator {
         if (spec.service() != null) {
             problems.addAll(annotations("spec.service", spec.service().annotations()));
         }
+        if (spec.outside() != null) {
+            problems.addAll(annotations("spec.outside", spec.outside().annotations()));
+        }
         return problems;
     }
 

@@ -9,6 +9,7 @@ import io.ringrift.operator.api.KeepSpec;
 import io.ringrift.operator.api.MembershipSpec;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.api.OutputSpec;
+import io.ringrift.operator.api.OutsideSpec;
 import io.ringrift.operator.api.PortsSpec;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterSpec;
@@ -80,6 +81,7 @@ public final class SpecValidator {
         work(spec);
         backup(spec.backup());
         ports(spec.ports());
+        outside(spec);
         memory(spec);
         problems.addAll(MetadataValidator.problems(spec));
         problems.addAll(TemplateValidator.problems(spec.template()));
@@ -262,6 +264,23 @@ public final class SpecValidator {
                         && !ports.swim().equals(ports.raft()),
                 "spec.ports has http " + ports.http() + ", swim " + ports.swim() + " and raft " + ports.raft()
                         + ": they must differ");
+    }
+
+    private void outside(RingRiftClusterSpec spec) {
+        OutsideSpec outside = spec.outside();
+        if (outside == null) {
+            return;
+        }
+        require(spec.security().tls(), "spec.outside is set and spec.security.tls is false: the outside port needs TLS");
+        range("spec.outside.port", outside.port(), 1, 65_535);
+        require(
+                !List.of(spec.ports().http(), spec.ports().raft()).contains(outside.port()),
+                "spec.outside.port is " + outside.port() + ": it must differ from spec.ports.http and spec.ports.raft");
+        outside.hostNames()
+                .forEach(name -> require(
+                        OutsideSpec.isHostName(name),
+                        "spec.outside.hostNames has " + name
+                                + ": allowed are DNS names in lower case and IPv4 addresses, without scheme or port"));
     }
 
     private void agentTime(String path, String text) {

@@ -59,7 +59,7 @@ public final class DesiredNetworkPolicy {
                 .endPodSelector()
                 .withPolicyTypes("Ingress")
                 .withIngress(Stream.concat(
-                                declared(model).stream(),
+                                Stream.concat(declared(model).stream(), outside(model).stream()),
                                 Stream.of(workload(ports), http(ports), members(model, peers)))
                         .toList())
                 .endSpec()
@@ -90,6 +90,14 @@ public final class DesiredNetworkPolicy {
                 ? Optional.empty()
                 : Optional.of(
                         new NetworkPolicyIngressRuleBuilder().withPorts(open).build());
+    }
+
+    /** The ranges include this port, but some networks know no ranges. */
+    private static Optional<NetworkPolicyIngressRule> outside(ClusterModel model) {
+        return Optional.ofNullable(model.spec().outside())
+                .map(outside -> new NetworkPolicyIngressRuleBuilder()
+                        .withPorts(port("TCP", outside.port()))
+                        .build());
     }
 
     private static List<NetworkPolicyPort> agents(PortsSpec ports) {

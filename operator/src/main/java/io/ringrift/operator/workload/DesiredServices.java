@@ -11,6 +11,7 @@ import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -26,6 +27,22 @@ public final class DesiredServices {
     public static List<Service> of(ClusterModel model) {
         // The one that pods need comes first, in case a quota allows fewer than three.
         return List.of(peers(model), any(model), leader(model));
+    }
+
+    /** Empty without {@code spec.outside}. */
+    public static Optional<Service> outside(ClusterModel model) {
+        return Optional.ofNullable(model.spec().outside()).map(outside -> new ServiceBuilder()
+                .withNewMetadataLike(model.metadata(model.outsideService()))
+                .addToAnnotations(new TreeMap<>(outside.annotations()))
+                .endMetadata()
+                .withNewSpec()
+                .withType(outside.serviceType().token())
+                .withSelector(model.selector())
+                .addNewPortLike(port("https", "TCP", outside.port()))
+                .withAppProtocol("https")
+                .endPort()
+                .endSpec()
+                .build());
     }
 
     private static Service any(ClusterModel model) {

@@ -12,6 +12,7 @@ import io.ringrift.operator.api.LogLevel;
 import io.ringrift.operator.api.MembershipMode;
 import io.ringrift.operator.api.MembershipSpec;
 import io.ringrift.operator.api.OutputSpec;
+import io.ringrift.operator.api.OutsideSpec;
 import io.ringrift.operator.api.RaftProfile;
 import io.ringrift.operator.api.RestorePolicy;
 import io.ringrift.operator.api.RingRiftCluster;
@@ -100,7 +101,8 @@ class StageNeverRestartsPropertyTest {
                         null,
                         null,
                         null,
-                        new ServiceSettings(stage % 2 == 0 ? ServiceType.NODE_PORT : null, null)));
+                        new ServiceSettings(stage % 2 == 0 ? ServiceType.NODE_PORT : null, null),
+ stage % 2 == 0 ? new OutsideSpec(9000 + stage, null, null, null) : null));
     }
 
     private static Arbitrary<MembershipSpec> membership() {

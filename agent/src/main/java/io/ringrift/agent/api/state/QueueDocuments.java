@@ -4,6 +4,7 @@ import io.ringrift.agent.http.message.JsonBytes;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Cordon;
 import io.ringrift.agent.state.model.NodeWork;
+import io.ringrift.agent.state.model.QueueAnswers;
 import io.ringrift.agent.state.model.TypeCounts;
 import io.ringrift.agent.state.model.WorkItem;
 import java.util.Optional;
@@ -33,6 +34,15 @@ final class QueueDocuments {
                                 .map(millis -> Math.max(0, node.nowMillis() - millis))
                                 .findFirst())
                 .many("work", node.oldest(), QueueDocuments::item);
+    }
+
+    static void outside(JsonBytes to, QueueAnswers.OutsideWorker worker) {
+        node(to, worker.node());
+        to.secondsOrNull(
+                "heard_seconds_ago",
+                worker.heardMillis().stream()
+                        .map(millis -> Math.max(0, worker.node().nowMillis() - millis))
+                        .findFirst());
     }
 
     private static void cordon(JsonBytes to, Cordon cordon, long now) {

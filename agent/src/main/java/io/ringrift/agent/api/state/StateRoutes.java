@@ -93,6 +93,7 @@ public final class StateRoutes {
                 routes.changeMaybe("/work-types/{type}/pause", Shape.of(), StateCommands::pauseType),
                 routes.delete("/work-types/{type}/pause", Map.of(), StateCommands::resumeType),
                 routes.read("/members/work", Map.of(), request -> new Command.ListNodes()),
+                routes.read("/members/outside", Map.of(), request -> new QueueCommands.ListOutside()),
                 routes.read("/members/{id}/cordon", Map.of(), StateCommands::getNode),
                 routes.changeMaybe("/members/{id}/cordon", cordon(), StateCommands::cordon),
                 routes.delete("/members/{id}/cordon", Map.of("owner", text(ID)), StateCommands::uncordon),

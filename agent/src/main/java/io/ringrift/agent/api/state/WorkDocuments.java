@@ -47,6 +47,7 @@ final class WorkDocuments {
                             .text("cursor", cursor.text())
                             .flag("more", more)
                             .flag("missed", missed);
+                case QueueAnswers.Outside(var workers) -> to.many("workers", workers, QueueDocuments::outside);
                 case QueueAnswers.Explained _ ->
                     throw new IllegalArgumentException("no route answers with reasons alone");
             }

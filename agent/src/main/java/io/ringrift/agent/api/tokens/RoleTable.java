@@ -62,6 +62,7 @@ final class RoleTable {
                     "GET /locks/{name}",
                     "GET /jobs",
                     "GET /members/work",
+                    "GET /members/outside",
                     "GET /members/{id}/cordon"),
             new Row(
                     Set.of(READ),

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  *
  * @param outside whether it guards the outside port, where no other request is served
  */
-public record TokenAccess(Supplier<AgentView> view, StateApi state, boolean outside) implements TokenGate {
+public record TokenAccess(Supplier<AgentView> view, StateApi state, WorkerReports workers, boolean outside) implements TokenGate {
     private static final String OUTPUT = "GET /work/{id}/output";
     private static final List<String> TYPE_FIELDS = List.of("work_type", "work_types", "next_types");
 
@@ -90,6 +90,7 @@ public record TokenAccess(Supplier<AgentView> view, StateApi state, boolean outs
     private void checkFields(LimitedToken token, JsonObject body) {
         if (body.getValue("node_id") instanceof String node) {
             checkNode(token, node);
+            workers.heard(node);
         }
         TYPE_FIELDS.stream()
                 .flatMap(field -> values(body.getValue(field)))

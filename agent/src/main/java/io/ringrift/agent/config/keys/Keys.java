@@ -58,6 +58,11 @@ public final class Keys {
             "RINGRIFT_ADVERTISE_HOST", Values.REACHABLE_HOST, "detected", "Where other nodes reach this one.");
     public static final Key<Integer> P2P_PORT = Key.fixed(
             "RINGRIFT_P2P_PORT", Values.PORT, "8770", "TCP port of the REST API. The three ports must differ.");
+    public static final Key<Integer> OUTSIDE_PORT = Key.live(
+            "RINGRIFT_OUTSIDE_PORT",
+            Values.PORT,
+            "none",
+            "A TCP port with TLS that serves only limited tokens. Pool members do not open it.");
     public static final Key<Boolean> SWIM_ENABLED = Key.live(
             "RINGRIFT_SWIM_ENABLED",
             Values.BOOLEAN,
@@ -239,6 +244,7 @@ public final class Keys {
             BIND_ADDR,
             ADVERTISE_HOST,
             P2P_PORT,
+            OUTSIDE_PORT,
             SWIM_ENABLED,
             MEMBERSHIP_MODE,
             SWIM_PORT,

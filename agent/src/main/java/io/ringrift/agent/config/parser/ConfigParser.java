@@ -161,6 +161,20 @@ final class ConfigParser {
                 fixed.tlsDir(),
                 secretFiles.tokenRing(),
                 settings.value(Keys.PROTECT_READS),
-                tokens);
+                tokens,
+                outsidePort());
+    }
+
+    private Optional<Integer> outsidePort() {
+        Optional<Integer> port = settings.get(Keys.OUTSIDE_PORT);
+        List<Integer> taken = List.of(fixed.network().httpPort(), fixed.network().raftPort());
+        if (port.isPresent() && (fixed.tlsDir().isEmpty() || taken.contains(port.get()))) {
+            findings.add(new Problem(
+                    Keys.OUTSIDE_PORT.name(),
+                    port.get().toString(),
+                    fixed.tlsDir().isEmpty() ? "needs TLS" : "is the port of the REST API or of Raft",
+                    "a port of its own, if " + Keys.TLS_DIR.name() + " is set"));
+        }
+        return port.filter(any -> fixed.pool().isEmpty());
     }
 }

@@ -27,6 +27,7 @@ public final class HttpListeners {
     private final Optional<TlsWatch> tls;
     private final Consumer<HttpServer> handlers;
     private final System.Logger log;
+    private Optional<HandshakeGate> gate = Optional.empty();
     private final List<HttpServer> open = new ArrayList<>();
 
     /** @param handlers sets the handlers of a server that is about to listen */
@@ -35,6 +36,12 @@ public final class HttpListeners {
         this.tls = tls;
         this.handlers = handlers;
         this.log = log;
+    }
+
+    /** Applies to the listeners that are opened from now on. */
+    public HttpListeners behind(HandshakeGate handshakes) {
+        gate = Optional.of(handshakes);
+        return this;
     }
 
     /** @param port 0: the system chooses one for the first, the others share it */
@@ -105,11 +112,15 @@ public final class HttpListeners {
             options.setSsl(true)
                     .setKeyCertOptions(server.getKeyCertOptions())
                     .setEnabledSecureTransportProtocols(server.getEnabledSecureTransportProtocols());
+            gate.map(HandshakeGate::engine).ifPresent(options::setSslEngineOptions);
         }
         return options;
     }
 
     private void renew(HttpServer server, TlsMaterial material) {
+        if (!open.contains(server)) {
+            return;
+        }
         server.updateSSLOptions(material.server())
                 .onFailure(cause -> log.log(
                         Level.ERROR,

@@ -22,6 +22,7 @@ public enum ErrorCode {
     STALE_EPOCH(412),
     TOO_LARGE(413),
     URI_TOO_LONG(414),
+    TOO_MANY_REQUESTS(429),
     HEADERS_TOO_LARGE(431),
     INTERNAL(500),
     NOT_READY(503),

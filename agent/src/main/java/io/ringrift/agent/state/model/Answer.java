@@ -90,6 +90,7 @@ public sealed interface Answer {
                     QueueAnswers.Evicted,
                     QueueAnswers.Changed,
                     QueueAnswers.Found,
+                    QueueAnswers.Outside,
                     QueueAnswers.Ended,
                     QueueAnswers.Explained {}
 

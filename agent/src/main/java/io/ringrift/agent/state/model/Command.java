@@ -45,6 +45,7 @@ public sealed interface Command {
                     QueueCommands.Evict,
                     QueueCommands.Bulk,
                     QueueCommands.Rest,
+                    QueueCommands.Heard,
                     QueueCommands.Keep,
                     QueueCommands.Upgrade,
                     QueueCommands.Downgrade {
@@ -56,7 +57,7 @@ public sealed interface Command {
 
     /** An overview of the queue that only a leader with {@link EntryKinds#SWEEPS} answers. */
     sealed interface QueueQuery extends Overview
-            permits QueueCommands.Search, QueueCommands.Count, QueueCommands.ReadEnded, QueueCommands.Explain, QueueCommands.ReadAsWorker {
+            permits QueueCommands.Search, QueueCommands.Count, QueueCommands.ReadEnded, QueueCommands.Explain, QueueCommands.ReadAsWorker, QueueCommands.ListOutside {
         @Override
         default Traits traits() {
             return Traits.addsNoData(EntryKinds.SWEEPS);

@@ -7,6 +7,7 @@ import io.ringrift.agent.state.timeline.EndCursor;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The answers to {@link QueueCommands}, and their encoding. Enums are stored by ordinal: add constants at the end. */
 public final class QueueAnswers {
@@ -66,6 +67,11 @@ public final class QueueAnswers {
 
     public record Explained(List<Explanation> items) implements QueueAnswer {}
 
+    /** @param heardMillis empty if this leader has not heard of it, as after a restart */
+    public record OutsideWorker(NodeWork node, OptionalLong heardMillis) {}
+
+    public record Outside(List<OutsideWorker> workers) implements QueueAnswer {}
+
     static void write(Encoder out, QueueAnswer answer) throws IOException {
         switch (answer) {
             case Submitted(var receipts) ->
@@ -87,6 +93,11 @@ public final class QueueAnswers {
                 cursor.write(writeItems(out.tag(55), items));
                 out.flag(more).flag(missed);
             }
+            case Outside(var workers) ->
+                out.tag(57).many(workers, (to, one) -> {
+                    one.node().write(to);
+                    to.optional(one.heardMillis());
+                });
             case Explained(var items) ->
                 out.tag(56).many(items, (to, one) -> to.text(one.id()).constant(one.obstacle()));
         }
@@ -107,6 +118,7 @@ public final class QueueAnswers {
             case 54 -> new Found(readItems(in), in.optionalText());
             case 55 -> new Ended(readItems(in), EndCursor.read(in), in.flag(), in.flag());
             case 56 -> new Explained(in.many(each -> new Explanation(each.text(), each.constant(Obstacle.values()))));
+            case 57 -> new Outside(in.many(each -> new OutsideWorker(NodeWork.read(each), each.optionalNumber())));
             default -> throw Decoder.malformed("answer " + tag);
         };
     }

@@ -46,6 +46,7 @@ final class QueueCommandCodec {
             case QueueCommands.Keep(var retention) -> retention.write(out.tag(88));
             case QueueCommands.Upgrade() -> out.tag(89);
             case QueueCommands.Downgrade() -> out.tag(90);
+            case QueueCommands.Heard(var node) -> out.tag(96).text(node);
         }
     }
 
@@ -62,6 +63,7 @@ final class QueueCommandCodec {
             }
             case QueueCommands.Explain(var ids) -> out.tag(94).texts(ids);
             case QueueCommands.ReadAsWorker(var id, var nodePrefix) -> out.tag(95).text(id).text(nodePrefix);
+            case QueueCommands.ListOutside() -> out.tag(97);
         }
     }
 
@@ -95,6 +97,8 @@ final class QueueCommandCodec {
             case 93 -> new QueueCommands.ReadEnded(readFilter(in), in.flag(), EndCursor.read(in), in.number(MAX_PAGE));
             case 94 -> new QueueCommands.Explain(in.texts());
             case 95 -> new QueueCommands.ReadAsWorker(in.text(), in.text());
+            case 96 -> new QueueCommands.Heard(in.text());
+            case 97 -> new QueueCommands.ListOutside();
             default -> throw Decoder.malformed("command " + tag);
         };
     }

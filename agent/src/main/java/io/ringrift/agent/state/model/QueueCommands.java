@@ -95,6 +95,9 @@ public final class QueueCommands {
     /** A worker holds back after failures: it takes no item of the resting types, and no last attempt of the spared. */
     public record Rest(String node, Set<String> resting, Set<String> spared) implements QueueChange {}
 
+    /** A worker with a limited token has sent a request. */
+    public record Heard(String node) implements QueueChange {}
+
     public record Keep(Retention retention) implements QueueChange {}
 
     /** Does nothing but put an entry of this kind into the log, which switches to its rules. */
@@ -118,6 +121,9 @@ public final class QueueCommands {
 
     /** Reads an item if a node with this prefix claimed it last, or holds an item that has it as an input. */
     public record ReadAsWorker(String id, String nodePrefix) implements QueueQuery {}
+
+    /** Lists the workers with a limited token that hold work or were heard recently. */
+    public record ListOutside() implements QueueQuery {}
 
     /** Asks why these pending items are not claimed, as far as the counts of their types do not show it. */
     public record Explain(List<String> ids) implements QueueQuery {}

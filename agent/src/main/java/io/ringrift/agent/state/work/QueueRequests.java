@@ -7,12 +7,15 @@ import io.ringrift.agent.state.model.QueueAnswers.Explanation;
 import io.ringrift.agent.state.model.QueueAnswers.Obstacle;
 import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.outside.OutsideWorkers;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Hands each of the {@link QueueCommands} to the class that carries it out. */
 public final class QueueRequests {
+    public final OutsideWorkers outside = new OutsideWorkers();
+
     private final WorkQueue queue;
     private final WorkTable table;
     private final Submissions submissions;
@@ -46,6 +49,10 @@ public final class QueueRequests {
                 resting.note(rest, now);
                 yield new Answer.Done();
             }
+            case QueueCommands.Heard(var node) -> {
+                outside.heard(node, now);
+                yield new Answer.Done();
+            }
             case QueueCommands.Keep(var retention) -> {
                 table.ended.retention = retention;
                 yield new Answer.Done();
@@ -62,6 +69,8 @@ public final class QueueRequests {
             case QueueCommands.ReadEnded feed -> ended(feed);
             case QueueCommands.Explain(var ids) -> explain(ids, now);
             case QueueCommands.ReadAsWorker read -> search.readAsWorker(read);
+            case QueueCommands.ListOutside() ->
+ outside.list(((Answer.Nodes) queue.cordons.list(now)).nodes(), queue.held(), now);
         };
     }
 

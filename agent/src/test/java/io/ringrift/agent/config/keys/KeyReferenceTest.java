@@ -48,6 +48,7 @@ class KeyReferenceTest {
                 Keys.RAFT_STATE_GROUP,
                 Keys.RAFT_STATE_LOST,
                 Keys.DATA_DIR,
+                Keys.OUTSIDE_PORT,
                 Keys.LIMITED_TOKENS,
                 Keys.AUTH_TOKEN,
                 Keys.AUTH_TOKEN_FILE,

@@ -68,6 +68,9 @@ public record RuntimeConfig(long generation, SortedMap<String, String> keys) {
         if (!model.limitedTokens().isEmpty()) {
             keys.put(LIMITED_TOKENS, model.limitedTokens());
         }
+        if (model.spec().outside() != null) {
+            keys.put("RINGRIFT_OUTSIDE_PORT", model.spec().outside().port().toString());
+        }
         membership(keys, model.spec().membership());
         consensus(keys, model.spec().consensus(), voters);
         OutputSpec output = model.spec().knownWork().output();

@@ -1,5 +1,6 @@
 package io.ringrift.operator.secrets.pki;
 
+import io.ringrift.operator.api.OutsideSpec;
 import io.ringrift.operator.secrets.pki.Pem.InvalidPemException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -103,7 +104,7 @@ public final class CertificateAuthority {
                         .addExtension(new SubjectAlternativeNamesExtension(
                                 false,
                                 names.dnsNames().stream()
-                                        .<GeneralName>map(GeneralName.DNSName::new)
+                                        .<GeneralName>map(name -> OutsideSpec.isAddress(name) ? new GeneralName.IPAddress(name) : new GeneralName.DNSName(name))
                                         .toList()))
                         // By key alone, never by issuer and serial number: it must survive renew().
                         .addExtension(new AuthorityKeyIdentifierExtension(keyIdentifier(), List.of(), null)),

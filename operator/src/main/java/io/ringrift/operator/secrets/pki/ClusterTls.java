@@ -91,6 +91,19 @@ public final class ClusterTls {
             Map<String, String> storedAgents,
             Instant now,
             SecureRandom random) {
+        return decide(namespace, name, domain, List.of(), storedAuthority, storedAgents, now, random);
+    }
+
+    /** The same for a certificate with further names. */
+    public static Outcome decide(
+            String namespace,
+            String name,
+            String domain,
+            List<String> moreNames,
+            Map<String, String> storedAuthority,
+            Map<String, String> storedAgents,
+            Instant now,
+            SecureRandom random) {
         var changes = new ArrayList<String>();
         CertificateAuthority authority;
         try {
@@ -104,7 +117,7 @@ public final class ClusterTls {
         Map<String, String> authorityText = changes.isEmpty()
                 ? storedAuthority
                 : Map.of(AUTHORITY_CERTIFICATE, authority.certificatePem(), AUTHORITY_KEY, authority.privateKeyPem());
-        HostNames names = HostNames.of(namespace, name, domain);
+        HostNames names = HostNames.of(namespace, name, domain).plus(moreNames);
         Optional<String> reason = reasonToReplace(storedAgents, authority, names, now);
         Identity identity = reason.isPresent() ? authority.issue(names, now, random) : stored(storedAgents);
         reason.ifPresent(why -> changes.add("Made a certificate for the agents: " + why + "."));

@@ -19,6 +19,10 @@ public record HostNames(List<String> dnsNames) {
         }
     }
 
+    HostNames plus(List<String> more) {
+        return new HostNames(Stream.concat(dnsNames.stream(), more.stream()).distinct().toList());
+    }
+
     /** What certificates have always named, and what most clusters have. */
     public static final String USUAL_DOMAIN = "cluster.local";
 

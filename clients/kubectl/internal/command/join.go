@@ -1,0 +1,102 @@
+package command
+
+import (
+	"context"
+	"crypto/rand"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"ringrift.io/kubectl-ringrift/internal/cluster"
+	"ringrift.io/kubectl-ringrift/internal/kube"
+	"ringrift.io/kubectl-ringrift/internal/problem"
+	"ringrift.io/kubectl-ringrift/internal/tokens"
+)
+
+func (a *app) join() *cobra.Command {
+	command := &cobra.Command{
+		Use:   "join [CLUSTER] [NAME]",
+		Short: "Prints the command that connects a machine outside Kubernetes",
+		Long: `Creates the token NAME, and prints one shell command with the address, the token and the CA. After that command,
+ringrift run works on any machine that can call the cluster's outside port (spec.outside). Many machines can use the same command.`,
+		Example: `  kubectl ringrift join rented --types train --expires 30d
+  kubectl ringrift join demo rented --url https://work.example.com --public-ca`,
+		Args:              cobra.MaximumNArgs(2),
+		ValidArgsFunction: a.completeClusters,
+	}
+	flags := addTokenFlags(command)
+	command.Flags().StringVar(&flags.role, "role", "worker", "worker, submit or read")
+	address := command.Flags().String("url", "", "The address that the machine calls, such as an ingress; by default the Service's")
+	public := command.Flags().Bool("public-ca", false, "An ingress at --url has a public certificate, so the cluster's CA is left out")
+	command.RunE = func(command *cobra.Command, words []string) error {
+		ctx := command.Context()
+		if parsed, err := url.Parse(*address); (*address != "" || *public) && (err != nil || parsed.Scheme != "https" || parsed.Hostname() == "") {
+			return problem.New(problem.Usage, "--url is %q: allowed is an address like https://work.example.com", *address)
+		}
+		of, name := a.joinNames(ctx, words)
+		token, secret, err := flags.issue(name)
+		if err != nil {
+			return err
+		}
+		return a.withCluster(ctx, of, func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
+			if r.Spec.Outside == nil {
+				return problem.New(problem.Attention, `%s has no outside port. Open it: kubectl patch rrc %s -n %s --type=merge -p '{"spec":{"outside":{}}}'`, r.Name, r.Name, server.Namespace)
+			}
+			join := tokens.Join{URLs: []string{*address}, Secret: secret, HostNames: r.Spec.Outside.HostNames, ServerName: r.Name + "." + server.Namespace + ".svc"}
+			if *address == "" {
+				if join.URLs, err = a.outsideAddresses(ctx, server, r); err != nil {
+					return err
+				}
+			}
+			if !*public {
+				if join.Authority, err = server.Authority(ctx, r); err != nil {
+					return err
+				}
+			}
+			if err := a.storeToken(ctx, server, r, token, join.Command()); err != nil {
+				return err
+			}
+			a.note("Run that command on the machine, and then for example: ringrift run TYPE -- COMMAND")
+			return nil
+		})
+	}
+	return command
+}
+
+// joinNames returns the cluster and the token's name. A single word is the cluster if one has that name.
+func (a *app) joinNames(ctx context.Context, words []string) (string, string) {
+	madeUp := "outside-" + strings.ToLower(rand.Text()[:5])
+	switch {
+	case len(words) == 2:
+		return words[0], words[1]
+	case len(words) == 0:
+		return "", madeUp
+	}
+	// The command connects again, and then reports what fails here.
+	if server, err := a.flags.Connect(); err == nil {
+		all, _ := server.List(ctx, server.Namespace)
+		if slices.ContainsFunc(all, func(r cluster.Resource) bool { return r.Name == words[0] }) {
+			return words[0], madeUp
+		}
+	}
+	return "", words[0]
+}
+
+func (a *app) outsideAddresses(ctx context.Context, server *kube.Server, r *cluster.Resource) ([]string, error) {
+	service, err := server.OutsideService(ctx, r)
+	if err != nil {
+		return nil, problem.New(problem.Attention, "The Service %s-outside cannot be read: %v If spec.outside is new, try again in a moment; else see kubectl ringrift status %s.", r.Name, err, r.Name)
+	}
+	// Nodes are only the last resort, and many users may not list them.
+	nodes, _ := server.Nodes(ctx)
+	urls, warning := tokens.Addresses(service, r.Spec.Outside.HostNames, nodes)
+	if len(urls) == 0 {
+		return nil, problem.New(problem.Attention, "The Service %s has no address yet. Wait for its load balancer, or give one with --url.", service.Name)
+	}
+	if warning != "" {
+		a.note("%s --url gives another address.", warning)
+	}
+	return urls, nil
+}

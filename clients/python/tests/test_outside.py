@@ -1,0 +1,271 @@
+"""The outside port, and a worker behind NAT that nothing can call."""
+
+from __future__ import annotations
+
+import base64
+import http.client
+import json
+import os
+import re
+import socket
+import ssl
+import subprocess
+import sys
+import time
+from contextlib import closing, contextmanager
+from pathlib import Path
+
+import pytest
+
+import ringrift
+
+from .agents import TOKEN, Cluster, free_ports, until
+from .limited_tokens import Tokens
+from .manual import blocks
+from .programs import Program
+from .test_tokens import all_routes, documented_routes, own_item
+
+SERVER_NAME = "demo.ml.svc"
+
+
+def sh(script: str, directory: Path | None = None) -> None:
+    subprocess.run(["sh", "-ec", script], cwd=directory, check=True)
+
+
+def issue(directory: Path) -> None:
+    """Renews as the operator does: the CA keeps its key, and the agents get a new one."""
+    sh(
+        f"""
+        key() {{ openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$1"; }}
+        [ -e ca.key ] || key ca.key
+        key new.key
+        openssl req -x509 -key ca.key -subj /CN=ca -days 9 -addext keyUsage=keyCertSign -out new.ca
+        openssl req -x509 -key new.key -CA new.ca -CAkey ca.key -subj /CN=agent -days 9 -out new.crt \\
+            -addext basicConstraints=CA:FALSE -addext subjectAltName=DNS:{SERVER_NAME},DNS:localhost
+        mv new.ca ca.crt; mv new.key tls.key; mv new.crt tls.crt
+        """,
+        directory,
+    )
+
+
+class OutsideCluster(Cluster):
+    """Agents with TLS, each with an outside port."""
+
+    def __init__(self, directory: Path, size: int, host: str = "127.0.0.1") -> None:
+        super().__init__(directory, size)
+        self.directory = directory
+        issue(directory)
+        self.ports = free_ports(size)
+        for agent, port in zip(self.agents, self.ports, strict=True):
+            agent._environment |= {
+                "RINGRIFT_TLS_DIR": str(directory),
+                "RINGRIFT_OUTSIDE_PORT": str(port),
+                "RINGRIFT_ADVERTISE_HOST": host,
+                "RINGRIFT_BIND_ADDR": host,
+                "RINGRIFT_PEERS": agent._environment["RINGRIFT_PEERS"].replace("127.0.0.1", host),
+            }
+        # What `kubectl ringrift join` prints, but for the token.
+        self.joined = {
+            "RINGRIFT_URL": ",".join(f"https://{host}:{port}" for port in self.ports),
+            "RINGRIFT_CA_DATA": base64.b64encode((directory / "ca.crt").read_bytes()).decode(),
+            "RINGRIFT_TLS_SERVER_NAME": SERVER_NAME,
+        }
+
+    def await_ports(self) -> None:
+        for agent, port in zip(self.agents, self.ports, strict=True):
+            until("the outside port", lambda agent=agent, port=port: f":{port} (TLS)" in agent.log.read_text())
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    with OutsideCluster(tmp_path_factory.mktemp("outside"), 1).running() as running:
+        running.await_ports()
+        yield running
+
+
+@pytest.fixture(scope="module")
+def tokens(cluster):
+    return Tokens(cluster)
+
+
+def connect(cluster, source: str) -> closing[http.client.HTTPSConnection]:
+    """Each test has its own source address, and so its own limits."""
+    tls = ssl.create_default_context(cafile=cluster.directory / "ca.crt")
+    return closing(
+        http.client.HTTPSConnection("localhost", cluster.ports[0], context=tls, source_address=(source, 0), timeout=60)
+    )
+
+
+def ask(connection, token: str | None, route: str) -> int:
+    connection.request(*route.split(), headers={"Authorization": f"Bearer {token}"} if token else {})
+    with connection.getresponse() as response:
+        response.read()
+        return response.status
+
+
+@pytest.mark.parametrize("role", ["worker", "submit", "read"])
+def test_it_serves_only_the_routes_that_the_table_lists(cluster, tokens, role):
+    token = tokens.create(role, role)
+    own_item(cluster, token, role)
+
+    with connect(cluster, "127.0.1.1") as connection:
+        answers = {route: ask(connection, token, re.sub(r"{\w+}", role, route)) for route in all_routes(cluster)}
+
+    served = {route for route, status in answers.items() if status != 403}
+    assert served == documented_routes(role) & documented_routes("outside port")
+    assert not {401, 429, 500} & set(answers.values())
+
+
+def test_the_credential_is_refused_and_failed_logins_lock_out_no_valid_token(cluster, tokens):
+    token = tokens.create("patient", "read")
+
+    with connect(cluster, "127.0.0.1") as connection:
+        for wrong in (None, TOKEN, token[:-8] + "0" * 8):
+            for route in ("GET /status", "GET /work", "GET /no-such-path", "POST /raft/restore"):
+                assert ask(connection, wrong, route) == 401
+        until("the limit", lambda: ask(connection, TOKEN, "GET /work") == 429)
+        assert connection.sock is None
+        assert ask(connection, token, "GET /work") == 200
+
+
+def test_a_token_that_floods_leaves_room_for_others(cluster, tokens):
+    greedy, modest = tokens.create("greedy", "read"), tokens.create("modest", "read")
+
+    with connect(cluster, "127.0.1.2") as connection:
+        assert any(ask(connection, greedy, "GET /health/live") == 429 for _ in range(20_000))
+        assert ask(connection, modest, "GET /health/live") == 200
+
+
+def test_connections_over_the_limit_are_closed_before_their_handshake(cluster, tokens):
+    token = tokens.create("calm", "read")
+    silent = [socket.create_connection(("127.0.0.1", cluster.ports[0]), 4, ("127.0.1.3", 0)) for _ in range(150)]
+    try:
+        # Those that were admitted have five seconds for their handshake.
+        ended = sum(is_closed(connection) for connection in reversed(silent[-10:]))
+        assert ended >= 5
+        assert cluster.agents[0].get("/status")
+        with connect(cluster, "127.0.1.4") as connection:
+            assert ask(connection, token, "GET /work") == 200
+    finally:
+        for connection in silent:
+            connection.close()
+
+
+def is_closed(connection: socket.socket) -> bool:
+    connection.settimeout(1)
+    try:
+        return connection.recv(1) == b""
+    except TimeoutError:
+        return False
+
+
+def test_the_client_checks_the_ca_and_the_name(cluster, tokens, tmp_path, monkeypatch):
+    token = tokens.create("client", "read")
+    issue(tmp_path)
+
+    def stats(**changed):
+        for name, value in (cluster.joined | changed).items():
+            monkeypatch.setenv(name, value)
+        with ringrift.Client(token=token) as client:
+            return client.request("GET", "/work/stats", timeout=1.5 if changed else 30)
+
+    assert "total" in stats()
+    for wrong in ({"RINGRIFT_TLS_SERVER_NAME": ""}, {"RINGRIFT_CA_FILE": str(tmp_path / "ca.crt")}):
+        with pytest.raises(ringrift.AgentUnreachable):
+            stats(**wrong)
+    with pytest.raises(ringrift.ConfigurationError, match="RINGRIFT_CA_FILE=/dev/null"):
+        stats(RINGRIFT_CA_FILE="/dev/null")
+
+
+@contextmanager
+def behind_nat():
+    """A machine whose router masquerades it, and lets in only answers. Yields the two namespaces."""
+    machine, router = f"rr-machine-{os.getpid()}", f"rr-router-{os.getpid()}"
+    try:
+        sh(f"""
+            ip netns add {machine}; ip netns add {router}
+            ip link add rr{os.getpid()} type veth peer wan netns {router}
+            ip addr add 198.18.7.1/24 dev rr{os.getpid()}; ip link set rr{os.getpid()} up
+            ip -n {router} link add lan type veth peer eth0 netns {machine}
+            ip -n {router} addr add 198.18.7.2/24 dev wan; ip -n {router} link set wan up
+            ip -n {router} addr add 192.168.7.1/24 dev lan; ip -n {router} link set lan up
+            ip -n {machine} addr add 192.168.7.2/24 dev eth0; ip -n {machine} link set eth0 up
+            ip -n {machine} link set lo up; ip -n {machine} route add default via 192.168.7.1
+            ip netns exec {router} sh -c 'echo 1 > /proc/sys/net/ipv4/ip_forward'
+            ip netns exec {router} nft 'table ip router {{
+                chain out {{ type nat hook postrouting priority 100; oifname wan masquerade; }}
+                chain cut {{ type filter hook forward priority -1; }}
+                chain in {{ type filter hook forward priority 0; iifname wan ct state != established drop; }}
+            }}'
+            """)
+        yield machine, router
+    finally:
+        sh(f"ip netns del {machine} || true; ip netns del {router} || true")
+
+
+@pytest.mark.agents
+def test_a_job_survives_an_outage_a_new_address_a_new_leader_and_a_new_certificate(tmp_path, request):
+    if not request.config.getoption("--long") or os.geteuid() != 0:
+        pytest.skip("needs --long, and root for network namespaces")
+    (tmp_path / "train.py").write_text(
+        "import pathlib, time\nprint('began', flush=True)\n"
+        "while not pathlib.Path('finish').exists(): time.sleep(0.1)\nprint('ended')\n"
+    )
+    with behind_nat() as (machine, router), OutsideCluster(tmp_path, 3, "198.18.7.1").running() as cluster:
+        cluster.await_ports()
+        tokens = Tokens(cluster)
+        variables = cluster.joined | {
+            "RINGRIFT_CLUSTER_AUTH_TOKEN": tokens.create("rented", "worker", "train"),
+            "PATH": f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}",
+        }
+        run = "exec " + blocks("rented-machine.md", "sh")[-1].splitlines()[-1].replace("ringrift", "python -m ringrift")
+        client = ringrift.Client(cluster.urls, token=TOKEN)
+
+        def heard():
+            [worker] = client.request("GET", "/members/outside")["workers"]
+            return worker["heard_seconds_ago"]
+
+        def heartbeat_arrives(what):
+            before = client.work.get(item.work_id).times_out_at
+            until(f"a heartbeat after {what}", lambda: client.work.get(item.work_id).times_out_at != before)
+
+        with client, Program(["ip", "netns", "exec", machine, "sh", "-c", run], tmp_path / "log", variables) as worker:
+            try:
+                item = client.work.submit("train")
+                until("the job", lambda: client.work.get(item.work_id).status == "running")
+
+                sh(f"ip netns exec {router} nft add rule router cut drop")
+                time.sleep(180)
+                assert heard() >= 180
+                sh(f"""
+                    ip -n {router} addr flush dev wan; ip -n {router} addr add 198.18.7.3/24 dev wan
+                    ip netns exec {router} nft flush chain router cut
+                    """)
+                heartbeat_arrives("the outage")
+                until("the report", lambda: heard() < 30)
+
+                issue(tmp_path)
+                until("the renewal", lambda: all(a.log.read_text().count("Certificate in use") > 1 for a in cluster.agents))
+                leader = cluster.leader()
+                leader.kill()
+                sh(f"ip -n {router} addr flush dev wan; ip -n {router} addr add 198.18.7.4/24 dev wan")
+                heartbeat_arrives("the new leader")
+                heartbeat_arrives("the renewal")
+                leader.start()
+
+                (tmp_path / "finish").touch()
+                done = client.work.wait(item.work_id, timeout=60)
+                assert (done.status, done.attempts, done.interruptions) == ("completed", 1, 0)
+                assert re.search("began.*ended", json.dumps(client.request("GET", f"/work/{item.work_id}/output")))
+
+                (tmp_path / "finish").unlink()
+                second = client.work.submit("train")
+                until("the second job", lambda: client.work.get(second.work_id).status == "running")
+                until("the former leader", lambda: leader.get("/health/ready"))
+                tokens.revoke("rented")
+                assert worker.wait(60) == 77
+                back = until("its return", lambda: (now := client.work.get(second.work_id)).status == "pending" and now)
+                assert back.attempts == 0
+            finally:
+                worker.kill()
+                print(worker.output())
