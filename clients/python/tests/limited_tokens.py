@@ -20,7 +20,9 @@ def send(url: str, token: str | None, route: str, body: Any = None, tls: ssl.SSL
     sent = {name.replace("_", "-"): value for name, value in headers.items()}
     if token:
         sent["Authorization"] = f"Bearer {token}"
-    request = urllib.request.Request(url + path, None if body is None else json.dumps(body).encode(), sent, method=method)
+    request = urllib.request.Request(
+        url + path, None if body is None else json.dumps(body).encode(), sent, method=method
+    )
     try:
         response = urllib.request.urlopen(request, timeout=60, context=tls)
     except urllib.error.HTTPError as refused:
@@ -48,7 +50,10 @@ class Tokens:
 
     def _push(self) -> None:
         self._generation += 1
-        document = {"generation": self._generation, "keys": {"RINGRIFT_LIMITED_TOKENS": "\n".join(self._lines.values())}}
+        document = {
+            "generation": self._generation,
+            "keys": {"RINGRIFT_LIMITED_TOKENS": "\n".join(self._lines.values())},
+        }
         for agent in self._cluster.agents:
             status, answer = send(agent.url, TOKEN, "PUT /config", document)
             assert status == 200, answer

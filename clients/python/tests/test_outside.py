@@ -245,7 +245,10 @@ def test_a_job_survives_an_outage_a_new_address_a_new_leader_and_a_new_certifica
                 until("the report", lambda: heard() < 30)
 
                 issue(tmp_path)
-                until("the renewal", lambda: all(a.log.read_text().count("Certificate in use") > 1 for a in cluster.agents))
+                until(
+                    "the renewal",
+                    lambda: all(a.log.read_text().count("Certificate in use") > 1 for a in cluster.agents),
+                )
                 leader = cluster.leader()
                 leader.kill()
                 sh(f"ip -n {router} addr flush dev wan; ip -n {router} addr add 198.18.7.4/24 dev wan")

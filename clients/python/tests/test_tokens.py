@@ -32,7 +32,7 @@ def documented_routes(column: str) -> set[str]:
     """The routes for which this column of SECURITY.md's table of roles says yes."""
     section = (ROOT / "SECURITY.md").read_text().partition("## Roles")[2]
     head, _, *rows = [line.strip("|").split("|") for line in section.splitlines() if line.startswith("|")]
-    at = [title.strip(" `") for title in head].index(column)
+    at = [title.replace("`", "").strip() for title in head].index(column)
     return {route for row in rows if row[at].strip() == "yes" for route in re.findall(r"`(\w+ /[^`]*)`", row[0])}
 
 
@@ -163,7 +163,9 @@ def test_a_submitter_sees_its_types_and_changes_only_its_own_items(cluster, clie
 def test_idempotency_keys_are_kept_apart(cluster, tokens, work_type):
     senders = [TOKEN, tokens.create("one", "submit"), tokens.create("two", "submit")]
 
-    answers = [send(cluster.urls, token, "POST /work", {"work_type": work_type}, Idempotency_Key="k") for token in senders * 2]
+    answers = [
+        send(cluster.urls, token, "POST /work", {"work_type": work_type}, Idempotency_Key="k") for token in senders * 2
+    ]
 
     ids = [answer["items"][0]["work_id"] for _, answer in answers]
     assert len(set(ids)) == 3
@@ -184,7 +186,15 @@ def test_a_revocation_ends_a_waiting_claim(cluster, tokens, work_type):
 def test_a_revocation_stops_the_job_and_the_worker(client, tokens, work_type, tmp_path):
     (tmp_path / "token").write_text(tokens.create("doomed", "worker", work_type))
     item = client.work.submit(work_type)
-    run = [*RINGRIFT, "run", work_type, "--", "sh", "-c", f"{MARK} trap 'mark stopped; exit 1' TERM; mark began; sleep 600 & wait"]
+    run = [
+        *RINGRIFT,
+        "run",
+        work_type,
+        "--",
+        "sh",
+        "-c",
+        f"{MARK} trap 'mark stopped; exit 1' TERM; mark began; sleep 600 & wait",
+    ]
     with Program(run, tmp_path / "log", {"RINGRIFT_CLUSTER_AUTH_TOKEN_FILE": "token"}) as worker:
         try:
             until("the job", (tmp_path / "began").exists)

@@ -509,6 +509,42 @@ spec:
                     \ and 75s"
                   rule: "duration(self.http.pollInterval) < duration(self.http.suspectAfter)\
                     \ && duration(self.http.suspectAfter) < duration(self.http.failedAfter)"
+              outside:
+                description: "Opens a port for machines outside Kubernetes, and the\
+                  \ Service NAME-outside. It has TLS, and takes only limited tokens.\
+                  \ Off unless set; {} gives the defaults. A change restarts nothing."
+                properties:
+                  annotations:
+                    additionalProperties:
+                      maxLength: 2048
+                      type: "string"
+                    description: "At most 64 annotations for the Service, such as\
+                      \ a load balancer's."
+                    maxProperties: 64
+                    type: "object"
+                  hostNames:
+                    description: "DNS names or IPv4 addresses that lead to the Service.\
+                      \ They are added to the agents' certificate."
+                    items:
+                      maxLength: 253
+                      type: "string"
+                    maxItems: 16
+                    type: "array"
+                  port:
+                    default: 8771
+                    description: "The TCP port, in the pods and at the Service."
+                    maximum: 65535.0
+                    minimum: 1.0
+                    type: "integer"
+                  serviceType:
+                    default: "LoadBalancer"
+                    description: "The Service's type. Use ClusterIP behind an ingress."
+                    enum:
+                    - "ClusterIP"
+                    - "LoadBalancer"
+                    - "NodePort"
+                    type: "string"
+                type: "object"
               ports:
                 default:
                   http: 8770

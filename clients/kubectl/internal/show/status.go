@@ -180,11 +180,12 @@ func worstFirst(a, b cluster.Condition) int {
 // end whatever is too much.
 func Status(seen Snapshot, screen text.Screen) string {
 	summary := Summarize(seen)
+	rows := max(len(summary.Members), len(summary.OutsideWorkers))
 	if screen.Height <= 0 {
-		return screen.Draw(tree(seen, summary, len(summary.Members)))
+		return screen.Draw(tree(seen, summary, rows))
 	}
 	drawn := ""
-	for most := min(len(summary.Members), screen.Height); most >= 0; most-- {
+	for most := min(rows, screen.Height); most >= 0; most-- {
 		drawn = screen.Draw(tree(seen, summary, most))
 		if strings.Count(drawn, "\n") < screen.Height {
 			return drawn
@@ -225,7 +226,7 @@ func tree(seen Snapshot, summary Summary, most int) text.Node {
 		}
 		root = root.With(node)
 	}
-	root = root.With(leadership(seen.Resource), memberList(seen, summary.Members, most))
+	root = root.With(leadership(seen.Resource), memberList(seen, summary.Members, min(most, len(summary.Members))))
 	return root.With(poolList(summary.Pools, most, seen.Now)...).
 		With(outsideList(summary.OutsideWorkers, most, seen.Now)...).With(workNotes(summary, most, seen.Now)...)
 }

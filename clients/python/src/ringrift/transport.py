@@ -194,7 +194,9 @@ class Transport:
         limits = aiohttp.ClientTimeout(total=None, sock_connect=_CONNECT_SECONDS, sock_read=silence)
         url = await self.endpoints.url()
         try:
-            response = await self._open().get(url + path, headers=headers, timeout=limits, server_hostname=self.settings.trust.server_name)
+            response = await self._open().get(
+                url + path, headers=headers, timeout=limits, server_hostname=self.settings.trust.server_name
+            )
             if response.status == 200:
                 return response
             async with response:
@@ -230,7 +232,12 @@ class Transport:
         limits = aiohttp.ClientTimeout(total=within, sock_connect=_CONNECT_SECONDS)
         try:
             async with self._open().request(
-                method, yarl.URL(url + target, encoded=True), data=data, headers=sent, timeout=limits, server_hostname=self.settings.trust.server_name,
+                method,
+                yarl.URL(url + target, encoded=True),
+                data=data,
+                headers=sent,
+                timeout=limits,
+                server_hostname=self.settings.trust.server_name,
             ) as response:
                 content = await response.read()
         except (aiohttp.ClientError, asyncio.TimeoutError, OSError) as error:

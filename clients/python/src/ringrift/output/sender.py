@@ -205,7 +205,9 @@ class OutputSender:
             answer = await self._portal.inside.request("POST", path, body=body, key="", timeout=_REQUEST_SECONDS)
         except RingRiftError as error:
             log.debug("The output of work %s was not sent: %s", item.work_id, error)
-            if isinstance(error, UpgradePending) or (isinstance(error, ApiError) and error.status < 500 and error.status != 429):
+            if isinstance(error, UpgradePending) or (
+                isinstance(error, ApiError) and error.status < 500 and error.status != 429
+            ):
                 raise _Unwanted from error  # The agents are too old, or the item is gone.
             self._trouble_until = time.monotonic() + _TROUBLE_SECONDS
             raise

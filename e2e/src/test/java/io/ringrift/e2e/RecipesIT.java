@@ -86,7 +86,9 @@ class RecipesIT {
 
         shell("kubectl wait --for=condition=Complete job/submit --timeout=2m").ok();
         shell(asCi + "CI_COMMIT_SHA=1a2b3c\n" + step + step).ok();
-        assertThat(Files.readAllLines(home.resolve("results.jsonl"))).hasSize(4).allMatch(line -> line.contains("submitted_by"));
+        assertThat(Files.readAllLines(home.resolve("results.jsonl")))
+                .hasSize(4)
+                .allMatch(line -> line.contains("submitted_by"));
         assertThat(shell(asCi + "unset RINGRIFT_CLUSTER_AUTH_TOKEN\n" + step).err())
                 .contains("default:ci lacks the permission to get secrets");
 
@@ -111,12 +113,16 @@ class RecipesIT {
         String recipe = blocks("rented-machine.md", "sh").strip();
 
         shell("(set +e\n" + recipe + "\necho \"exit $?\") > rented.out 2>&1 &").ok();
-        shell(CONNECT + "timeout 120 ringrift work add train '{}' --id rented-1 --wait").ok();
+        shell(CONNECT + "timeout 120 ringrift work add train '{}' --id rented-1 --wait")
+                .ok();
 
         assertThat(shell("kubectl ringrift status worker || true").ok()).contains("outside workers: 1", "rented--");
         shell("timeout 10 kubectl ringrift token revoke worker rented").ok();
         await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(home.resolve("rented.out")).content().contains("trained", "was revoked").endsWith("exit 77\n"));
+                .untilAsserted(() -> assertThat(home.resolve("rented.out"))
+                        .content()
+                        .contains("trained", "was revoked")
+                        .endsWith("exit 77\n"));
         assertThat(shell(pods).ok()).isEqualTo(before);
     }
 

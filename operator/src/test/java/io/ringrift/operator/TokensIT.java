@@ -52,7 +52,8 @@ class TokensIT {
 
     @Test
     void aChangeReachesEveryAgentAndChangesNoPod() {
-        try (var cluster = new TestCluster(client, namespace, "push").create("{stage: 0}").run(3)) {
+        try (var cluster =
+                new TestCluster(client, namespace, "push").create("{stage: 0}").run(3)) {
             cluster.awaitCondition("Ready", "True");
             var workload = cluster.workload().get().getSpec();
             assertThat(cluster.nodes.mounted()).doesNotContainKey(RuntimeConfig.LIMITED_TOKENS);
@@ -80,12 +81,17 @@ class TokensIT {
             var created = plugin("token", "create", "cli", "ci", "--role=submit", "--types=a,b", "--expires=30d");
             String token = created.output().lines().findFirst().orElseThrow();
             assertThat(token).matches("rrt_ci_[0-9a-f]{64}");
-            await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(mounted(cluster))
-                    .matches("ci created=.*&expires=.*&role=submit&sha256=[0-9a-f]{64}&type=a&type=b")
-                    .doesNotContain(token.substring(7)));
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(mounted(cluster))
+                            .matches("ci created=.*&expires=.*&role=submit&sha256=[0-9a-f]{64}&type=a&type=b")
+                            .doesNotContain(token.substring(7)));
             assertThat(plugin("token", "list", "cli").output()).containsPattern("ci +submit +a,b ");
-            assertThat(plugin("token", "create", "cli", "ci", "--role=read").status()).isEqualTo(3);
-            assertThat(plugin("token", "create", "cli", "all", "--role=read", "--types=").status()).isEqualTo(2);
+            assertThat(plugin("token", "create", "cli", "ci", "--role=read").status())
+                    .isEqualTo(3);
+            assertThat(plugin("token", "create", "cli", "all", "--role=read", "--types=")
+                            .status())
+                    .isEqualTo(2);
 
             assertThat(plugin("token", "revoke", "cli", "ci").status()).isZero();
             await().atMost(TIMEOUT).until(() -> mounted(cluster) == null);
@@ -95,22 +101,25 @@ class TokensIT {
 
     @Test
     void theOutsidePortComesAndGoesWithoutAChangeOfPods() throws CertificateException {
-        try (var cluster = new TestCluster(client, namespace, "out").create("{stage: 0}").run(3)) {
+        try (var cluster = new TestCluster(client, namespace, "out")
+                .create("{stage: 0, security: {tls: true}}")
+                .run(3)) {
             cluster.awaitCondition("Ready", "True");
             var workload = cluster.workload().get().getSpec();
             var service = client.services().inNamespace(namespace).withName("out-outside");
             assertThat(service.get()).isNull();
 
             cluster.edit("{outside: {hostNames: [work.example.com, 192.0.2.1]}}");
-            await().atMost(TIMEOUT).until(() -> service.get() != null
-                    && "8771".equals(cluster.nodes.agent(0).key("RINGRIFT_OUTSIDE_PORT")));
+            await().atMost(TIMEOUT)
+                    .until(() -> service.get() != null
+                            && "8771".equals(cluster.nodes.agent(0).key("RINGRIFT_OUTSIDE_PORT")));
             assertThat(service.get().getSpec().getType()).isEqualTo("LoadBalancer");
             String certificate = certificate();
             assertThat(alternativeNames(certificate)).contains(List.of(2, "work.example.com"), List.of(7, "192.0.2.1"));
 
             cluster.edit("{outside: null}");
-            await().atMost(TIMEOUT).until(() -> service.get() == null
-                    && cluster.nodes.agent(0).key("RINGRIFT_OUTSIDE_PORT") == null);
+            await().atMost(TIMEOUT)
+                    .until(() -> service.get() == null && cluster.nodes.agent(0).key("RINGRIFT_OUTSIDE_PORT") == null);
             assertThat(certificate()).isEqualTo(certificate);
             assertThat(cluster.workload().get().getSpec()).isEqualTo(workload);
         }
@@ -119,13 +128,22 @@ class TokensIT {
     @Test
     void joinPrintsOneCommand() {
         assumeTrue(Files.exists(PLUGIN), "hack/plugin builds the plugin");
-        try (var cluster = new TestCluster(client, namespace, "join").create("{stage: 0}")) {
+        try (var cluster = new TestCluster(client, namespace, "join").create("{stage: 0, security: {tls: true}}")) {
             assertThat(plugin("join", "join", "gpu").output()).contains("has no outside port");
 
             cluster.edit("{outside: {serviceType: ClusterIP}}");
-            await().atMost(TIMEOUT).until(() -> client.services().inNamespace(namespace).withName("join-outside").get() != null);
+            await().atMost(TIMEOUT)
+                    .until(() -> client.services()
+                                    .inNamespace(namespace)
+                                    .withName("join-outside")
+                                    .get()
+                            != null);
 
-            assertThat(plugin("join", "join", "--url=https://192.0.2.1:8771").output().lines().findFirst().orElseThrow())
+            assertThat(plugin("join", "join", "--url=https://192.0.2.1:8771")
+                            .output()
+                            .lines()
+                            .findFirst()
+                            .orElseThrow())
                     .matches("export RINGRIFT_URL='https://192.0.2.1:8771' RINGRIFT_CLUSTER_AUTH_TOKEN=rrt_outside-.*"
                             + "SERVER_NAME=join." + namespace + ".svc .*CA_DATA=LS0t\\S+");
             assertThat(plugin("join", "join", "gpu").output()).contains("cluster IP", ":8771'", "rrt_gpu_");
@@ -133,12 +151,18 @@ class TokensIT {
     }
 
     private static String certificate() {
-        return client.secrets().inNamespace(namespace).withName("out-tls").get().getData().get("tls.crt");
+        return client.secrets()
+                .inNamespace(namespace)
+                .withName("out-tls")
+                .get()
+                .getData()
+                .get("tls.crt");
     }
 
     private static Collection<List<?>> alternativeNames(String encoded) throws CertificateException {
         var pem = new ByteArrayInputStream(Base64.getDecoder().decode(encoded));
-        return ((X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(pem)).getSubjectAlternativeNames();
+        return ((X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(pem))
+                .getSubjectAlternativeNames();
     }
 
     private static String mounted(TestCluster cluster) {
@@ -148,7 +172,8 @@ class TokensIT {
     private static void awaitAgents(TestCluster cluster, String lines) {
         await().atMost(TIMEOUT).untilAsserted(() -> {
             assertThat(cluster.nodes.agents())
-                    .allSatisfy(agent -> assertThat(agent.key(RuntimeConfig.LIMITED_TOKENS)).isEqualTo(lines));
+                    .allSatisfy(agent ->
+                            assertThat(agent.key(RuntimeConfig.LIMITED_TOKENS)).isEqualTo(lines));
             assertThat(mounted(cluster)).isEqualTo(lines);
         });
     }

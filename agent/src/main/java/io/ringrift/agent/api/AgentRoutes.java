@@ -119,7 +119,9 @@ final class AgentRoutes {
                         Instant.now(),
                         state.use(),
                         tls.map(watch -> watch.current().notAfter()))
-                .put("limited_tokens_digest", seen.config().security().limitedTokens().digest())
+                .put(
+                        "limited_tokens_digest",
+                        seen.config().security().limitedTokens().digest())
                 .put("protect_reads", seen.config().security().protectReads())
                 .put(
                         "token_ring",

@@ -50,7 +50,12 @@ final class OutsidePort {
     private Future<?> change = Future.succeededFuture();
 
     /** @param access is never asked, because {@link TokenAccess} leaves no request on this port to it */
-    OutsidePort(Vertx vertx, RestServer.Dependencies dependencies, RouteTable routes, AccessRules access, System.Logger log) {
+    OutsidePort(
+            Vertx vertx,
+            RestServer.Dependencies dependencies,
+            RouteTable routes,
+            AccessRules access,
+            System.Logger log) {
         clock = dependencies.clock();
         tokens = new TokenAccess(
                 dependencies.view(), dependencies.state(), new WorkerReports(dependencies.state(), clock), true);
@@ -70,8 +75,10 @@ final class OutsidePort {
         Optional<Integer> wanted = config.security().outsidePort();
         if (change.isComplete() && !wanted.equals(port)) {
             port = Optional.empty();
-            change = listeners.close().transform(closed -> wanted.map(number -> open(config, number))
-                    .orElseGet(Future::succeededFuture));
+            change = listeners
+                    .close()
+                    .transform(
+                            closed -> wanted.map(number -> open(config, number)).orElseGet(Future::succeededFuture));
         }
     }
 

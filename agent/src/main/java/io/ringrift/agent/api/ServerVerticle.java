@@ -104,9 +104,9 @@ final class ServerVerticle extends VerticleBase {
 
     void drain() {
         context.runOnContext(here -> {
- responder.drain();
- outside.ifPresent(OutsidePort::drain);
- });
+            responder.drain();
+            outside.ifPresent(OutsidePort::drain);
+        });
     }
 
     Future<Void> awaitQuiet() {
@@ -132,12 +132,11 @@ final class ServerVerticle extends VerticleBase {
         Network network = dependencies.view().get().config().network();
         Documents documents = new Documents(new WallClock(dependencies.startedAt()), dependencies.version());
         RouteTable routes = ApiRoutes.of(
-                        new AgentRoutes(dependencies, documents, events),
-                        new SwimRoutes(
-                                dependencies.view(), dependencies.swim(), new WallClock(dependencies.startedAt())),
-                        new StateRoutes(dependencies.state()),
-                        new OutputRoutes(dependencies.output()),
-                        new RaftRoutes(dependencies.raft()));
+                new AgentRoutes(dependencies, documents, events),
+                new SwimRoutes(dependencies.view(), dependencies.swim(), new WallClock(dependencies.startedAt())),
+                new StateRoutes(dependencies.state()),
+                new OutputRoutes(dependencies.output()),
+                new RaftRoutes(dependencies.raft()));
         Router router = routes.router(vertx, dispatcher);
         listeners = new HttpListeners(vertx, dependencies.tls(), server -> handle(server, router), log);
         vertx.setPeriodic(TICK_MILLIS, tick -> {

@@ -211,7 +211,7 @@ public final class Dispatcher {
                                     content,
                                     host(request),
                                     exchange::client,
- exchange.token()))));
+                                    exchange.token()))));
         } catch (RuntimeException e) {
             return Future.failedFuture(e);
         }

@@ -23,7 +23,9 @@ public final class AbandonedCordons {
                 .filter(node -> outside.heardMillis(node).isPresent() || hasToken.test(node))
                 .forEach(node -> watchedSince.putIfAbsent(node, nowMillis));
         return watchedSince.entrySet().stream()
-                .filter(node -> Math.max(node.getValue(), outside.heardMillis(node.getKey()).orElse(0))
+                .filter(node -> Math.max(
+                                node.getValue(),
+                                outside.heardMillis(node.getKey()).orElse(0))
                         <= nowMillis - OutsideWorkers.KEEP_MILLIS)
                 .<Command>map(node -> new Command.UncordonNode(node.getKey(), Optional.empty()))
                 .toList();

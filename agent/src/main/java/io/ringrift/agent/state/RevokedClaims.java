@@ -30,7 +30,8 @@ public final class RevokedClaims {
         revoked.forEach(node -> withoutTokenSince.putIfAbsent(node, nowMillis));
         return held.stream()
                 .filter(item -> nowMillis - withoutTokenSince.getOrDefault(node(item), nowMillis) >= GRACE_MILLIS)
-                .<Command>map(item -> new Command.InterruptWork(item.id(), node(item), item.attempt(), Optional.empty()))
+                .<Command>map(
+                        item -> new Command.InterruptWork(item.id(), node(item), item.attempt(), Optional.empty()))
                 .toList();
     }
 

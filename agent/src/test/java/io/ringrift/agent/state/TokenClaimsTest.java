@@ -25,7 +25,8 @@ class TokenClaimsTest {
 
     @BeforeEach
     void claim() {
-        replica.add(new Command.NewWork(Optional.of("a"), "train", Replica.json("{}"), 50, 3, 3_600_000).submittedBy("ci"));
+        replica.add(
+                new Command.NewWork(Optional.of("a"), "train", Replica.json("{}"), 50, 3, 3_600_000).submittedBy("ci"));
         replica.ask(new Command.ClaimWork(NODE, Set.of(), 1, Set.of(), 600_000));
     }
 
@@ -36,7 +37,9 @@ class TokenClaimsTest {
         assertThat(replica.work("a").status()).isEqualTo(Status.RUNNING);
 
         replica.pass(2);
-        assertThat(replica.work("a").history()).extracting(Attempt::outcome).containsExactly(Attempt.Outcome.NO_HEARTBEAT);
+        assertThat(replica.work("a").history())
+                .extracting(Attempt::outcome)
+                .containsExactly(Attempt.Outcome.NO_HEARTBEAT);
 
         replica.start("member-0");
         replica.pass(3_000);
@@ -47,7 +50,9 @@ class TokenClaimsTest {
     void aClaimWhoseAnswerWasLostReturnsAfterAMinuteAndCostsNoAttempt() {
         replica.pass(61);
 
-        assertThat(replica.work("a")).extracting(WorkItem::status, WorkItem::attempts).containsExactly(Status.PENDING, 0);
+        assertThat(replica.work("a"))
+                .extracting(WorkItem::status, WorkItem::attempts)
+                .containsExactly(Status.PENDING, 0);
         assertThat(replica.ask(new Command.StartWork("a", NODE))).isInstanceOf(Answer.Work.class);
     }
 
@@ -62,9 +67,11 @@ class TokenClaimsTest {
 
     @Test
     void onlyTheCordonOfAWorkerThatIsSilentForAnHourEnds() {
-        Stream.of("gpu--gone", "gpu--alive", "member-0").forEach(node -> replica.cordon(node, "user", OptionalLong.empty()));
+        Stream.of("gpu--gone", "gpu--alive", "member-0")
+                .forEach(node -> replica.cordon(node, "user", OptionalLong.empty()));
         AbandonedCordons cordons = new AbandonedCordons();
-        assertThat(cordons.next(replica.state, node -> node.startsWith("gpu--"), replica.now)).isEmpty();
+        assertThat(cordons.next(replica.state, node -> node.startsWith("gpu--"), replica.now))
+                .isEmpty();
 
         replica.pass(3_600);
         replica.ask(new QueueCommands.Heard("gpu--alive"));
@@ -99,7 +106,9 @@ class TokenClaimsTest {
         List<Command> due = revoked.next(replica.state, node -> false, 3 * grace);
         due.forEach(replica::ask);
 
-        assertThat(replica.work("a")).extracting(WorkItem::status, WorkItem::attempts).containsExactly(Status.PENDING, 0);
+        assertThat(replica.work("a"))
+                .extracting(WorkItem::status, WorkItem::attempts)
+                .containsExactly(Status.PENDING, 0);
         assertThat(replica.work("b").status()).isEqualTo(Status.RUNNING);
     }
 }

@@ -279,7 +279,8 @@ final class Attempt {
             }
             return Optional.of(answer.expiresIn());
         } catch (RingRiftException failure) {
-            if (failure instanceof ApiException refused && (Reporter.isLost(refused) || LimitedTokens.isRevoked(refused))) {
+            if (failure instanceof ApiException refused
+                    && (Reporter.isLost(refused) || LimitedTokens.isRevoked(refused))) {
                 lose(refused.getMessage());
             } else {
                 // The function goes on: only the cluster can say that the work is somebody else's.

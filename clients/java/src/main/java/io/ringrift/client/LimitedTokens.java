@@ -24,6 +24,7 @@ final class LimitedTokens {
 
     /** Whether a limited token was revoked or has expired. Waiting does not help then. */
     static boolean isRevoked(ApiException refused) {
-        return refused.is("UNAUTHORIZED") && refused.details().path("reason").asText().startsWith("token_");
+        return refused.is("UNAUTHORIZED")
+                && refused.details().path("reason").asText().startsWith("token_");
     }
 }

@@ -98,7 +98,8 @@ public final class RingRift {
         /** @throws ConfigurationException a setting, or a variable of the environment, cannot be used */
         public RingRift build() {
             Settings found = Settings.of(settings);
-            return new RingRift(new Api(new Transport(found, tls.or(() -> Trust.of(settings))), found.epoch(), Patience.of(patience)));
+            return new RingRift(new Api(
+                    new Transport(found, tls.or(() -> Trust.of(settings))), found.epoch(), Patience.of(patience)));
         }
     }
 

@@ -33,7 +33,9 @@ final class Transport {
     /** So many failures in a row are logged. */
     private static final int WORTH_A_WORD = 5;
 
-    private static final String[] PASSING = {"NO_QUORUM", "NOT_READY", "OUTCOME_UNKNOWN", "OVERLOADED", "TOO_MANY_REQUESTS"};
+    private static final String[] PASSING = {
+        "NO_QUORUM", "NOT_READY", "OUTCOME_UNKNOWN", "OVERLOADED", "TOO_MANY_REQUESTS"
+    };
 
     private final Settings settings;
     private final TokenReader token;
@@ -72,7 +74,8 @@ final class Transport {
     private Optional<String> nodeOfLimitedToken() {
         try {
             return token.read()
-                    .flatMap(text -> LimitedTokens.ownNode(text, settings.nodeId().orElseGet(Settings::hostName)));
+                    .flatMap(text ->
+                            LimitedTokens.ownNode(text, settings.nodeId().orElseGet(Settings::hostName)));
         } catch (ConfigurationException unreadable) {
             // The next change reports it.
             return Optional.empty();
@@ -163,7 +166,8 @@ final class Transport {
                 || (patience.isEndless()
                         && (refused.is("RAFT_DISABLED", "UPGRADE_PENDING")
                                 || (refused.is("UNAUTHORIZED")
-                                        && settings.tokenFile().isPresent() && !LimitedTokens.isRevoked(refused))));
+                                        && settings.tokenFile().isPresent()
+                                        && !LimitedTokens.isRevoked(refused))));
     }
 
     private static void pause(Call call, long began, int failures, RingRiftException failure) {

@@ -49,12 +49,14 @@ final class Trust {
             }
             X509TrustManager chains = (X509TrustManager) factory.getTrustManagers()[0];
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[] {name.isPresent() ? new NamedServer(chains, name.get()) : chains}, null);
+            context.init(
+                    null, new TrustManager[] {name.isPresent() ? new NamedServer(chains, name.get()) : chains}, null);
             return Optional.of(context);
         } catch (IOException | GeneralSecurityException | IllegalArgumentException unusable) {
             throw new ConfigurationException(
                     file.map(path -> CA_FILE + "=" + path).orElse(CA_DATA) + " cannot be used (" + unusable
-                            + "); allowed is a PEM file with the certificate of a CA" + (file.isEmpty() ? ", in base64" : ""),
+                            + "); allowed is a PEM file with the certificate of a CA"
+                            + (file.isEmpty() ? ", in base64" : ""),
                     unusable);
         }
     }
@@ -92,12 +94,14 @@ final class Trust {
         }
 
         @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+                throws CertificateException {
             checkServerTrusted(chain, type);
         }
 
         @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+                throws CertificateException {
             checkServerTrusted(chain, type);
         }
 
@@ -107,12 +111,14 @@ final class Trust {
         }
 
         @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+                throws CertificateException {
             checkClientTrusted(chain, type);
         }
 
         @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+                throws CertificateException {
             checkClientTrusted(chain, type);
         }
 

@@ -67,6 +67,7 @@ public final class CrdPostProcessor implements CRDPostProcessor {
         boundEntries(property(spec, "commonMetadata", "annotations"), 2048);
         boundEntries(property(spec, "service", "annotations"), 2048);
         boundEntries(property(spec, "outside", "annotations"), 2048);
+        property(spec, "outside", "hostNames").getItems().getSchema().setMaxLength(253L);
         boundCorrectable(root.getProperties().get("status").getProperties().get("correctable"));
         root.setDescription("A cluster of workers with failure detection, a leader and replicated state.");
         root.getProperties().get("spec").setDescription("The desired state. Only stage is required.");

@@ -88,31 +88,75 @@ public record ClusterModel(
                 Platform.PLAIN,
                 Optional.empty(),
                 cluster.knownStatus().replicatedState(),
- "");
+                "");
     }
 
     /** The same on that platform. */
     public ClusterModel on(Platform other) {
         return new ClusterModel(
-                namespace, name, uid, apiVersion, spec, members, voters, agentImage, other, existing, state, limitedTokens);
+                namespace,
+                name,
+                uid,
+                apiVersion,
+                spec,
+                members,
+                voters,
+                agentImage,
+                other,
+                existing,
+                state,
+                limitedTokens);
     }
 
     /** The same where that workload was made for it before. */
     public ClusterModel with(Optional<StatefulSet> workload) {
         return new ClusterModel(
-                namespace, name, uid, apiVersion, spec, members, voters, agentImage, platform, workload, state, limitedTokens);
+                namespace,
+                name,
+                uid,
+                apiVersion,
+                spec,
+                members,
+                voters,
+                agentImage,
+                platform,
+                workload,
+                state,
+                limitedTokens);
     }
 
     /** The same with these voters. */
     public ClusterModel withVoters(List<String> others) {
         return new ClusterModel(
-                namespace, name, uid, apiVersion, spec, members, others, agentImage, platform, existing, state, limitedTokens);
+                namespace,
+                name,
+                uid,
+                apiVersion,
+                spec,
+                members,
+                others,
+                agentImage,
+                platform,
+                existing,
+                state,
+                limitedTokens);
     }
 
     /** The same with this to be remembered of the replicated state. */
     public ClusterModel remembering(ReplicatedStateStatus other) {
         return new ClusterModel(
-                namespace, name, uid, apiVersion, spec, members, voters, agentImage, platform, existing, other, limitedTokens);
+                namespace,
+                name,
+                uid,
+                apiVersion,
+                spec,
+                members,
+                voters,
+                agentImage,
+                platform,
+                existing,
+                other,
+                limitedTokens);
     }
 
     public ClusterModel withLimitedTokens(String lines) {
@@ -165,7 +209,11 @@ public record ClusterModel(
         }
         String service = outsideService() + "." + namespace;
         return Stream.concat(
-                        Stream.of(outsideService(), service, service + ".svc", service + ".svc." + platform.clusterDomain()),
+                        Stream.of(
+                                outsideService(),
+                                service,
+                                service + ".svc",
+                                service + ".svc." + platform.clusterDomain()),
                         // Certificates are also renewed while the spec is refused.
                         spec.outside().hostNames().stream().filter(OutsideSpec::isHostName))
                 .toList();

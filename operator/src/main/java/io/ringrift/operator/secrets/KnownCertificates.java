@@ -28,14 +28,20 @@ public final class KnownCertificates {
             Instant now,
             SecureRandom random) {
         String domain = model.platform().clusterDomain();
-        String digest = Digest.of(
-                List.of(model.namespace(), model.name(), domain, model.outsideNames(), new TreeMap<>(authority), new TreeMap<>(agents))
-                        .toString());
+        String digest = Digest.of(List.of(
+                        model.namespace(),
+                        model.name(),
+                        domain,
+                        model.outsideNames(),
+                        new TreeMap<>(authority),
+                        new TreeMap<>(agents))
+                .toString());
         Instant due = renewAt.get(digest);
         if (due != null && now.isBefore(due)) {
             return new Outcome.Ready(authority, agents, due, List.of());
         }
-        Outcome outcome = ClusterTls.decide(model.namespace(), model.name(), domain, model.outsideNames(), authority, agents, now, random);
+        Outcome outcome = ClusterTls.decide(
+                model.namespace(), model.name(), domain, model.outsideNames(), authority, agents, now, random);
         if (outcome instanceof Outcome.Ready ready && ready.keeps(authority, agents)) {
             if (renewAt.size() >= MOST_REMEMBERED) {
                 // What is still in use is checked once more.

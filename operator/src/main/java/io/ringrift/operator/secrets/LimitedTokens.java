@@ -35,7 +35,8 @@ public final class LimitedTokens {
         Map<String, String> data = new TreeMap<>(Objects.requireNonNullElse(secret.getData(), Map.of()));
         data.replaceAll((name, encoded) -> new String(Base64.getDecoder().decode(encoded), UTF_8).strip());
         return data.entrySet().stream()
-                .filter(token -> token.getValue().length() <= MAX_LENGTH && token.getValue().matches("[!-~]*sha256=[!-~]+"))
+                .filter(token -> token.getValue().length() <= MAX_LENGTH
+                        && token.getValue().matches("[!-~]*sha256=[!-~]+"))
                 .limit(MAX_TOKENS)
                 .map(token -> token.getKey() + " " + token.getValue())
                 .collect(Collectors.joining("\n"));

@@ -271,7 +271,9 @@ public final class SpecValidator {
         if (outside == null) {
             return;
         }
-        require(spec.security().tls(), "spec.outside is set and spec.security.tls is false: the outside port needs TLS");
+        require(
+                spec.security().tls(),
+                "spec.outside is set and spec.security.tls is false: the outside port needs TLS");
         range("spec.outside.port", outside.port(), 1, 65_535);
         require(
                 !List.of(spec.ports().http(), spec.ports().raft()).contains(outside.port()),

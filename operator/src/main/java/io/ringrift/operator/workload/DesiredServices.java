@@ -31,18 +31,19 @@ public final class DesiredServices {
 
     /** Empty without {@code spec.outside}. */
     public static Optional<Service> outside(ClusterModel model) {
-        return Optional.ofNullable(model.spec().outside()).map(outside -> new ServiceBuilder()
-                .withNewMetadataLike(model.metadata(model.outsideService()))
-                .addToAnnotations(new TreeMap<>(outside.annotations()))
-                .endMetadata()
-                .withNewSpec()
-                .withType(outside.serviceType().token())
-                .withSelector(model.selector())
-                .addNewPortLike(port("https", "TCP", outside.port()))
-                .withAppProtocol("https")
-                .endPort()
-                .endSpec()
-                .build());
+        return Optional.ofNullable(model.spec().outside())
+                .map(outside -> new ServiceBuilder()
+                        .withNewMetadataLike(model.metadata(model.outsideService()))
+                        .addToAnnotations(new TreeMap<>(outside.annotations()))
+                        .endMetadata()
+                        .withNewSpec()
+                        .withType(outside.serviceType().token())
+                        .withSelector(model.selector())
+                        .addNewPortLike(port("https", "TCP", outside.port()))
+                        .withAppProtocol("https")
+                        .endPort()
+                        .endSpec()
+                        .build());
     }
 
     private static Service any(ClusterModel model) {

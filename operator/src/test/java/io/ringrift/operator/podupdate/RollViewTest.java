@@ -128,8 +128,8 @@ class RollViewTest {
         cluster.getMetadata().setNamespace("games");
         cluster.getMetadata().setUid("uid");
         cluster.setSpec(new RingRiftClusterSpec(
-                0, 4, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-                null));
+                0, 4, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
+                null, null));
         return ClusterModel.of(cluster, "agent:1");
     }
 

@@ -102,7 +102,7 @@ class StageNeverRestartsPropertyTest {
                         null,
                         null,
                         new ServiceSettings(stage % 2 == 0 ? ServiceType.NODE_PORT : null, null),
- stage % 2 == 0 ? new OutsideSpec(9000 + stage, null, null, null) : null));
+                        stage % 2 == 0 ? new OutsideSpec(9000 + stage, null, null, null) : null));
     }
 
     private static Arbitrary<MembershipSpec> membership() {

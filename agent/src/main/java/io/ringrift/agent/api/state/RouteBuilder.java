@@ -54,7 +54,9 @@ final class RouteBuilder {
 
     /** The state as the sender of this request may use it. */
     StateApi stateFor(Request request) {
-        return request.token().<StateApi>map(token -> new TokenState(state, token)).orElse(state);
+        return request.token()
+                .<StateApi>map(token -> new TokenState(state, token))
+                .orElse(state);
     }
 
     /** A POST that takes query parameters. */

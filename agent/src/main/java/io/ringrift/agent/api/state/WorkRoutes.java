@@ -185,7 +185,9 @@ final class WorkRoutes {
     private Future<Reply> claimWork(Request request) {
         Command claim = WorkCommands.claim(request);
         return WorkCommands.rest(request)
-                .map(rest -> routes.stateFor(request).ask(StateRequest.of(rest)).compose(noted -> routes.ask(request, claim)))
+                .map(rest -> routes.stateFor(request)
+                        .ask(StateRequest.of(rest))
+                        .compose(noted -> routes.ask(request, claim)))
                 .orElseGet(() -> routes.ask(request, claim));
     }
 
@@ -218,7 +220,8 @@ final class WorkRoutes {
                 RouteBuilder.epoch(request),
                 StateCommands.interruptWork(request));
         return RouteBuilder.reply(routes.send(request, StateCommands.releaseWork(request), Duration.ZERO)
-                .compose(answer -> isRunning(answer) ? routes.stateFor(request).ask(interrupt) : Future.succeededFuture(answer)));
+                .compose(answer ->
+                        isRunning(answer) ? routes.stateFor(request).ask(interrupt) : Future.succeededFuture(answer)));
     }
 
     private static boolean isRunning(byte[] answer) {

@@ -28,7 +28,12 @@ final class RoleTable {
     }
 
     private static final List<Row> ROWS = List.of(
-            new Row(Set.of(WORKER, SUBMIT, READ), Subject.WORK, "GET /health/live", "GET /work/stats", "GET /work/{id}"),
+            new Row(
+                    Set.of(WORKER, SUBMIT, READ),
+                    Subject.WORK,
+                    "GET /health/live",
+                    "GET /work/stats",
+                    "GET /work/{id}"),
             new Row(
                     Set.of(WORKER),
                     Subject.WORK,
@@ -87,7 +92,8 @@ final class RoleTable {
     /** @param route the method and the path's template */
     static boolean allows(LimitedToken token, String route, boolean outside) {
         return ROWS.stream()
-                .filter(row -> row.roles().contains(token.role()) && row.routes().contains(route))
+                .filter(row ->
+                        row.roles().contains(token.role()) && row.routes().contains(route))
                 .anyMatch(row -> switch (row.subject()) {
                     case WORK -> true;
                     case STATE -> token.types().isEmpty();

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  *
  * @param outside whether it guards the outside port, where no other request is served
  */
-public record TokenAccess(Supplier<AgentView> view, StateApi state, WorkerReports workers, boolean outside) implements TokenGate {
+public record TokenAccess(Supplier<AgentView> view, StateApi state, WorkerReports workers, boolean outside)
+        implements TokenGate {
     private static final String OUTPUT = "GET /work/{id}/output";
     private static final List<String> TYPE_FIELDS = List.of("work_type", "work_types", "next_types");
 
@@ -55,8 +56,8 @@ public record TokenAccess(Supplier<AgentView> view, StateApi state, WorkerReport
         if (token.isExpired(now)) {
             return Optional.of(new ApiException(
                     ErrorCode.UNAUTHORIZED,
-                    "The token " + token.name() + " expired at " + token.expires().orElseThrow()
-                            + ". Create another with kubectl ringrift token create.",
+                    "The token " + token.name() + " expired at "
+                            + token.expires().orElseThrow() + ". Create another with kubectl ringrift token create.",
                     new JsonObject().put("reason", "token_expired")));
         }
         return tokens().isValid(token, now) ? Optional.empty() : Optional.of(unknown());
@@ -98,7 +99,8 @@ public record TokenAccess(Supplier<AgentView> view, StateApi state, WorkerReport
                 .findFirst()
                 .ifPresent(type -> {
                     throw TokenState.forbidden(
-                            token, "is for the work types " + String.join(", ", token.types()) + ", not for " + type + ".");
+                            token,
+                            "is for the work types " + String.join(", ", token.types()) + ", not for " + type + ".");
                 });
     }
 

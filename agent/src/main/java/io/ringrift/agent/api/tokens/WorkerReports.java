@@ -27,7 +27,8 @@ public final class WorkerReports {
     /** Nobody waits for the report. If it is lost, the next one replaces it. */
     void heard(String node) {
         Duration now = clock.get();
-        while (!reportedAt.isEmpty() && now.minus(reportedAt.firstEntry().getValue()).compareTo(INTERVAL) >= 0) {
+        while (!reportedAt.isEmpty()
+                && now.minus(reportedAt.firstEntry().getValue()).compareTo(INTERVAL) >= 0) {
             reportedAt.pollFirstEntry();
         }
         if (reportedAt.size() < MAX_PER_INTERVAL && reportedAt.putIfAbsent(node, now) == null) {

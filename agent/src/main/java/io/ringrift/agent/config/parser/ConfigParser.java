@@ -167,7 +167,8 @@ final class ConfigParser {
 
     private Optional<Integer> outsidePort() {
         Optional<Integer> port = settings.get(Keys.OUTSIDE_PORT);
-        List<Integer> taken = List.of(fixed.network().httpPort(), fixed.network().raftPort());
+        List<Integer> taken =
+                List.of(fixed.network().httpPort(), fixed.network().raftPort());
         if (port.isPresent() && (fixed.tlsDir().isEmpty() || taken.contains(port.get()))) {
             findings.add(new Problem(
                     Keys.OUTSIDE_PORT.name(),

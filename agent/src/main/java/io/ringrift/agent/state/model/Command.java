@@ -57,7 +57,12 @@ public sealed interface Command {
 
     /** An overview of the queue that only a leader with {@link EntryKinds#SWEEPS} answers. */
     sealed interface QueueQuery extends Overview
-            permits QueueCommands.Search, QueueCommands.Count, QueueCommands.ReadEnded, QueueCommands.Explain, QueueCommands.ReadAsWorker, QueueCommands.ListOutside {
+            permits QueueCommands.Search,
+                    QueueCommands.Count,
+                    QueueCommands.ReadEnded,
+                    QueueCommands.Explain,
+                    QueueCommands.ReadAsWorker,
+                    QueueCommands.ListOutside {
         @Override
         default Traits traits() {
             return Traits.addsNoData(EntryKinds.SWEEPS);

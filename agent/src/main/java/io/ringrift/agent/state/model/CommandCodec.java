@@ -273,7 +273,7 @@ final class CommandCodec {
                                 in.texts(),
                                 kind >= EntryKinds.CORDONS && in.flag(),
                                 kind >= EntryKinds.SWEEPS ? in.number() : 0,
- kind >= EntryKinds.SWEEPS ? in.text() : ""));
+                                kind >= EntryKinds.SWEEPS ? in.text() : ""));
     }
 
     static Optional<WorkItem.Status> status(Decoder in) throws IOException {

@@ -22,7 +22,12 @@ final class QueueCommandCodec {
     }
 
     static void write(Encoder out, Command.ClaimWork claim) throws IOException {
-        out.tag(81).text(claim.node()).texts(claim.types()).number(claim.max()).texts(claim.spared()).number(claim.leaseMillis());
+        out.tag(81)
+                .text(claim.node())
+                .texts(claim.types())
+                .number(claim.max())
+                .texts(claim.spared())
+                .number(claim.leaseMillis());
     }
 
     static void write(Encoder out, Command.RestoreVersioned piece) throws IOException {
@@ -62,7 +67,8 @@ final class QueueCommandCodec {
                 out.number(limit);
             }
             case QueueCommands.Explain(var ids) -> out.tag(94).texts(ids);
-            case QueueCommands.ReadAsWorker(var id, var nodePrefix) -> out.tag(95).text(id).text(nodePrefix);
+            case QueueCommands.ReadAsWorker(var id, var nodePrefix) ->
+                out.tag(95).text(id).text(nodePrefix);
             case QueueCommands.ListOutside() -> out.tag(97);
         }
     }
@@ -71,7 +77,8 @@ final class QueueCommandCodec {
         return switch (tag) {
             case 80 -> new Command.AddWork(in.many(QueueCommandCodec::readWork));
             case 81 ->
-                new Command.ClaimWork(in.text(), CommandCodec.set(in), in.number(MAX_PAGE), CommandCodec.set(in), in.number());
+                new Command.ClaimWork(
+                        in.text(), CommandCodec.set(in), in.number(MAX_PAGE), CommandCodec.set(in), in.number());
             case 82 ->
                 new Command.RestoreVersioned(
                         in.number(Formats.SWEEPS), in.number(), in.number(Integer.MAX_VALUE), in.flag(), in.bytes());
@@ -105,7 +112,9 @@ final class QueueCommandCodec {
 
     private static void writeWork(Encoder out, Command.NewWork work) throws IOException {
         CommandCodec.write(out, work, work.terms());
-        out.flag(work.terms().keepsInputs()).number(work.terms().holdMillis()).text(work.terms().submitter());
+        out.flag(work.terms().keepsInputs())
+                .number(work.terms().holdMillis())
+                .text(work.terms().submitter());
     }
 
     private static Command.NewWork readWork(Decoder in) throws IOException {
@@ -119,11 +128,16 @@ final class QueueCommandCodec {
                         .map(status -> WorkItem.STATUSES.indexOf(status) + 1)
                         .orElse(0))
                 .optional(filter.node())
-.texts(filter.scope().types())
-.optional(filter.scope().submitter());
+                .texts(filter.scope().types())
+                .optional(filter.scope().submitter());
     }
 
     private static Filter readFilter(Decoder in) throws IOException {
-        return new Filter(in.text(), in.optionalText(), CommandCodec.status(in), in.optionalText(), new QueueCommands.Scope(CommandCodec.set(in), in.optionalText()));
+        return new Filter(
+                in.text(),
+                in.optionalText(),
+                CommandCodec.status(in),
+                in.optionalText(),
+                new QueueCommands.Scope(CommandCodec.set(in), in.optionalText()));
     }
 }

@@ -23,13 +23,18 @@ public final class QueueCommands {
 
         public boolean contains(WorkItem item) {
             return (types.isEmpty() || types.contains(item.type()))
-                    && (submitter.isEmpty() || submitter.get().equals(item.timeline().submitter()));
+                    && (submitter.isEmpty()
+                            || submitter.get().equals(item.timeline().submitter()));
         }
     }
 
     /** Selects the work items that meet all conditions. An empty prefix matches every id. */
     public record Filter(
-            String prefix, Optional<String> type, Optional<WorkItem.Status> status, Optional<String> node, Scope scope) {
+            String prefix,
+            Optional<String> type,
+            Optional<WorkItem.Status> status,
+            Optional<String> node,
+            Scope scope) {
         public Filter(String prefix, Optional<String> type, Optional<WorkItem.Status> status, Optional<String> node) {
             this(prefix, type, status, node, Scope.ALL);
         }
@@ -47,7 +52,7 @@ public final class QueueCommands {
                     && (type.isEmpty() || type.get().equals(item.type()))
                     && (status.isEmpty() || status.get() == item.status())
                     && (node.isEmpty() || node.equals(item.claimant()))
- && scope.contains(item);
+                    && scope.contains(item);
         }
     }
 

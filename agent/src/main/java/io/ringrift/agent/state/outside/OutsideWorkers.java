@@ -38,7 +38,9 @@ public final class OutsideWorkers {
     public QueueAnswers.Outside list(List<NodeWork> busy, List<WorkItem> held, long now) {
         Set<String> nodes = new TreeSet<>(heard.keySet());
         nodes.removeIf(node -> heard.get(node) + KEEP_MILLIS <= now);
-        held.stream().filter(WorkItem::isHeldWithToken).forEach(item -> item.claimant().ifPresent(nodes::add));
+        held.stream()
+                .filter(WorkItem::isHeldWithToken)
+                .forEach(item -> item.claimant().ifPresent(nodes::add));
         Map<String, NodeWork> work = busy.stream().collect(Collectors.toMap(NodeWork::node, node -> node));
         return new QueueAnswers.Outside(nodes.stream()
                 .map(node -> new OutsideWorker(

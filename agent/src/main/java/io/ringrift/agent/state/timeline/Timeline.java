@@ -21,7 +21,14 @@ import java.util.stream.IntStream;
  * @param leaseMillis the lease of the limited token that made the latest claim; 0 for the cluster's credential
  */
 @RecordBuilder
-public record Timeline(long startedMillis, long endNumber, long holdMillis, boolean restored, List<Attempt> attempts, String submitter, long leaseMillis)
+public record Timeline(
+        long startedMillis,
+        long endNumber,
+        long holdMillis,
+        boolean restored,
+        List<Attempt> attempts,
+        String submitter,
+        long leaseMillis)
         implements TimelineBuilder.With {
     public static final Timeline NONE = new Timeline(0, 0, 0, false, List.of(), "", 0);
 

@@ -77,7 +77,8 @@ final class BulkChanges {
         for (String id : new LinkedHashSet<>(by.ids())) {
             Optional<WorkItem> item = table.find(id);
             if (item.isPresent() && !by.filter().scope().contains(item.get())) {
-                refused.add(new Rejection(id, Answer.Code.NOT_OWNER, "Work " + id + " was not submitted with this token."));
+                refused.add(
+                        new Rejection(id, Answer.Code.NOT_OWNER, "Work " + id + " was not submitted with this token."));
                 continue;
             }
             item.ifPresent(selected::add);

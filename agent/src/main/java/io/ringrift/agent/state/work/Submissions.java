@@ -92,7 +92,8 @@ final class Submissions {
             return new Receipt(id, item.status(), Disposition.DIFFERS);
         }
         String submitter = work.terms().submitter();
-        if (work.terms().holdMillis() > 0 && (submitter.isEmpty() || submitter.equals(item.timeline().submitter()))) {
+        if (work.terms().holdMillis() > 0
+                && (submitter.isEmpty() || submitter.equals(item.timeline().submitter()))) {
             // A hold counts from the item's end, and the submitter has only just come back for it.
             long sinceEnd = item.status().isFinished() ? Math.max(0, now - item.changedMillis()) : 0;
             table.put(item.with(
@@ -144,6 +145,8 @@ final class Submissions {
                 0,
                 NOTHING,
                 WorkLease.of(work.terms(), now),
-                hold == 0 && submitter.isEmpty() ? Timeline.NONE : Timeline.NONE.withHoldMillis(hold).withSubmitter(submitter));
+                hold == 0 && submitter.isEmpty()
+                        ? Timeline.NONE
+                        : Timeline.NONE.withHoldMillis(hold).withSubmitter(submitter));
     }
 }

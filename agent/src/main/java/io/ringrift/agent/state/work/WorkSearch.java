@@ -123,7 +123,8 @@ final class WorkSearch {
                 .filter(item -> isOwn.test(item)
                         || table.index.held().stream()
                                 .filter(isOwn)
-                                .anyMatch(held -> held.lease().history().inputs().contains(by.id())))
+                                .anyMatch(
+                                        held -> held.lease().history().inputs().contains(by.id())))
                 .<Answer>map(Answer.Work::new)
                 .orElseGet(() -> Answer.Refusal.of(Answer.Code.NOT_FOUND, "This worker has no such work item."));
     }

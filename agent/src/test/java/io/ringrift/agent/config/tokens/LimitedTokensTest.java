@@ -47,6 +47,10 @@ class LimitedTokensTest {
         LimitedTokens tokens = LimitedTokens.parse(GOOD + "\n" + line.replace("HASH", A));
 
         assertThat(tokens.byHash().values()).extracting(LimitedToken::name).containsExactly("gpu");
-        assertThat(tokens.ignored()).singleElement().asString().startsWith("line 2 ").doesNotContain("pasted");
+        assertThat(tokens.ignored())
+                .singleElement()
+                .asString()
+                .startsWith("line 2 ")
+                .doesNotContain("pasted");
     }
 }

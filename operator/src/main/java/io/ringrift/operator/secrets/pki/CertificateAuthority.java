@@ -104,7 +104,9 @@ public final class CertificateAuthority {
                         .addExtension(new SubjectAlternativeNamesExtension(
                                 false,
                                 names.dnsNames().stream()
-                                        .<GeneralName>map(name -> OutsideSpec.isAddress(name) ? new GeneralName.IPAddress(name) : new GeneralName.DNSName(name))
+                                        .<GeneralName>map(name -> OutsideSpec.isAddress(name)
+                                                ? new GeneralName.IPAddress(name)
+                                                : new GeneralName.DNSName(name))
                                         .toList()))
                         // By key alone, never by issuer and serial number: it must survive renew().
                         .addExtension(new AuthorityKeyIdentifierExtension(keyIdentifier(), List.of(), null)),

@@ -20,7 +20,8 @@ public record HostNames(List<String> dnsNames) {
     }
 
     HostNames plus(List<String> more) {
-        return new HostNames(Stream.concat(dnsNames.stream(), more.stream()).distinct().toList());
+        return new HostNames(
+                Stream.concat(dnsNames.stream(), more.stream()).distinct().toList());
     }
 
     /** What certificates have always named, and what most clusters have. */
