@@ -11,6 +11,7 @@ import io.ringrift.agent.raft.RaftTimes;
 import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import io.ringrift.agent.raft.failover.FormerLeases;
 import io.ringrift.agent.raft.failover.PreVoteTieBreak;
+import io.ringrift.agent.raft.group.RemovedVoters;
 import io.ringrift.agent.ratis.leader.Followers;
 import io.ringrift.agent.ratis.settings.RaftSettings;
 import io.ringrift.agent.ratis.storage.RaftDirectory;
@@ -32,7 +33,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -75,6 +78,7 @@ final class RatisPeer implements Peer {
 
     private final System.Logger log = System.getLogger(LoggerNames.RATIS_PEER);
     private volatile Map<String, Address> addresses;
+    private volatile RemovedVoters removed = RemovedVoters.NONE;
     private final Followers followers = new Followers();
     private final FormerLeases leases = FormerLeases.afterUnknownRun(System.nanoTime());
     private final ClientId client = ClientId.randomId();
@@ -250,15 +254,25 @@ final class RatisPeer implements Peer {
     @Override
     public int newestEntry() {
         try {
-            PeerVersions versions = (PeerVersions) server.getServerRpc();
-            return server.getDivision(group).getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER).stream()
+            Collection<RaftPeer> voters =
+                    server.getDivision(group).getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER);
+            Set<String> nodes = ids(voters).stream().map(PeerId::nodeId).collect(Collectors.toSet());
+            int ofRemoved = Math.max(removed.newestEntry(nodes, now()), machine.newestApplied());
+            return voters.stream()
                     .filter(peer -> !peer.getId().equals(self))
-                    .mapToInt(peer ->
-                            versions.newestEntry(peer.getId().toString()).orElseGet(machine::newestApplied))
-                    .reduce(machine.allowedEntry(), Math::min);
+                    .mapToInt(peer -> newestEntryOf(peer.getId()).orElseGet(machine::newestApplied))
+                    .reduce(Math.min(machine.allowedEntry(), ofRemoved), Math::min);
         } catch (IOException closed) {
             return EntryKinds.FIRST;
         }
+    }
+
+    private OptionalInt newestEntryOf(RaftPeerId peer) {
+        return ((PeerVersions) server.getServerRpc()).newestEntry(peer.toString());
+    }
+
+    private static Duration now() {
+        return Duration.ofNanos(System.nanoTime());
     }
 
     @Override
@@ -342,6 +356,10 @@ final class RatisPeer implements Peer {
 
     @Override
     public CompletionStage<Void> reconfigure(List<PeerId> from, List<PeerId> voters) {
+        from.stream()
+                .filter(peer -> !voters.contains(peer))
+                .forEach(peer ->
+                        newestEntryOf(id(peer)).ifPresent(kind -> removed = removed.with(peer.nodeId(), kind, now())));
         var arguments = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .setServersInCurrentConf(peers(from))

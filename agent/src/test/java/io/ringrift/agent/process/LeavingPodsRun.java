@@ -20,18 +20,10 @@ final class LeavingPodsRun {
 
     public static void main(String[] arguments) throws Exception {
         Path root = Path.of(arguments[0]);
-        run("ip", "link", "set", "lo", "up");
         Map<String, String> environment = new HashMap<>(AgentCluster.THREE_VOTERS);
         environment.put("RINGRIFT_RAFT_PROFILE", "steady");
-        try (AgentCluster cluster = new AgentCluster(root, 4, environment)) {
+        try (AgentCluster cluster = withoutVolumes(root, 4, environment)) {
             List<AgentProcess> voters = cluster.agents().subList(0, 3);
-            for (AgentProcess voter : voters) {
-                Path volume = root.resolve("pods/" + voter.nodeId() + "/volumes/kubernetes.io~empty-dir/data");
-                Path data = voter.directory().resolve("data");
-                Files.createDirectories(volume);
-                Files.createDirectories(data);
-                run("mount", "--bind", volume.toString(), data.toString());
-            }
             cluster.start();
             cluster.awaitRaft(cluster.agents());
             AgentProcess other = cluster.agents().getLast();
@@ -52,13 +44,26 @@ final class LeavingPodsRun {
             await("all vote again")
                     .atMost(AgentCluster.PATIENCE)
                     .ignoreExceptions()
-                    .until(() -> voters.stream()
-                            .allMatch(voter -> voter.get("/raft/status")
-                                            .orElseThrow()
-                                            .getJsonArray("voters")
-                                            .size()
-                                    == 3));
+                    .until(() -> voters.stream().allMatch(voter -> voters(voter) == 3));
         }
+    }
+
+    /** The first three agents get data directories that look like a pod's emptyDir. */
+    static AgentCluster withoutVolumes(Path root, int size, Map<String, String> environment) throws Exception {
+        run("ip", "link", "set", "lo", "up");
+        AgentCluster cluster = new AgentCluster(root, size, environment);
+        for (AgentProcess voter : cluster.agents().subList(0, 3)) {
+            Path volume = root.resolve("pods/" + voter.nodeId() + "/volumes/kubernetes.io~empty-dir/data");
+            Path data = voter.directory().resolve("data");
+            Files.createDirectories(volume);
+            Files.createDirectories(data);
+            run("mount", "--bind", volume.toString(), data.toString());
+        }
+        return cluster;
+    }
+
+    static int voters(AgentProcess asked) {
+        return asked.get("/raft/status").orElseThrow().getJsonArray("voters").size();
     }
 
     private static void run(String... command) throws Exception {
