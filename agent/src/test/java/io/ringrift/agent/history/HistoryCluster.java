@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -30,7 +30,7 @@ final class HistoryCluster implements AutoCloseable {
     private final List<AgentProcess> agents = new ArrayList<>();
     private final Map<AgentProcess, NodeClock> clocks = new LinkedHashMap<>();
     private final AtomicLong wipes = new AtomicLong();
-    private final Supplier<Path> version;
+    private final Function<AgentProcess, Path> version;
     private final Map<AgentProcess, Long> acknowledged = new LinkedHashMap<>();
     private long generation = 1;
     private int stage = 4;
@@ -38,7 +38,7 @@ final class HistoryCluster implements AutoCloseable {
     private volatile long metAt = System.nanoTime();
 
     /** @param version the jar for each start that does not name one */
-    HistoryCluster(Path root, int size, Namespaces networks, Supplier<Path> version) {
+    HistoryCluster(Path root, int size, Namespaces networks, Function<AgentProcess, Path> version) {
         this.version = version;
         String peers = IntStream.range(0, size)
                 .mapToObj(i -> "n-" + i + "=" + Namespaces.host(i) + ":" + PORT)
@@ -91,7 +91,7 @@ final class HistoryCluster implements AutoCloseable {
     }
 
     void start() {
-        agents.forEach(agent -> agent.use(version.get()).start());
+        agents.forEach(agent -> agent.use(version.apply(agent)).start());
     }
 
     /** Sets the clock of an agent's node, until {@link #restart} sets it right. */
@@ -101,7 +101,7 @@ final class HistoryCluster implements AutoCloseable {
 
     /** Starts an agent again, in any version. */
     void restartAny(AgentProcess agent) {
-        restart(agent.use(version.get()));
+        restart(agent.use(version.apply(agent)));
     }
 
     /** Starts an agent again, with a clock that is right: after all were down the first leader's counts. It is told the stage that is wanted now. */

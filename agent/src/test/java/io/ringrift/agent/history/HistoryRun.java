@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Clients of the replicated state while agents are killed, paused, cut off, restarted, robbed of their disks and sent through the stages; then says
@@ -116,11 +116,14 @@ final class HistoryRun {
         }
     }
 
-    /** Upgrades begin with the other version; else every start draws one. */
-    private Supplier<Path> versions(SplittableRandom random) {
-        return () -> {
+    /**
+     * Upgrades begin with the other version; else every start draws one. One voter keeps the other version, because
+     * there is no way back without a downgrade once all voters were upgraded.
+     */
+    private Function<AgentProcess, Path> versions(SplittableRandom random) {
+        return agent -> {
             synchronized (random) {
-                return versions.get(rounds > 0 ? 0 : random.nextInt(versions.size()));
+                return versions.get(rounds > 0 || agent.nodeId().equals("n-0") ? 0 : random.nextInt(versions.size()));
             }
         };
     }
