@@ -7,9 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster with all defaults starts at the stage that it asks for, and stays there if its resource is re-created. */
+@Tag("long")
 @OnKubernetes
 @Order(6)
 class StartIT {

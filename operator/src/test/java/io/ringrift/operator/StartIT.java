@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** New, re-created and restored resources, on a real API server with its garbage collector. The soak is 24 hours. */
@@ -225,6 +226,7 @@ class StartIT {
         }
     }
 
+    @Tag("long")
     @Test
     void whatADeletedNamesakeIsAboutToTakeWithItShowsNothing() {
         try (var cluster = running("replaced", spec(1))) {

@@ -34,6 +34,7 @@ class ClusterSimulationTest {
     }
 
     /** With more than 16 peers, connections are paced and most members probe before they ask everybody. */
+    @Tag("long")
     @Test
     void soDoesALargeCluster() {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + Math.max(1, SEEDS / 10); seed++) {

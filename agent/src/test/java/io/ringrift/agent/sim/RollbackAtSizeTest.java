@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,15 +36,16 @@ class RollbackAtSizeTest {
     private BudgetedNetwork network;
 
     @ParameterizedTest(name = NAME)
-    @CsvSource({"30, 0.6, 1, 25", "30, 0.6, 8000, 35", "30, 0.3, 1, 120"})
+    @CsvSource("30, 0.6, 1, 25")
     void electsALeaderThatStaysAndLosesNoMember(int size, double cores, int spreadMillis, int seconds) {
         rollBack(size, cores, spreadMillis, seconds);
     }
 
     @Tag("long")
-    @Test
-    void doesSoWithAHundredMembersOnTwoCores() {
-        rollBack(100, 2, 1, 25);
+    @ParameterizedTest(name = NAME)
+    @CsvSource({"30, 0.6, 8000, 35", "30, 0.3, 1, 120", "100, 2, 1, 25"})
+    void doesSoIfToldSlowlyWithLessCpuAndWithAHundredMembers(int size, double cores, int spreadMillis, int seconds) {
+        rollBack(size, cores, spreadMillis, seconds);
     }
 
     private void rollBack(int size, double cores, int spreadMillis, int seconds) {
