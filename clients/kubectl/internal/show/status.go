@@ -180,7 +180,7 @@ func worstFirst(a, b cluster.Condition) int {
 // end whatever is too much.
 func Status(seen Snapshot, screen text.Screen) string {
 	summary := Summarize(seen)
-	rows := max(len(summary.Members), len(summary.OutsideWorkers))
+	rows := max(len(summary.Members), len(seen.Work), len(seen.Outside))
 	if screen.Height <= 0 {
 		return screen.Draw(tree(seen, summary, rows))
 	}
