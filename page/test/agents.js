@@ -78,10 +78,10 @@ export class Agent {
   }
 
   /** @param {string} method @param {string} path @param {object} body @returns {Promise<any>} */
-  async change(method, path, body) {
+  async change(method, path, body, token = TOKEN) {
     const response = await fetch(this.url + path, {
       method,
-      headers: { "content-type": "application/json", authorization: `Bearer ${TOKEN}` },
+      headers: { "content-type": "application/json", authorization: `Bearer ${token}` },
       body: JSON.stringify(body),
     });
     if (!response.ok) {

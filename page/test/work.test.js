@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { test } from "node:test";
 import { describeProgress, formatRate, hashOf, selectionOf, terminalText } from "../src/work/model.js";
 import { TOKEN, until, withAgents } from "./agents.js";
@@ -8,7 +9,9 @@ import { assertAccessible, assertFits, launch, PHONE, visit } from "./browser.js
 /** @typedef {import("playwright-core").Page} Page */
 
 const HOSTILE = `"><img src=x onerror=alert(1)><script>alert(2)</script>`;
+const WORKER_TOKEN = `rrt_rented_${"0".repeat(64)}`;
 const ONE_VOTER = {
+  RINGRIFT_LIMITED_TOKENS: `rented role=worker&sha256=${createHash("sha256").update(WORKER_TOKEN).digest("hex")}`,
   RINGRIFT_MEMBERSHIP_MODE: "swim",
   RINGRIFT_CONSENSUS_MODE: "raft",
   RINGRIFT_RAFT_PROFILE: "throttled",
@@ -85,6 +88,15 @@ async function findFailure(page, agent) {
   await page.locator("#item-facts", { hasText: "There is no work gone" }).waitFor();
 }
 
+/** @param {Page} page @param {Agent} agent */
+async function findOutsideWorker(page, agent) {
+  assert.ok(await page.locator("#outside").isHidden());
+  await agent.change("POST", "/work/claim", { node_id: "rented--box", work_types: ["train"] }, WORKER_TOKEN);
+  await page.locator("#outside-workers tr", { hasText: /rented--box.*s ago/ }).getByRole("link", { name: "lr-2" }).waitFor();
+  await assertAccessible(page);
+  await assertFits(page);
+}
+
 /** The agent trusts loopback, so the refusal that other callers get is made here. @param {Page} page */
 async function logIn(page) {
   await page.route(/\/work/, (route) =>
@@ -109,6 +121,7 @@ test("leads from 40,000 work items to why one of them failed, and only reads", a
         const methods = new Set();
         page.on("request", (request) => methods.add(request.method()));
         await findFailure(page, agent);
+        await findOutsideWorker(page, agent);
         await logIn(page);
         assert.deepEqual([...methods], ["GET"]);
       });
