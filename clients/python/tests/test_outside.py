@@ -59,7 +59,7 @@ class OutsideCluster(Cluster):
         for agent, port in zip(self.agents, self.ports, strict=True):
             agent._environment |= {
                 "RINGRIFT_TLS_DIR": str(directory),
-                "RINGRIFT_OUTSIDE_PORT": str(port),
+                "RINGRIFT_OUTSIDE_BIND_PORT": str(port),
                 "RINGRIFT_ADVERTISE_HOST": host,
                 "RINGRIFT_BIND_ADDR": host,
                 "RINGRIFT_PEERS": agent._environment["RINGRIFT_PEERS"].replace("127.0.0.1", host),

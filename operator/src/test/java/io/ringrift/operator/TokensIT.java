@@ -112,14 +112,15 @@ class TokensIT {
             cluster.edit("{outside: {hostNames: [work.example.com, 192.0.2.1]}}");
             await().atMost(TIMEOUT)
                     .until(() -> service.get() != null
-                            && "8771".equals(cluster.nodes.agent(0).key("RINGRIFT_OUTSIDE_PORT")));
+                            && "8771".equals(cluster.nodes.agent(0).key("RINGRIFT_OUTSIDE_BIND_PORT")));
             assertThat(service.get().getSpec().getType()).isEqualTo("LoadBalancer");
             String certificate = certificate();
             assertThat(alternativeNames(certificate)).contains(List.of(2, "work.example.com"), List.of(7, "192.0.2.1"));
 
             cluster.edit("{outside: null}");
             await().atMost(TIMEOUT)
-                    .until(() -> service.get() == null && cluster.nodes.agent(0).key("RINGRIFT_OUTSIDE_PORT") == null);
+                    .until(() ->
+                            service.get() == null && cluster.nodes.agent(0).key("RINGRIFT_OUTSIDE_BIND_PORT") == null);
             assertThat(certificate()).isEqualTo(certificate);
             assertThat(cluster.workload().get().getSpec()).isEqualTo(workload);
         }

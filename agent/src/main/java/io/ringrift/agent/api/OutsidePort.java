@@ -97,7 +97,7 @@ final class OutsidePort {
                 .onFailure(failure -> limited.log(
                         Level.ERROR,
                         "bind",
-                        () -> "[HTTP] RINGRIFT_OUTSIDE_PORT=" + number + " cannot be opened (" + failure.getCause()
+                        () -> "[HTTP] RINGRIFT_OUTSIDE_BIND_PORT=" + number + " cannot be opened (" + failure.getCause()
                                 + "). Choose a free port (spec.outside.port)."));
     }
 

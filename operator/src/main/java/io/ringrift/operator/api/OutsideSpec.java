@@ -14,12 +14,10 @@ import java.util.Map;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record OutsideSpec(
-        @JsonPropertyDescription("The TCP port, in the pods and at the Service.")
-        @Min(1) @Max(65535) @Default("8771")
+        @JsonPropertyDescription("The TCP port, in the pods and at the Service.") @Min(1) @Max(65535) @Default("8771")
         Integer port,
 
-        @JsonPropertyDescription("The Service's type. Use ClusterIP behind an ingress.")
-        @Default("LoadBalancer")
+        @JsonPropertyDescription("The Service's type. Use ClusterIP behind an ingress.") @Default("LoadBalancer")
         ServiceType serviceType,
 
         @JsonPropertyDescription(

@@ -81,8 +81,8 @@ class ApiServerRulesIT {
                 .getSpec();
         assertThat(spec)
                 .isEqualTo(new RingRiftClusterSpec(
-                        0, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-                        null, null, null));
+                        0, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
+                        null, null, null, null));
         Object replicas = resource(name).get().get("spec", "replicas");
         Object soak = resource(name).get().get("spec", "rollout", "soak");
         assertThat(replicas).isEqualTo(3);

@@ -64,7 +64,7 @@ public record TokenState(StateApi state, LimitedToken token) implements StateApi
             case Command.RetryWork(var id) -> requireOwn(id).compose(checked -> sender.apply(own));
             case Command.DeleteWork(var id) -> requireOwn(id).compose(checked -> sender.apply(own));
             case Command.GetWork _ -> sender.apply(own).map(this::ofReadableType);
-            case QueueCommands.ReadAsWorker(var id, _) -> sender.apply(own).map(answer -> readByWorker(id, answer));
+            case QueueCommands.ReadAsWorker read -> sender.apply(own).map(answer -> readByWorker(read.id(), answer));
             default -> sender.apply(own);
         };
     }
@@ -105,7 +105,8 @@ public record TokenState(StateApi state, LimitedToken token) implements StateApi
             // The answer is checked. The other two explain the items that were read.
             case Command.GetWork _, QueueCommands.Explain _ -> read;
             case Command.CountTypes(var types) when !types.isEmpty() -> read;
-            case Command.CountTypes _, Command.CountWork _ -> new QueueCommands.Count(Filter.of("").within(scope));
+            case Command.CountTypes _, Command.CountWork _ ->
+                new QueueCommands.Count(Filter.of("").within(scope));
             case QueueCommands.Count(var filter) -> new QueueCommands.Count(filter.within(scope));
             case Command.ListWork(var status, var node, var type, var after, var limit) ->
                 new QueueCommands.Search(new Filter("", type, status, node, scope), false, false, after, limit);
@@ -126,19 +127,24 @@ public record TokenState(StateApi state, LimitedToken token) implements StateApi
     }
 
     private Once ownKey(Once once) {
-        return once instanceof Once.Key key ? new Once.Key(token.name() + KEY_SEPARATOR + key.key(), key.waits()) : once;
+        return once instanceof Once.Key key
+                ? new Once.Key(token.name() + KEY_SEPARATOR + key.key(), key.waits())
+                : once;
     }
 
     private Future<?> requireOwn(String id) {
-        return state.ask(StateRequest.of(new Command.GetWork(id))).map(StateDocuments::answer).map(answer -> {
-            if (answer instanceof Answer.Refusal refusal) {
-                throw StateDocuments.exception(refusal);
-            }
-            if (!(answer instanceof Answer.Work(var item) && changeable().contains(item))) {
-                throw forbidden(token, "did not submit the work item " + id + ", so it may not change it.");
-            }
-            return answer;
-        });
+        return state.ask(StateRequest.of(new Command.GetWork(id)))
+                .map(StateDocuments::answer)
+                .map(answer -> {
+                    if (answer instanceof Answer.Refusal refusal) {
+                        throw StateDocuments.exception(refusal);
+                    }
+                    if (!(answer instanceof Answer.Work(var item)
+                            && changeable().contains(item))) {
+                        throw forbidden(token, "did not submit the work item " + id + ", so it may not change it.");
+                    }
+                    return answer;
+                });
     }
 
     private byte[] ofReadableType(byte[] answer) {
@@ -149,7 +155,8 @@ public record TokenState(StateApi state, LimitedToken token) implements StateApi
     }
 
     private byte[] readByWorker(String id, byte[] answer) {
-        if (StateDocuments.answer(answer) instanceof Answer.Refusal refusal && refusal.code() == Answer.Code.NOT_FOUND) {
+        if (StateDocuments.answer(answer) instanceof Answer.Refusal refusal
+                && refusal.code() == Answer.Code.NOT_FOUND) {
             throw forbidden(
                     token,
                     "may read only the work items that it claimed last, and the inputs of those that it holds. " + id

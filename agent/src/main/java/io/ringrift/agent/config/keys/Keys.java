@@ -58,8 +58,9 @@ public final class Keys {
             "RINGRIFT_ADVERTISE_HOST", Values.REACHABLE_HOST, "detected", "Where other nodes reach this one.");
     public static final Key<Integer> P2P_PORT = Key.fixed(
             "RINGRIFT_P2P_PORT", Values.PORT, "8770", "TCP port of the REST API. The three ports must differ.");
+    // Kubernetes sets RINGRIFT_OUTSIDE_PORT for the Service of a cluster that is named ringrift.
     public static final Key<Integer> OUTSIDE_PORT = Key.live(
-            "RINGRIFT_OUTSIDE_PORT",
+            "RINGRIFT_OUTSIDE_BIND_PORT",
             Values.PORT,
             "none",
             "A TCP port with TLS that serves only limited tokens. Pool members do not open it.");
@@ -218,7 +219,7 @@ public final class Keys {
             "RINGRIFT_PROTECT_READS",
             Values.BOOLEAN,
             "false",
-            "Whether reading keys, work, jobs, locks and backups needs the token, except from loopback.");
+            "Whether reading keys, work, assignments, locks and backups needs the token, except from loopback.");
     public static final Key<Path> GOSSIP_KEYS_FILE = Key.fixed(
             "RINGRIFT_GOSSIP_KEYS_FILE",
             Values.FILE,

@@ -89,7 +89,7 @@ public final class HandshakeGate {
                     if (!(context.channel().remoteAddress() instanceof InetSocketAddress remote
                             && admits.test(remote.getAddress().getHostAddress()))) {
                         // Starting here skips this handler's own goodbye.
-                        context.close();
+                        var _ = context.close();
                     }
                 }
             };

@@ -288,8 +288,11 @@ class BadConfigurationTest {
 
     @Test
     void aMistakeInEveryKeyAtOnceNamesEveryKey() {
-        List<String> keys =
-                Keys.names().filter(name -> !name.equals("RINGRIFT_CONFIG_DIR")).toList();
+        // A bad line of limited tokens is only a warning, so that it cannot hold up a revocation.
+        List<String> keys = Keys.names()
+                .filter(name -> !List.of("RINGRIFT_CONFIG_DIR", "RINGRIFT_LIMITED_TOKENS")
+                        .contains(name))
+                .toList();
         Map<String, String> environment = new HashMap<>();
         keys.forEach(key -> environment.put(key, "\0 bad \u00fc"));
         ConfigStart start =

@@ -69,7 +69,7 @@ public record RuntimeConfig(long generation, SortedMap<String, String> keys) {
             keys.put(LIMITED_TOKENS, model.limitedTokens());
         }
         if (model.spec().outside() != null) {
-            keys.put("RINGRIFT_OUTSIDE_PORT", model.spec().outside().port().toString());
+            keys.put("RINGRIFT_OUTSIDE_BIND_PORT", model.spec().outside().port().toString());
         }
         membership(keys, model.spec().membership());
         consensus(keys, model.spec().consensus(), voters);
