@@ -221,8 +221,8 @@ spec:
                   \ ready and all its containers have started."
                 type: "boolean"
               backup:
-                description: "Scheduled backups of keys, work, jobs and locks, and\
-                  \ their automatic restore."
+                description: "Scheduled backups of keys, work, assignments and locks,\
+                  \ and their automatic restore."
                 properties:
                   claimName:
                     description: "Your PersistentVolumeClaim for the backups, in this\
@@ -735,9 +735,9 @@ spec:
                       \ namespace to the agents' HTTP port. All other ports stay open."
                     type: "boolean"
                   protectReads:
-                    description: "Reading keys, work, jobs, locks and backups needs\
-                      \ the credential, except from loopback. A change restarts nothing.\
-                      \ If unset, reads are open, unless the chart's newClusters.protectReads\
+                    description: "Reading keys, work, assignments, locks and backups\
+                      \ needs the credential, except from loopback. A change restarts\
+                      \ nothing. If unset, reads are open, unless the chart's newClusters.protectReads\
                       \ was true when the cluster was created."
                     type: "boolean"
                   tls:

@@ -119,7 +119,7 @@ public record RingRiftClusterSpec(
         @JsonInclude(JsonInclude.Include.NON_NULL)
         WorkSpec work,
 
-        @JsonPropertyDescription("Scheduled backups of keys, work, jobs and locks, and their automatic restore.")
+        @JsonPropertyDescription("Scheduled backups of keys, work, assignments and locks, and their automatic restore.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
         BackupSpec backup,
 

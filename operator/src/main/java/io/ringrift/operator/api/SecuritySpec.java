@@ -41,7 +41,7 @@ public record SecuritySpec(
         Boolean networkPolicy,
 
         @JsonPropertyDescription(
-                "Reading keys, work, jobs, locks and backups needs the credential, except from loopback. A change"
+                "Reading keys, work, assignments, locks and backups needs the credential, except from loopback. A change"
                         + " restarts nothing. If unset, reads are open, unless the chart's newClusters.protectReads was"
                         + " true when the cluster was created.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
