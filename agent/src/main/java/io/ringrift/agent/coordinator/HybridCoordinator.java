@@ -132,7 +132,8 @@ public final class HybridCoordinator {
      */
     public List<Effect> answered(Effect.Send sent, Message answer, Duration now) {
         sent.expected().ifPresent(nodeId -> pacer.answered(nodeId, now));
-        if (sent.isLate(now)) {
+        // A lease counts from the sending of its heartbeat, so an acknowledgement is true however late it is.
+        if (sent.isLate(now) && !(answer.body() instanceof Body.Bully(BullyMessage.Acknowledgement _))) {
             return settle(now);
         }
         if (isOfThisCluster(answer)) {

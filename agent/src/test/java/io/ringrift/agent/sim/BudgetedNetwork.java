@@ -16,9 +16,6 @@ import java.util.function.IntPredicate;
  * a minute without use.
  */
 final class BudgetedNetwork {
-    /** The CPU of a request with its answer, at each end, in an agent whose code is not compiled yet. */
-    static final Duration MESSAGE = Duration.ofNanos(600_000);
-
     /** The CPU of a handshake at each end, as measured with the flags of the image. */
     static final Duration HANDSHAKE = Duration.ofMillis(14);
 
@@ -27,6 +24,9 @@ final class BudgetedNetwork {
 
     /** Requests to these nodes vanish. */
     IntPredicate isLost = node -> false;
+
+    /** The CPU of a request with its answer, at each end. */
+    Duration message = Duration.ofNanos(600_000);
 
     long requests;
     long unanswered;
@@ -124,13 +124,13 @@ final class BudgetedNetwork {
             if (!over) {
                 run(
                         pair.from,
-                        MESSAGE.dividedBy(2),
-                        () -> deliver(pair.to, MESSAGE, () -> handler.accept(this::answer)));
+                        message.dividedBy(2),
+                        () -> deliver(pair.to, message, () -> handler.accept(this::answer)));
             }
         }
 
         private void answer(Runnable answered) {
-            deliver(pair.from, MESSAGE.dividedBy(2), () -> {
+            deliver(pair.from, message.dividedBy(2), () -> {
                 if (!over) {
                     over = true;
                     idleConnections.put(pair, clock.now());

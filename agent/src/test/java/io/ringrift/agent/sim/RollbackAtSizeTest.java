@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -46,6 +47,22 @@ class RollbackAtSizeTest {
     @CsvSource({"30, 0.6, 8000, 35", "30, 0.3, 1, 120", "100, 2, 1, 25"})
     void doesSoIfToldSlowlyWithLessCpuAndWithAHundredMembers(int size, double cores, int spreadMillis, int seconds) {
         rollBack(size, cores, spreadMillis, seconds);
+    }
+
+    /** Real agents spend this much on a message while its code is still interpreted. */
+    @Test
+    void pollsThatWouldNeedAllCpuLeaveSomeToTheLeader() {
+        startAtStageFour(40, 0.8);
+        simulation.nodes.forEach(this::lower);
+        awaitLeader(Leadership.Source.BULLY);
+        simulation.runFor(Duration.ofMinutes(2));
+        Optional<Leadership> elected = leader();
+
+        network.message = Duration.ofMillis(8);
+        simulation.check = RollbackAtSizeTest::assertNobodyIsGone;
+        simulation.runFor(Duration.ofMinutes(3));
+
+        assertThat(leader()).as("seed %d", SEED).isPresent().isEqualTo(elected);
     }
 
     private void rollBack(int size, double cores, int spreadMillis, int seconds) {

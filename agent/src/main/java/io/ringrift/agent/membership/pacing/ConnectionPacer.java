@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides when a request may be sent to a peer to which no connection is open.
+ * Decides when a request may be sent to a peer of a large cluster.
  *
  * <p>A TLS handshake costs as much CPU as many messages. If a hundred begin at once, all of them finish late, their
  * requests time out, the timeouts close the connections, and the next attempt starts from nothing. So only a few are in
- * flight, and each answer lets the next one begin. A request on an open connection waits only
+ * flight, and each answer lets the next one begin. An urgent request on an open connection waits only
  * for an earlier one to the same peer.
  *
  * <p>Tell it the outcome of every request that it admitted. Not thread-safe.
@@ -35,8 +35,10 @@ public final class ConnectionPacer {
         URGENT(new Window.Limits(2, 16, 128, Duration.ofMillis(600), 0)),
         /** The first poll of a peer, which a member that has just started waits for. */
         FIRST_POLL(new Window.Limits(1, 4, 32, Duration.ofMillis(500), 4)),
-        /** All other polls. Every member sends them, so they back off at the first sign of load. */
-        POLL(new Window.Limits(1, 1, 2, Duration.ofMillis(50), 4));
+        /** Other polls that open a connection. Every member sends them, so they back off at the first sign of load. */
+        POLL(new Window.Limits(1, 1, 2, Duration.ofMillis(50), 4)),
+        /** Polls on an open connection. Each is cheap, but all together can take the CPU that the leader needs. */
+        CONNECTED_POLL(new Window.Limits(1, 4, 16, Duration.ofMillis(150), 8));
 
         private final Window.Limits limits;
 
@@ -57,9 +59,10 @@ public final class ConnectionPacer {
     private int electors;
     private int peers;
     private boolean leaderKnown;
-    /** From then on polls open no connection, for {@link #LEADER_PRIORITY}. */
+    /** From then on polls wait, for {@link #LEADER_PRIORITY}. */
     private Optional<Duration> pollsPause = Optional.empty();
 
+    private Duration heartbeatAt = Duration.ZERO;
     private Duration updatedAt = Duration.ZERO;
     private Duration nextCleanUp = Duration.ZERO;
 
@@ -91,7 +94,7 @@ public final class ConnectionPacer {
         }
     }
 
-    /** Takes whether this member knows a leader. Once it has lost one, polls open no connection until the next is known. */
+    /** Takes whether this member knows a leader. Once it has lost one, polls wait until the next is known. */
     public void leaderKnown(boolean known, Duration now) {
         if (known != leaderKnown) {
             leaderKnown = known;
@@ -99,9 +102,11 @@ public final class ConnectionPacer {
         }
     }
 
-    /** Takes a heartbeat of the leader. If the next one is late, polls open no connection until it comes. */
+    /** Takes a heartbeat of the leader. If the next one is late, polls wait until one comes on time. */
     public void heartbeatReceived(Duration now) {
-        if (leaderKnown) {
+        boolean onTime = now.minus(heartbeatAt).compareTo(HEARTBEAT_LATE) < 0;
+        heartbeatAt = now;
+        if (leaderKnown && (onTime || pollsPause.isEmpty())) {
             pollsPause = Optional.of(now.plus(HEARTBEAT_LATE));
         }
     }
@@ -116,8 +121,10 @@ public final class ConnectionPacer {
         if (!paces(lane)) {
             return true;
         }
-        Duration answered = answeredAt.get(nodeId);
-        boolean connected = answered != null && !isOld(answered, now);
+        if (lane == Lane.CONNECTED_POLL) {
+            return takeSlot(nodeId, lane, now);
+        }
+        boolean connected = isConnected(nodeId, now);
         if (lane != Lane.URGENT) {
             return connected || connect(nodeId, lane, now);
         }
@@ -129,8 +136,22 @@ public final class ConnectionPacer {
         return admitted;
     }
 
+    /** The lane of a poll that is not the first to this peer. */
+    public Lane pollLane(String nodeId, Duration now) {
+        return isConnected(nodeId, now) ? Lane.CONNECTED_POLL : Lane.POLL;
+    }
+
+    private boolean isConnected(String nodeId, Duration now) {
+        Duration answered = answeredAt.get(nodeId);
+        return answered != null && !isOld(answered, now);
+    }
+
+    private boolean takeSlot(String nodeId, Lane lane, Duration now) {
+        return !isPaused(lane, now) && windows.get(lane).tryTake(nodeId, now);
+    }
+
     private boolean connect(String nodeId, Lane lane, Duration now) {
-        if (isPaused(lane, now) || !windows.get(lane).tryTake(nodeId, now)) {
+        if (!takeSlot(nodeId, lane, now)) {
             return false;
         }
         connectingSince.put(nodeId, now);
@@ -166,7 +187,7 @@ public final class ConnectionPacer {
                 : windows.get(lane).nextSlotEnd();
     }
 
-    /** Whether a request of this kind to some peer without a connection would be admitted. */
+    /** Whether this lane has room for a request. */
     public boolean hasRoom(Lane lane, Duration now) {
         return !windows.get(lane).isFull() && !isPaused(lane, now);
     }

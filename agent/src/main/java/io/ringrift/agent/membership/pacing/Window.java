@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A congestion window for requests that need a new connection. Each request takes a slot. A fast answer adds a slot and
+ * A congestion window for one kind of request. Each request takes a slot. A fast answer adds a slot and
  * a slow one halves their number, as in TCP. Not thread-safe.
  */
 final class Window {

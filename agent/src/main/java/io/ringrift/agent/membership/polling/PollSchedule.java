@@ -66,7 +66,7 @@ final class PollSchedule {
         List<String> admitted = new ArrayList<>();
         for (Map.Entry<String, Watch> entry : due) {
             Watch watch = entry.getValue();
-            Lane lane = watch.awaitsFirstPoll ? Lane.FIRST_POLL : Lane.POLL;
+            Lane lane = watch.awaitsFirstPoll ? Lane.FIRST_POLL : pacer.pollLane(entry.getKey(), now);
             if (pacer.admit(entry.getKey(), lane, now)) {
                 watch.polled(polling, now);
                 watch.awaitsDecidingPoll = isLarge() && watch.doubtedSince.isPresent();

@@ -31,7 +31,7 @@ final class Watch {
     boolean saidGoodbye;
     /** It is doubted, and the poll that decides is still under way. Only in a large cluster, where that can be slow. */
     boolean awaitsDecidingPoll;
-    /** Since when a poll that is due has waited for a connection. */
+    /** Since when a poll that is due has waited for its turn. */
     private Optional<Duration> heldSince = Optional.empty();
 
     private boolean pollUnanswered;
