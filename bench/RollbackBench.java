@@ -28,7 +28,9 @@ import java.util.stream.IntStream;
  */
 final class RollbackBench {
     private static final int FIRST_PORT = 28_000;
+    private static final int VOTERS = 3;
     private static final String TOKEN = "bench-bench-bench-bench";
+    private static final String SENT = "ringrift_messages_sent_total";
     private static final Duration LONGEST_START = Duration.ofMinutes(10);
     private static final Duration LONGEST_ELECTION = Duration.ofSeconds(90);
     private static final Pattern EPOCH = Pattern.compile("(?:leads, epoch|leader for epoch|as leader, epoch) (\\d+)");
@@ -65,20 +67,35 @@ final class RollbackBench {
         }
     }
 
-    /** Starts one agent for each core at a time, as more would only slow each other down. */
+    /**
+     * Starts a few agents at a time, as more would only slow each other down. They join through the voters
+     * and get the whole list afterwards, so that none polls peers that have not started yet.
+     */
     private void start() throws Exception {
         long begun = System.nanoTime();
-        int cores = Runtime.getRuntime().availableProcessors();
+        int starting = 3 * Runtime.getRuntime().availableProcessors();
         Path runtime = Files.createDirectories(directory.resolve("runtime"));
-        for (Map.Entry<String, String> key : document(1, "swim", "raft").entrySet()) {
+        for (Map.Entry<String, String> key : document(1, VOTERS, "swim", "raft").entrySet()) {
             Files.writeString(runtime.resolve(key.getKey()), key.getValue());
         }
         for (int index = 0; index < size; index++) {
-            require("the agents to start", () -> agents.stream().filter(agent -> !agent.started).count() < cores);
+            require("the agents to start", () -> agents.stream().filter(agent -> !agent.started).count() < starting);
             agents.add(new Agent(index, runtime));
         }
         require("Raft's leader", () -> commonEpoch() > 0 && commonEpoch() % 2 == 0);
+        tell(2, "swim", "raft");
+        awaitFirstPolls();
         System.err.printf("%d agents run stage 4 after %.0f s%n", size, seconds(begun));
+    }
+
+    /** At rest only the voters send messages. */
+    private void awaitFirstPolls() throws InterruptedException {
+        long begun = System.nanoTime();
+        for (long before = -1, sent = 0; sent > before && seconds(begun) < LONGEST_START.toSeconds(); ) {
+            Thread.sleep(Duration.ofSeconds(10));
+            before = sent;
+            sent = sum(askAll(agent -> agent.request("/metrics")).subList(VOTERS, size), SENT);
+        }
     }
 
     private void measure(Duration watch) throws Exception {
@@ -87,7 +104,7 @@ final class RollbackBench {
         double cpuBefore = cpuSeconds();
         verdicts.set(0);
         long begun = System.nanoTime();
-        tellStageZero();
+        tell(3, "http", "bully");
         boolean elected = await(LONGEST_ELECTION, () -> commonEpoch() % 2 == 1);
         double time = seconds(begun);
         double cpu = cpuSeconds();
@@ -116,17 +133,17 @@ final class RollbackBench {
                 agents.stream().mapToLong(Agent::residentMebibytes).max().orElseThrow());
     }
 
-    private void tellStageZero() {
-        String body = document(2, "http", "bully").entrySet().stream()
+    private void tell(int generation, String membership, String consensus) {
+        String body = document(generation, size, membership, consensus).entrySet().stream()
                 .map(key -> "\"" + key.getKey() + "\": \"" + key.getValue() + "\"")
-                .collect(Collectors.joining(", ", "{\"generation\": 2, \"keys\": {", "}}"));
+                .collect(Collectors.joining(", ", "{\"generation\": " + generation + ", \"keys\": {", "}}"));
         askAll(agent -> agent.request("/config")
                 .header("Content-Type", "application/json")
                 .PUT(HttpRequest.BodyPublishers.ofString(body)));
     }
 
-    private Map<String, String> document(int generation, String membership, String consensus) {
-        String peers = IntStream.range(0, size)
+    private Map<String, String> document(int generation, int members, String membership, String consensus) {
+        String peers = IntStream.range(0, members)
                 .mapToObj(index -> "bench-" + index + "=" + host + ":" + port(index))
                 .collect(Collectors.joining(","));
         return Map.of(
@@ -145,7 +162,7 @@ final class RollbackBench {
 
     private Messages messages() {
         List<String> pages = askAll(agent -> agent.request("/metrics"));
-        return new Messages(sum(pages, "ringrift_messages_sent_total"), sum(pages, "ringrift_messages_unanswered_total"));
+        return new Messages(sum(pages, SENT), sum(pages, "ringrift_messages_unanswered_total"));
     }
 
     private static long sum(List<String> pages, String metric) {
