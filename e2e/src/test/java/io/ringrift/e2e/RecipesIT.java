@@ -25,6 +25,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(4)
 class RecipesIT {
     private static final String CONNECT = "export RINGRIFT_URL=kube://default/worker\n";
+    private static final String POOL = """
+            apiVersion: ringrift.io/v1alpha1
+            kind: RingRiftPool
+            metadata: {name: spare}
+            spec:
+              cluster: worker
+              scaling: {workTypes: [train], min: 0, max: 1}
+              template:
+                spec:
+                  containers:
+                    - {name: worker, image: "ringrift/worker:%s", command: [ringrift, run, train, --, "true"]}
+            """.formatted(System.getProperty("ringrift.version"));
 
     @TempDir
     private static Path home;
@@ -53,7 +65,7 @@ class RecipesIT {
         for (String page : List.of("submitting.md", "every-night.md")) {
             kubernetes.kubectlWith(blocks(page, "yaml"), "delete", "--ignore-not-found", "-f", "-");
         }
-        kubernetes.kubectl("delete", "--ignore-not-found", "job/nightly-now", "rrc/worker");
+        kubernetes.kubectl("delete", "--ignore-not-found", "job/nightly-now", "rrp/spare", "rrc/worker");
     }
 
     @Test
@@ -106,23 +118,45 @@ class RecipesIT {
     }
 
     @Test
-    void aRentedMachineJoinsAndStopsWhenItsTokenIsRevoked() throws IOException {
-        Files.writeString(home.resolve("train.py"), "print('trained')");
-        String pods = "kubectl get pods -l ringrift.io/cluster=worker -o jsonpath='{.items[*].metadata.uid}'";
+    void aRentedMachineWorksUntilItsTokenIsRevokedAndOnlyThenAPoolGrows() throws IOException {
+        Files.writeString(home.resolve("train.py"), """
+                import os, time
+                print("trained", flush=True)
+                while os.path.exists("hold"):
+                    time.sleep(0.1)
+                """);
+        String pods = "kubectl get pods worker-0 worker-1 worker-2 -o jsonpath='{.items[*].metadata.uid}'";
         String before = shell(pods).ok();
         String recipe = blocks("rented-machine.md", "sh").strip();
 
         shell("(set +e\n" + recipe + "\necho \"exit $?\") > rented.out 2>&1 &").ok();
-        shell(CONNECT + "timeout 120 ringrift work add train '{}' --id rented-1 --wait")
-                .ok();
+        shell(CONNECT + """
+                timeout 120 ringrift work add train '{}' --id rented-1 --wait
+                touch hold
+                ringrift work add train '{}' --id rented-2 --max-attempts 1
+                timeout 60 sh -c 'until ringrift work get rented-2 | grep running; do sleep 1; done'
+                """).ok();
+        kubernetes.kubectlWith(POOL, "apply", "-f", "-").ok();
+        shell("kubectl wait --for=condition=RolledOut rrp/spare --timeout=1m").ok();
 
-        assertThat(shell("kubectl ringrift status worker || true").ok()).contains("outside workers: 1", "rented--");
+        assertThat(shell("kubectl ringrift status worker || true").ok())
+                .containsPattern("rented--.* heard .* ago .*rented-2")
+                .contains("pool spare: 0 of 0 pods");
         shell("timeout 10 kubectl ringrift token revoke worker rented").ok();
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertThat(home.resolve("rented.out"))
                         .content()
                         .contains("trained", "was revoked")
                         .endsWith("exit 77\n"));
+        shell(CONNECT + "timeout 150 ringrift work wait rented-2").ok();
+
+        // Both commands wait for the pool's agent too.
+        assertThat(shell("""
+                        kubectl wait --for=condition=Ready pod -l ringrift.io/pool=spare --timeout=1m
+                        timeout 10 kubectl ringrift token create worker brief --role read 2>&1 > /dev/null
+                        timeout 10 kubectl ringrift token revoke worker brief
+                        kubectl delete rrp spare
+                        """).ok()).doesNotContain("may not work yet");
         assertThat(shell(pods).ok()).isEqualTo(before);
     }
 
