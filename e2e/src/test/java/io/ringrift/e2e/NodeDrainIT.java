@@ -80,6 +80,7 @@ class NodeDrainIT {
 
             // Work that is waiting must not go to the pods of this node when they become idle.
             if (!awaited.isEmpty()) {
+                awaited.forEach(this::awaitCordonOfItsPod);
                 submit();
             }
             awaited.forEach(this::finish);
@@ -177,6 +178,16 @@ class NodeDrainIT {
                                                 .containsKey("karpenter.sh/do-not-disrupt"))
                                 .count()
                         == WORKERS);
+    }
+
+    /** The status lists a pod as soon as it is to leave, which may be before its cordon is written. */
+    private void awaitCordonOfItsPod(String id) {
+        String path = "/members/" + fleet.runnerOf(id).getMetadata().getName() + "/cordon";
+        eventually("a cordon")
+                .until(() -> fleet.cluster
+                        .agent(fleet.cluster.leader(), path)
+                        .path("cordoned")
+                        .asBoolean());
     }
 
     private void submit() {

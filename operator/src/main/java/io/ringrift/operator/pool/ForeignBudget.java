@@ -21,11 +21,16 @@ public record ForeignBudget(String name, Set<String> pods, boolean failing, bool
     /** Returns those of the namespace's budgets that select some of these pods, apart from the pool's own. */
     public static List<ForeignBudget> among(List<PodDisruptionBudget> budgets, String pool, List<Pod> pods) {
         return budgets.stream()
-                .filter(budget -> !PoolObjects.isBudgetOf(pool, budget) && budget.getStatus() != null)
+                .filter(budget -> !PoolObjects.isBudgetOf(pool, budget) && isEvaluated(budget))
                 .map(budget -> of(budget, pods))
                 .filter(budget -> !budget.pods().isEmpty())
                 .sorted(Comparator.comparing(ForeignBudget::name))
                 .toList();
+    }
+
+    /** A new budget looks exhausted until Kubernetes has computed it, or has failed to. */
+    private static boolean isEvaluated(PodDisruptionBudget budget) {
+        return budget.getStatus() != null && !budget.getStatus().getConditions().isEmpty();
     }
 
     private static ForeignBudget of(PodDisruptionBudget budget, List<Pod> pods) {
