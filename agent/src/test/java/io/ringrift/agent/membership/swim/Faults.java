@@ -153,7 +153,8 @@ final class Faults {
                 }
             }
         }
-        excuse(length, own.toArray(SimNode[]::new));
+        // The sides look for each other every ten intervals, and their verdicts spread until then.
+        excuse(length + 10 * simulation.settings.interval(), own.toArray(SimNode[]::new));
         cuts.addAll(added);
         simulation.in(length, () -> added.forEach(cuts::remove));
     }
