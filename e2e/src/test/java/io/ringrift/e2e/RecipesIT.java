@@ -2,6 +2,7 @@ package io.ringrift.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -47,9 +48,8 @@ class RecipesIT {
     static void install(Kubernetes given, Release release) {
         kubernetes = given;
         Command.run(Tools.project("hack/images").toString(), "worker").ok();
-        String cluster = kubernetes.kubeconfig().getParent().getFileName().toString();
         String image = Tools.project("target/images/worker.tar").toString();
-        Command.run(Tools.project("hack/cluster").toString(), "load", cluster, image)
+        Command.run(Tools.project("hack/cluster").toString(), "load", clusterName(), image)
                 .ok();
         shell("""
                 kubectl apply -f '%s'
@@ -119,6 +119,7 @@ class RecipesIT {
 
     @Test
     void aRentedMachineWorksUntilItsTokenIsRevokedAndOnlyThenAPoolGrows() throws IOException {
+        assumeTrue(kubernetes.faults().isPresent(), "only the network of e2e/kube can get another machine");
         Files.writeString(home.resolve("train.py"), """
                 import os, time
                 print("trained", flush=True)
@@ -127,9 +128,9 @@ class RecipesIT {
                 """);
         String pods = "kubectl get pods worker-0 worker-1 worker-2 -o jsonpath='{.items[*].metadata.uid}'";
         String before = shell(pods).ok();
-        String recipe = blocks("rented-machine.md", "sh").strip();
-
-        shell("(set +e\n" + recipe + "\necho \"exit $?\") > rented.out 2>&1 &").ok();
+        String[] recipe = blocks("rented-machine.md", "sh").split("(?m)^(?=\\. \\./join)");
+        shell(recipe[0]).ok();
+        startOnMachineBesideTheNodes(recipe[1]);
         shell(CONNECT + """
                 timeout 120 ringrift work add train '{}' --id rented-1 --wait
                 touch hold
@@ -212,6 +213,23 @@ class RecipesIT {
             assertThat(home.resolve("map.out")).content().endsWith("[0, 1]\nmap: 0\n");
             assertThat(home.resolve("wait.out")).content().endsWith("wait: 0\n");
         });
+    }
+
+    /** The nodes' network is isolated, so the machine is a further address on their switch. */
+    private static void startOnMachineBesideTheNodes(String script) throws IOException {
+        Files.writeString(home.resolve("machine.sh"), """
+                ip address replace 10.88.0.99/24 dev br0
+                ip address replace fd00:10:88::99/64 dev br0 nodad
+                %s
+                echo "exit $?"
+                """.formatted(script));
+        shell("timeout 5m '%s' switch %s sh machine.sh > rented.out 2>&1 &"
+                        .formatted(Tools.project("e2e/kube/kube"), clusterName()))
+                .ok();
+    }
+
+    private static String clusterName() {
+        return kubernetes.kubeconfig().getParent().getFileName().toString();
     }
 
     /** The page's code in one language, as one script or one stream of documents. */
