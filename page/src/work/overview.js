@@ -71,7 +71,7 @@ function progress({ counts, text }) {
 function typeRow({ type, prefix, counts, note, waiting, ending, failing }) {
   const cells = STATUSES.map((status) => {
     const count = counts[status] ?? 0;
-    const link = element("a", { href: hashOf({ prefix, type, status }), "aria-label": `${count} ${status} of ${type}` }, formatCount(count));
+    const link = element("a", { href: hashOf({ prefix, type, status }), "aria-label": `${formatCount(count)} ${status} of ${type}` }, formatCount(count));
     return element("td", status === "failed" && count > 0 ? { class: "bad" } : {}, count > 0 ? link : "0");
   });
   return element(
