@@ -116,6 +116,18 @@ def test_each_piece_is_completed_once_whoever_dies(tmp_path: Path, request: pyte
     # Agents start again and again beside a dozen other processes: with short fixed times no leader would last.
     agents = Cluster(tmp_path, 3, profile="throttled")
     with agents.running() as cluster, ringrift.Client(cluster.urls, token=TOKEN) as client:
+        work = [
+            ringrift.new_work(
+                "counted",
+                {"seconds": chance.choice([0.0, 0.5, 2.0, 5.0] if long else [0.0, 0.05, 0.2])},
+                max_attempts=100,
+                timeout_seconds=20,
+                heartbeat_seconds=3,
+                retry_seconds=0,
+            )
+            for _ in range(pieces)
+        ]
+        ids = [item.work_id for item in client.work.submit_many(work)]
         crews = [
             Crew(cluster, workers, [sys.executable, "-c", WORKER, str(accepted), "1"]),
             Crew(cluster, 3, [sys.executable, "-c", LOCKER, str(locks)]),
@@ -139,20 +151,8 @@ def test_each_piece_is_completed_once_whoever_dies(tmp_path: Path, request: pyte
         )
         over = threading.Event()
         killer = threading.Thread(target=_kill, args=(cluster, [*crews, guards], chance, kill_every, over))
+        killer.start()
         try:
-            work = [
-                ringrift.new_work(
-                    "counted",
-                    {"seconds": chance.choice([0.0, 0.5, 2.0, 5.0] if long else [0.0, 0.05, 0.2])},
-                    max_attempts=100,
-                    timeout_seconds=20,
-                    heartbeat_seconds=3,
-                    retry_seconds=0,
-                )
-                for _ in range(pieces)
-            ]
-            ids = [item.work_id for item in client.work.submit_many(work)]
-            killer.start()
             until("the end of all work", lambda: client.work.stats()["completed"] == pieces, 900 if long else 300)
             until("a command on the leader", Path(f"{leading}.log").exists, 300)
         finally:
