@@ -149,7 +149,9 @@ class NodeDrainIT {
                         "-p",
                         "{\"spec\":{\"work\":{\"finishWithin\":\"1h\"}}}")
                 .ok();
-        occupyAllWorkers();
+        // Only the pool matters here. After the drains, a member may be moved to another node for minutes.
+        submitForAllWorkers();
+        eventually("a busy pool").until(() -> fleet.pool().at("/status/busy").asInt() == 3);
         fleet.cluster
                 .kubectl("delete", "rrp", "gpu", "--cascade=foreground", "--wait=false")
                 .ok();
@@ -164,11 +166,15 @@ class NodeDrainIT {
         eventually("no pods").until(fleet.cluster::poolPods, List::isEmpty);
     }
 
-    /** Returns once every pod runs an item, and a budget keeps it. */
-    private void occupyAllWorkers() {
+    private void submitForAllWorkers() {
         while (running.size() < WORKERS) {
             submit();
         }
+    }
+
+    /** Returns once every pod runs an item, and a budget keeps it. */
+    private void occupyAllWorkers() {
+        submitForAllWorkers();
         eventually("busy pods")
                 .until(() -> running.stream()
                                 .map(fleet::runnerOf)

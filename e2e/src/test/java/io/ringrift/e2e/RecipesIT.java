@@ -36,7 +36,7 @@ class RecipesIT {
               template:
                 spec:
                   containers:
-                    - {name: worker, image: "ringrift/worker:%s", command: [ringrift, run, train, --, "true"]}
+                    - {name: worker, image: "ringrift/worker:%s", command: [ringrift, run, train, --, python, -V]}
             """.formatted(System.getProperty("ringrift.version"));
 
     @TempDir
