@@ -13,6 +13,7 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.validation.SpecValidator;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
  * @param state what is remembered of the replicated state; null: nothing
  * @param limitedTokens the agents' list of limited tokens; empty if there are none
  */
+@RecordBuilder
 public record ClusterModel(
         String namespace,
         String name,
@@ -48,7 +50,8 @@ public record ClusterModel(
         Platform platform,
         Optional<StatefulSet> existing,
         ReplicatedStateStatus state,
-        String limitedTokens) {
+        String limitedTokens)
+        implements ClusterModelBuilder.With {
 
     /** @throws NullPointerException when another component than the state is null */
     public ClusterModel {
@@ -93,75 +96,17 @@ public record ClusterModel(
 
     /** The same on that platform. */
     public ClusterModel on(Platform other) {
-        return new ClusterModel(
-                namespace,
-                name,
-                uid,
-                apiVersion,
-                spec,
-                members,
-                voters,
-                agentImage,
-                other,
-                existing,
-                state,
-                limitedTokens);
+        return withPlatform(other);
     }
 
     /** The same where that workload was made for it before. */
     public ClusterModel with(Optional<StatefulSet> workload) {
-        return new ClusterModel(
-                namespace,
-                name,
-                uid,
-                apiVersion,
-                spec,
-                members,
-                voters,
-                agentImage,
-                platform,
-                workload,
-                state,
-                limitedTokens);
-    }
-
-    /** The same with these voters. */
-    public ClusterModel withVoters(List<String> others) {
-        return new ClusterModel(
-                namespace,
-                name,
-                uid,
-                apiVersion,
-                spec,
-                members,
-                others,
-                agentImage,
-                platform,
-                existing,
-                state,
-                limitedTokens);
+        return withExisting(workload);
     }
 
     /** The same with this to be remembered of the replicated state. */
     public ClusterModel remembering(ReplicatedStateStatus other) {
-        return new ClusterModel(
-                namespace,
-                name,
-                uid,
-                apiVersion,
-                spec,
-                members,
-                voters,
-                agentImage,
-                platform,
-                existing,
-                other,
-                limitedTokens);
-    }
-
-    public ClusterModel withLimitedTokens(String lines) {
-        return new ClusterModel(
-                namespace, name, uid, apiVersion, spec, members, voters, agentImage, platform, existing, state, lines);
+        return withState(other);
     }
 
     /** The agent's image in a workload that was made for a cluster; empty if there is no agent in it. */
