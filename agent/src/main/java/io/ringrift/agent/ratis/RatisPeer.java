@@ -35,7 +35,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -43,6 +42,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -256,8 +256,9 @@ final class RatisPeer implements Peer {
         try {
             Collection<RaftPeer> voters =
                     server.getDivision(group).getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER);
-            Set<String> nodes = ids(voters).stream().map(PeerId::nodeId).collect(Collectors.toSet());
-            int ofRemoved = Math.max(removed.newestEntry(nodes, now()), machine.newestApplied());
+            Predicate<String> isVoter =
+                    node -> ids(voters).stream().map(PeerId::nodeId).anyMatch(node::equals);
+            int ofRemoved = Math.max(removed.newestEntry(isVoter, now()), machine.newestApplied());
             return voters.stream()
                     .filter(peer -> !peer.getId().equals(self))
                     .mapToInt(peer -> newestEntryOf(peer.getId()).orElseGet(machine::newestApplied))

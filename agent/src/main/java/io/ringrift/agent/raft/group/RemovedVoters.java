@@ -3,7 +3,7 @@ package io.ringrift.agent.raft.group;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Which kinds of entry the voters read that left the group a moment ago. A voter without a volume leaves whenever its
@@ -29,10 +29,9 @@ public record RemovedVoters(Map<String, Removal> byNode) {
     }
 
     /** The highest kind that all of them read. A node that votes again speaks for itself. */
-    public int newestEntry(Set<String> voters, Duration now) {
+    public int newestEntry(Predicate<String> isVoter, Duration now) {
         return byNode.entrySet().stream()
-                .filter(node ->
-                        !voters.contains(node.getKey()) && node.getValue().isRecent(now))
+                .filter(node -> !isVoter.test(node.getKey()) && node.getValue().isRecent(now))
                 .mapToInt(node -> node.getValue().newestEntry())
                 .min()
                 .orElse(Integer.MAX_VALUE);

@@ -13,8 +13,9 @@ class RemovedVotersTest {
 
     @Test
     void theOldestVersionCountsUntilItsNodeVotesAgain() {
-        assertThat(removed.newestEntry(Set.of("a", "b"), LEFT.plusMinutes(9))).isEqualTo(7);
-        assertThat(removed.newestEntry(Set.of("a", "b", "c"), LEFT.plusMinutes(9)))
+        assertThat(removed.newestEntry(Set.of("a", "b")::contains, LEFT.plusMinutes(9)))
+                .isEqualTo(7);
+        assertThat(removed.newestEntry(Set.of("a", "b", "c")::contains, LEFT.plusMinutes(9)))
                 .isEqualTo(8);
     }
 
@@ -22,7 +23,7 @@ class RemovedVotersTest {
     void aVoterThatStaysAwayIsForgotten() {
         Duration later = LEFT.plus(RemovedVoters.REMEMBERED);
 
-        assertThat(removed.newestEntry(Set.of("a", "b"), later)).isEqualTo(Integer.MAX_VALUE);
+        assertThat(removed.newestEntry(Set.of("a", "b")::contains, later)).isEqualTo(Integer.MAX_VALUE);
         assertThat(removed.with("e", 8, later).byNode()).containsOnlyKeys("e");
     }
 }
