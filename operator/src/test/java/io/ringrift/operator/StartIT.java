@@ -107,6 +107,35 @@ class StartIT {
     }
 
     @Test
+    void aReconciliationThatOutlastsTheDeletionLeavesTheOrphanedObjectsAlone() {
+        String own = api.newNamespace();
+        var clock = new HoldingClock();
+        try (var _ = RunningOperator.withClock(clock, api, own);
+                var cluster = new TestCluster(client, own, "held").create(spec(0))) {
+            cluster.run(3)
+                    .awaitStatus(
+                            "rest",
+                            status -> status.phase() == Phase.STABLE
+                                    && status.rollout().healthySince() != null);
+            String workload = cluster.workload().get().getMetadata().getUid();
+
+            clock.hold();
+            try {
+                configMap(cluster).patch(PatchContext.of(PatchType.JSON_MERGE), """
+                        {"metadata": {"annotations": {"example.com/note": "wakes the operator"}}}""");
+                await("a reconciliation").atMost(PATIENCE).until(clock::isHolding);
+                orphan(cluster);
+            } finally {
+                clock.release();
+            }
+            cluster.create(spec(0));
+
+            assertResumed(cluster, 0);
+            assertThat(cluster.workload().get().getMetadata().getUid()).isEqualTo(workload);
+        }
+    }
+
+    @Test
     void anAdoptedWorkloadStartsOnceItsVotersHaveAgentsAndKeepsThemWhenItsResourceIsOrphaned() {
         client.resource("""
                         apiVersion: apps/v1

@@ -45,6 +45,7 @@ public final class ClusterObjects {
     private final OneTry oneTry;
     private final ObjectApplier applier;
     private final ObjectWrites writes;
+    private final OwnerCheck owner;
     private final Claims claims;
 
     /** @param client with the rights to get, create and patch all that a cluster consists of */
@@ -52,6 +53,7 @@ public final class ClusterObjects {
         this.client = client;
         this.oneTry = new OneTry(client, ObjectWrites.TIMEOUT);
         this.applier = new ObjectApplier(client);
+        this.owner = new OwnerCheck(oneTry);
         this.claims = new Claims(client);
         this.writes = new ObjectWrites(clock);
     }
@@ -137,7 +139,8 @@ public final class ClusterObjects {
                 return Optional.of(Obstacle.taken(wanted, stranger.get()));
             }
             return applier.request(wanted, live)
-                    .flatMap(request -> writes.write(wanted, request, now -> remember(now, live, context)));
+                    .flatMap(request -> writes.write(
+                            wanted, () -> owner.write(model, request), now -> remember(now, live, context)));
         });
     }
 

@@ -192,7 +192,7 @@ public final class RingRiftClusterReconciler
             apiErrorLog.over(stored);
             metrics.failing(ResourceID.fromResource(stored), false);
             return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(next.orElse(agents.rest()));
-        } catch (StaleException e) {
+        } catch (StaleException | OwnerCheck.DeletedException e) {
             return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(Requeue.FOR_NEWER_VERSION);
         } catch (UnansweredException e) {
             return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(Requeue.FOR_ANSWERS);
