@@ -99,7 +99,8 @@
             <argLine>${test.compiler}</argLine>
             <forkCount>${test.forks}</forkCount>
             <systemPropertyVariables>
-              <ringrift.fork>${surefire.forkNumber}</ringrift.fork>
+              <!-- With a single $, Maven would replace the placeholder with nothing. -->
+              <ringrift.fork>$${surefire.forkNumber}</ringrift.fork>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -113,7 +114,7 @@
             <!-- Puts the longest first. -->
             <runOrder>reversealphabetical</runOrder>
             <systemPropertyVariables>
-              <ringrift.fork>${surefire.forkNumber}</ringrift.fork>
+              <ringrift.fork>$${surefire.forkNumber}</ringrift.fork>
             </systemPropertyVariables>
           </configuration>
         </plugin>
