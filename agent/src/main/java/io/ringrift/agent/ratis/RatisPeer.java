@@ -171,7 +171,8 @@ final class RatisPeer implements Peer {
             }
             RaftReport running = running(division, info);
             return ((PeerWrites) server.getServerRpc()).isStalled(division.getRaftLog()) ? running.stalled() : running;
-        } catch (IOException closed) {
+        } catch (IOException | IllegalStateException closed) {
+            // A peer that closes itself after the check above leaves a log that throws.
             return RaftReport.without(
                     Optional.empty(), RaftReport.State.FAILED, Optional.of("Raft's peer is closed: " + closed));
         }
