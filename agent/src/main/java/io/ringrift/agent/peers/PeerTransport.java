@@ -9,11 +9,13 @@ import io.ringrift.agent.security.CertificateTrouble;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
@@ -262,7 +264,14 @@ public final class PeerTransport {
             }
             token.get().ifPresent(secret -> request.putHeader("Authorization", "Bearer " + secret.reveal()));
             ask.contentType().ifPresent(type -> request.putHeader("Content-Type", type));
-            return (ask.contentType().isPresent() ? request.send(ask.body()) : request.send()).compose(reader);
+            Promise<HttpClientResponse> response = Promise.promise();
+            Future<T> answer = response.future().compose(reader);
+            request.response().onComplete(response::tryComplete, response::tryFail);
+            // If the connection closes while Vert.x creates the request, only the write fails, and not the response.
+            Future<Void> written = ask.contentType().isPresent() ? request.end(ask.body()) : request.end();
+            written.onFailure(failure -> response.tryFail(
+                    failure instanceof VertxException ? new HttpClosedException(failure.getMessage()) : failure));
+            return answer;
         }
 
         /** Whether anything may have been sent. */
