@@ -93,6 +93,13 @@ case $way in
     wrapper_ignores) trap '' TERM; mark pid
         "$PYTHON" -c "import os, signal; signal.signal(15, lambda *_: os._exit(0)); os.rename('pid', '$way'); signal.pause()"
         report; exit 0 ;;
+    wrapper_goes_on) trap '' TERM; mark $way
+        "$PYTHON" -c "if True:
+            import os, signal, sys
+            signal.signal(15, lambda *_: os._exit(0))
+            print(1, file=open(sys.argv[1], 'w'), flush=True)
+            signal.pause()" "$RINGRIFT_WORK_PROGRESS_FILE"
+        mark alone; sleep 1; report; exit 0 ;;
 esac
 mark $way
 while :; do sleep 0.1; done
@@ -185,7 +192,9 @@ def test_a_thread_that_catches_its_interruption(client: ringrift.Client, program
 def test_programs(
     client: ringrift.Client, programs: Programs, work_type: str, monkeypatch: pytest.MonkeyPatch, target: str
 ) -> None:
-    cut_short = ["dies", "exits", "reports", "gives_up", "says_finished_and_fails", "wrapper_ignores"]
+    cut_short = ["dies", "exits", "reports", "gives_up", "says_finished_and_fails"]
+    # The worker must have seen a wrapper's program before somebody else's signal ends it; the next test waits for that.
+    cut_short += ["wrapper_ignores"] if target == "worker" else []
     expected = {**dict.fromkeys(cut_short, "given back"), "says_finished": "completed", "ignores": "completed"}
     monkeypatch.setenv("PYTHON", sys.executable)
     worker = programs.run(PROGRAMS, "--at-once=8", "--give-up-on=64", "--grace=60")
@@ -202,6 +211,24 @@ def test_programs(
 
     until("their end", lambda: "running" not in outcomes(client, work_type).values())
     assert outcomes(client, work_type) == expected
+
+
+def test_a_wrapped_program_that_is_gone_before_the_worker_learns_of_the_signal(
+    client: ringrift.Client, programs: Programs, work_type: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("PYTHON", sys.executable)
+    worker = programs.run(PROGRAMS)
+    (pid,) = begin(client, programs, work_type, ["wrapper_goes_on"]).values()
+    client.work.pause(work_type)
+    until("the program's progress", lambda: client.work.get(f"{work_type}-wrapper_goes_on").progress)
+
+    os.kill(worker.pid, signal.SIGSTOP)
+    os.killpg(pid, signal.SIGTERM)
+    programs.marked("alone")
+    os.kill(worker.pid, signal.SIGCONT)
+
+    until("its end", lambda: "running" not in outcomes(client, work_type).values())
+    assert outcomes(client, work_type) == {"wrapper_goes_on": "given back"}
 
 
 def test_a_script_that_signals_its_own_group_is_not_cut_short(

@@ -7,11 +7,15 @@ import os
 import signal
 import socket
 import sys
+from collections import deque
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
 from . import supervisor
+
+# Somebody else's signal is reported after it has arrived, so the last sample may already be too late.
+_SAMPLES_KEPT = 10
 
 
 class ProcessTree:
@@ -30,6 +34,7 @@ class ProcessTree:
         self._writer = writer
         self._pid: int | None = None
         self._had_handler = False
+        self._handlers_below: deque[bool] = deque(maxlen=_SAMPLES_KEPT)
         self.terminated = False
         self.signalled = False
         self.cut_short = False
@@ -100,20 +105,22 @@ class ProcessTree:
         await asyncio.wait([self.gone])
 
     def note_handler(self) -> None:
-        """Remembers if the first process handles SIGTERM now. Many handlers begin by ignoring further signals."""
-        if not self.exited.done() and self._pid is not None:
-            self._had_handler = self._had_handler or bool(_has_sigterm_in("SigCgt", self._pid))
+        """Samples who handles SIGTERM now. Many handlers begin by ignoring further signals, or exit at once."""
+        if self.exited.done() or self._pid is None:
+            return
+        self._had_handler = self._had_handler or bool(_has_sigterm_in("SigCgt", self._pid))
+        if _has_sigterm_in("SigIgn", self._pid):
+            self._handlers_below.append(any(_has_sigterm_in("SigCgt", pid) for pid in _group_below(self._pid)))
 
     def _note_sigterm(self) -> None:
         if not self.exited.done() and not self.cut_short:
-            self.cut_short = self._had_handler or not self._ignores_sigterm()
+            self.cut_short = self._had_handler or any(self._handlers_below) or not self._ignores_sigterm()
 
     def _ignores_sigterm(self) -> bool:
         """A wrapper script may ignore the signal while the program below it does not."""
         if self._pid is None or not _has_sigterm_in("SigIgn", self._pid):
             return False
-        below = [pid for pid, _, group in supervisor.descendants(self._pid) if group == self._pid]
-        return all(_has_sigterm_in("SigIgn", pid) is not False for pid in below)
+        return all(_has_sigterm_in("SigIgn", pid) is not False for pid in _group_below(self._pid))
 
     def _order(self, order: bytes) -> None:
         if not self._writer.is_closing():
@@ -135,6 +142,10 @@ class ProcessTree:
                 self.exited.set_result(status or 1)
         finally:
             self._writer.close()
+
+
+def _group_below(leader: int) -> list[int]:
+    return [pid for pid, _, group in supervisor.descendants(leader) if group == leader]
 
 
 def _has_sigterm_in(mask: str, pid: int) -> bool | None:

@@ -73,8 +73,8 @@ class CommandExecution(SupervisedExecution):
             status = asyncio.create_task(self._finish(tree))
             while not status.done():
                 await asyncio.wait([status], timeout=_PROGRESS_POLL_SECONDS)
-                tree.note_handler()
                 self._read_progress(progress)
+                tree.note_handler()
             # Many programs answer SIGTERM by saving, reporting and exiting with 0, in the middle of their work.
             if tree.cut_short and not (status.result() == 0 and finished.exists()):
                 return SIGNALLED
