@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,7 +48,16 @@ class SwimFaultIT {
         List<AgentProcess> healthy = cluster.agents().subList(0, 3);
         try (DatagramSocket thief = new DatagramSocket(taken.swimPort(), InetAddress.getLoopbackAddress())) {
             assertThat(thief.isBound()).isTrue();
-            cluster.start();
+            // An agent that starts long before the others rightly falls back until it hears them.
+            List<AgentProcess> first =
+                    Stream.concat(healthy.stream(), Stream.of(locked)).toList();
+            first.forEach(AgentProcess::start);
+            awaitOneView(first);
+            await().atMost(AgentCluster.PATIENCE)
+                    .until(() -> first.stream().allMatch(agent -> swim(agent).getInteger("alive") == 4));
+            List<Integer> atStart = activations(healthy);
+
+            taken.start();
             awaitOneView(cluster.agents());
             await().atMost(AgentCluster.PATIENCE)
                     .untilAsserted(() -> assertThat(fallback(taken).getString("reason"))
@@ -73,9 +84,9 @@ class SwimFaultIT {
                                 .isTrue());
             });
             awaitOneView(cluster.agents());
-            assertThat(healthy)
-                    .allSatisfy(agent -> assertThat(fallback(agent).getInteger("activations"))
-                            .isZero());
+            assertThat(activations(healthy))
+                    .as(() -> healthy.stream().map(AgentProcess::output).collect(Collectors.joining("\n")))
+                    .isEqualTo(atStart);
         }
         SwimCluster.write(keys(locked), OLD);
         await().atMost(AgentCluster.PATIENCE)
@@ -122,6 +133,12 @@ class SwimFaultIT {
         awaitOneView(cluster.agents());
         awaitSource(cluster.agents(), "swim");
         assertThat(dropped()).as("packets dropped by the rotation").isEqualTo(before);
+    }
+
+    private static List<Integer> activations(List<AgentProcess> agents) {
+        return agents.stream()
+                .map(agent -> fallback(agent).getInteger("activations"))
+                .toList();
     }
 
     private double dropped() {
