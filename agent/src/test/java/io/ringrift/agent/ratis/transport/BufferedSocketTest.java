@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -108,6 +109,8 @@ class BufferedSocketTest {
             assertThat(BytesValue.parseFrom(question.body()).getValue().size()).isEqualTo(length);
             late.write(new Frame(Frame.Kind.ANSWER, question.call(), 0, question.body()));
         }
+        // The thread that reads sends what the kernel did not take at once, so a peer never stops reading.
+        Thread.ofPlatform().daemon().start(new FutureTask<>(() -> late.read(Frame.MAX_BODY)));
         for (int i = 0; i < lengths.size(); i++) {
             assertThat(answers.get(i).get(20, TimeUnit.SECONDS).getValue().size())
                     .isEqualTo(lengths.get(i));
