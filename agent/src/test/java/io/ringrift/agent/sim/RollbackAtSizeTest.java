@@ -60,7 +60,7 @@ class RollbackAtSizeTest {
 
         network.message = Duration.ofMillis(8);
         simulation.check = RollbackAtSizeTest::assertNobodyIsGone;
-        simulation.runFor(Duration.ofMinutes(3));
+        simulation.runFor(Duration.ofMinutes(10));
 
         assertThat(leader()).as("seed %d", SEED).isPresent().isEqualTo(elected);
     }

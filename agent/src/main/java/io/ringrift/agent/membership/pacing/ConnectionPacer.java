@@ -27,7 +27,10 @@ public final class ConnectionPacer {
     private static final Duration LEADER_PRIORITY = Duration.ofSeconds(60);
 
     /** A leader sends a heartbeat every two seconds. */
-    private static final Duration HEARTBEAT_LATE = Duration.ofSeconds(3);
+    private static final Duration HEARTBEAT_LATE = Duration.ofMillis(2500);
+
+    /** A starved leader sends in bursts, so one heartbeat on time does not show that it has caught up. */
+    private static final Duration LEADER_RECOVERY = Duration.ofSeconds(5);
 
     /** Kinds of requests, each with a window of its own. */
     public enum Lane {
@@ -63,6 +66,7 @@ public final class ConnectionPacer {
     private Optional<Duration> pollsPause = Optional.empty();
 
     private Duration heartbeatAt = Duration.ZERO;
+    private Duration leaderRecoversAt = Duration.ZERO;
     private Duration updatedAt = Duration.ZERO;
     private Duration nextCleanUp = Duration.ZERO;
 
@@ -102,11 +106,15 @@ public final class ConnectionPacer {
         }
     }
 
-    /** Takes a heartbeat of the leader. If the next one is late, polls wait until one comes on time. */
+    /** Takes a heartbeat of the leader. If the next one is late, polls wait until several have come on time. */
     public void heartbeatReceived(Duration now) {
-        boolean onTime = now.minus(heartbeatAt).compareTo(HEARTBEAT_LATE) < 0;
+        if (pollsPause.isEmpty()) {
+            leaderRecoversAt = now;
+        } else if (now.minus(heartbeatAt).compareTo(HEARTBEAT_LATE) >= 0) {
+            leaderRecoversAt = now.plus(LEADER_RECOVERY);
+        }
         heartbeatAt = now;
-        if (leaderKnown && (onTime || pollsPause.isEmpty())) {
+        if (leaderKnown && now.compareTo(leaderRecoversAt) >= 0) {
             pollsPause = Optional.of(now.plus(HEARTBEAT_LATE));
         }
     }
