@@ -69,7 +69,8 @@ class ReportedAtScaleTest {
     @DisplayName("hashicorp/memberlist#243: with 2,500 members two or three cores are busy")
     void aPacketCostsTheSameInAClusterOfAnySize() {
         // Allocation stands for work here: unlike time it is the same on a busy machine.
-        assertThat(bytesPerPacket(10_000)).isLessThan(1.2 * bytesPerPacket(100));
+        // The compiler removes some of it between the two measurements. A cost per member would be a hundredfold.
+        assertThat(bytesPerPacket(10_000)).isLessThan(2 * bytesPerPacket(100));
     }
 
     private static double bytesPerPacket(int members) {
