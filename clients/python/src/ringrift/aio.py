@@ -52,7 +52,7 @@ class AsyncClient:
             else RINGRIFT_URL, else http://127.0.0.1:8770
         :param token: the cluster's credential; else RINGRIFT_CLUSTER_AUTH_TOKEN_FILE or RINGRIFT_CLUSTER_AUTH_TOKEN
         :param node_id: the member for which this process works; else RINGRIFT_NODE_ID, else that of an agent on this machine
-        :param tls: for https addresses; None: the system's authorities are trusted
+        :param tls: for https addresses; None: the CA in RINGRIFT_CA_FILE or RINGRIFT_CA_DATA, or else the system's
         :raises ConfigurationError: one of them cannot be used
         """
         self.transport = Transport(Settings.of(url, token, node_id), tls)

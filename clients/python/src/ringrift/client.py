@@ -63,7 +63,8 @@ class Client:
             kube:// from the cluster's Secret
         :param node_id: the node for which this process works; by default RINGRIFT_NODE_ID, the local agent's node,
             or the host name
-        :param tls: for https addresses; by default the system's CAs, or those in SSL_CERT_FILE, are trusted
+        :param tls: for https addresses; by default trusts the CA in RINGRIFT_CA_FILE or RINGRIFT_CA_DATA, or else
+            the system's CAs or those in SSL_CERT_FILE
         :raises ConfigurationError: an argument or a variable cannot be used
         """
         Settings.of(url, token, node_id)
