@@ -110,7 +110,8 @@ final class RingRift implements AutoCloseable {
         edit(stage);
         await().atMost(WALK).pollInterval(Duration.ofMillis(200)).until(() -> {
             JsonNode status = status();
-            if (status.path("phase").asText().equals("Degraded")) {
+            // A cluster is also degraded while a starved agent answers late, and then its roll-out goes on.
+            if (status.path("conditions").findValuesAsText("reason").contains("RolloutFailed")) {
                 throw new AssertionError("the roll-out to stage " + stage + " went back: "
                         + status.at("/history/0/message").asText() + "\n" + status.toPrettyString());
             }
