@@ -9,9 +9,11 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the API server's audit log says of a cluster that rests: nothing. An API server of its own keeps others' writes out. */
+@Tag("long")
 class SteadyIT {
     /** A whole minute with {@code -Dringrift.steady.seconds=60}. */
     private static final Duration WATCHED = Duration.ofSeconds(Integer.getInteger("ringrift.steady.seconds", 10));
