@@ -100,15 +100,17 @@ def test_a_worker_that_waits_ends_at_once(environment: dict[str, str], programs:
 
 @pytest.mark.agents
 def test_work_goes_on_while_its_agent_restarts(tmp_path: Path) -> None:
-    began, restarted = threading.Event(), threading.Event()
+    began, killed, restarted = threading.Event(), threading.Event(), threading.Event()
 
     with Cluster(tmp_path, 1).running() as cluster, ringrift.Client(cluster.urls, token=TOKEN) as client:
 
         @client.worker("steady")
         def steady(work: ringrift.Work) -> int:
             began.set()
+            killed.wait(120)
+            work.progress("while the agent is down")
+            # A read gives up after 30 s, and on a busy machine the restart can take longer.
             restarted.wait(120)
-            work.progress("after the restart")
             until("a heartbeat", lambda: client.work.get(work.id).progress, 120)
             return work.attempt
 
@@ -116,7 +118,8 @@ def test_work_goes_on_while_its_agent_restarts(tmp_path: Path) -> None:
             item = client.work.submit("steady", max_attempts=1, heartbeat_seconds=120)
             assert began.wait(60)
             cluster.agents[0].kill()
-            restarted.set()
+            killed.set()
             cluster.agents[0].start()
             cluster.leader()
+            restarted.set()
             assert client.work.wait(item.work_id, 60).result == 1

@@ -16,7 +16,7 @@ from typing import Any
 import pytest
 
 import ringrift
-from ringrift.worker import prefetch
+from ringrift.worker import attempt, prefetch
 
 from .agents import ROOT, until
 from .programs import Programs, make_worker, working
@@ -75,8 +75,10 @@ def test_coroutines_work_too(client: ringrift.Client) -> None:
 
 @pytest.mark.parametrize("earlier", [False, True], ids=["this-version", "an-earlier-one"])
 def test_the_next_work_comes_with_the_last_result_where_agents_know_that(
-    client: ringrift.Client, earlier: bool
+    client: ringrift.Client, earlier: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    # On a busy machine even an empty item can take long enough to be started by a request of its own.
+    monkeypatch.setattr(attempt, "_START_AFTER_SECONDS", 60)
     asked: list[str] = []
 
     @client.worker("quick")
