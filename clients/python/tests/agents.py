@@ -57,6 +57,14 @@ def until(what: str, holds: Callable[[], T | None], seconds: float = 60) -> T:
         time.sleep(0.02)
 
 
+def _class_cache_flags(jar: Path) -> list[str]:
+    """An agent starts with half of the CPU if the Java tests have left their AOT cache (`ClassCache`) for its jar."""
+    cache = jar.with_name("agent-tests.aot")
+    if not cache.is_file() or cache.stat().st_mtime < jar.stat().st_mtime:
+        return []
+    return [f"-XX:AOTCache={cache}", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining"]
+
+
 class Agent:
     """One agent that may be killed and started again, with its disk."""
 
@@ -80,7 +88,8 @@ class Agent:
 
     def start(self) -> None:
         java = Path(os.environ["JAVA_HOME"]) / "bin/java" if "JAVA_HOME" in os.environ else shutil.which("java")
-        command = [str(java), "-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-jar", str(self._jar)]
+        flags = ["-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", *_class_cache_flags(self._jar)]
+        command = [str(java), *flags, "-jar", str(self._jar)]
         with self.log.open("ab") as log:
             self._process = subprocess.Popen(command, env=self._environment, stdout=log, stderr=subprocess.STDOUT)
 
