@@ -21,14 +21,16 @@ for name in [name for name in os.environ if name.startswith("RINGRIFT_") and not
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--long", action="store_true", help="also minutes of kills, and PyTorch")
+    parser.addoption("--long", action="store_true", help="also the tests that are marked long")
 
 
 @pytest.hookimpl(tryfirst=True)
-def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Function]) -> None:
     for item in items:
         if "cluster" in item.fixturenames:
             item.add_marker("agents")
+        if item.get_closest_marker("long") and not config.getoption("--long"):
+            item.add_marker(pytest.mark.skip(reason="it is slow; hack/python --long runs it"))
 
 
 @pytest.fixture(scope="session")

@@ -63,12 +63,8 @@ def test_last_attempts_are_spared_only_while_another_worker_works() -> None:
     assert backoff.spares_last_attempts(10)
 
 
-@pytest.mark.parametrize("bad", [30, 1000])
-def test_bad_items_do_not_keep_a_worker_from_a_good_one(
-    client: ringrift.Client, work_type: str, request: pytest.FixtureRequest, bad: int
-) -> None:
-    if bad > 30 and not request.config.getoption("--long"):
-        pytest.skip("it is one of the long tests")
+@pytest.mark.parametrize("bad", [30, pytest.param(1000, marks=pytest.mark.long)])
+def test_bad_items_do_not_keep_a_worker_from_a_good_one(client: ringrift.Client, work_type: str, bad: int) -> None:
     client.worker(work_type)(lambda work: work.config["key"])
     client.work.submit_many([ringrift.new_work(work_type, {"typo": 1}) for _ in range(bad)])
     good = client.work.submit(work_type, {"key": 1})

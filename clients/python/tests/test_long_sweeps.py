@@ -16,7 +16,7 @@ import ringrift
 from .agents import TOKEN, Cluster, until
 from .programs import RINGRIFT, Programs
 
-pytestmark = pytest.mark.agents
+pytestmark = [pytest.mark.agents, pytest.mark.long]
 
 WORKER = """
 import logging
@@ -32,9 +32,7 @@ def job(work):
 
 
 @pytest.fixture
-def voters(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Cluster]:
-    if not request.config.getoption("--long"):
-        pytest.skip("takes minutes: hack/python --long")
+def voters(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Cluster]:
     monkeypatch.setenv("_JAVA_OPTIONS", "-Xmx128m")  # The heap of an agent with the default memory limit.
     with Cluster(tmp_path, 3, profile="throttled").running() as running:
         monkeypatch.setenv("RINGRIFT_URL", running.urls)

@@ -14,10 +14,10 @@ pytestmark = pytest.mark.agents
 
 RELEASES = [
     pytest.param(RELEASED_JAR, 1, id="first"),
-    pytest.param(RELEASED_JAR, 2, id="first-beside-this"),
-    pytest.param(SECOND_RELEASED_JAR, 1, id="second"),
-    pytest.param(SECOND_RELEASED_JAR, 2, id="second-beside-this"),
-    pytest.param(LAST_RELEASED_JAR, 1, id="last"),
+    pytest.param(RELEASED_JAR, 2, id="first-beside-this", marks=pytest.mark.long),
+    pytest.param(SECOND_RELEASED_JAR, 1, id="second", marks=pytest.mark.long),
+    pytest.param(SECOND_RELEASED_JAR, 2, id="second-beside-this", marks=pytest.mark.long),
+    pytest.param(LAST_RELEASED_JAR, 1, id="last", marks=pytest.mark.long),
     pytest.param(LAST_RELEASED_JAR, 2, id="last-beside-this"),
 ]
 

@@ -219,9 +219,8 @@ def test_attempts_are_counted_by_type(client, cluster, work_type):
     assert f'ringrift_work_run_seconds_count{{type="{work_type}"}} 1' in metrics
 
 
-def test_a_gigabyte_passes_in_bounded_memory(client, work_type, request):
-    if not request.config.getoption("--long"):
-        pytest.skip("needs --long")
+@pytest.mark.long
+def test_a_gigabyte_passes_in_bounded_memory(client, work_type):
     script = "echo first; yes a line of a job that talks too much | head -c 1073741824; echo; echo last; exit 1"
     work_id, worker = run_once(client, work_type, "sh", "-c", script, stdout=subprocess.PIPE)
     copied = 0

@@ -204,9 +204,9 @@ def behind_nat():
 
 
 @pytest.mark.agents
-def test_a_job_survives_an_outage_a_new_address_a_new_leader_and_a_new_certificate(tmp_path, request):
-    if not request.config.getoption("--long") or os.geteuid() != 0:
-        pytest.skip("needs --long, and root for network namespaces")
+@pytest.mark.long
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs root for network namespaces")
+def test_a_job_survives_an_outage_a_new_address_a_new_leader_and_a_new_certificate(tmp_path):
     (tmp_path / "train.py").write_text(
         "import pathlib, time\nprint('began', flush=True)\n"
         "while not pathlib.Path('finish').exists(): time.sleep(0.1)\nprint('ended')\n"
