@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The operator goes and the clusters stay; it comes back from the released file, and then by Helm 3 for one namespace only. */
 @OnKubernetes
 @Order(7)
+@Tag("long")
 class UninstallIT {
 
     private static RingRift cluster;
@@ -78,7 +79,6 @@ class UninstallIT {
         assertThat(kubernetes.kubectl("get", "crd", Release.TYPE).exit()).isZero();
     }
 
-    @Tag("long")
     @Test
     @Order(3)
     void comesBackForOneNamespaceByHelm3(Kubernetes kubernetes, @TempDir Path directory) throws IOException {

@@ -98,6 +98,7 @@ class BusyPodsIT {
         cluster.awaitCondition("PodsUpdated", "True");
     }
 
+    @Tag("long")
     @Test
     void aScaleInKeepsTheBusyPodUntilItsWorkHasEnded() {
         run(5, "{finishWithin: 1h}");

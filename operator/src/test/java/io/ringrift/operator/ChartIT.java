@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -66,6 +67,7 @@ class ChartIT {
         assertThat(said.status()).as(said.output()).isZero();
     }
 
+    @Tag("long")
     @Test
     void nothingDiffersAfterItWasAppliedAndANamespaceThatIsGoneIsPassedOver() throws Exception {
         String home = api.newNamespace();

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * them belong to no namespace, so these tests have an API server of their own, and an order.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class NodesIT {
     /** As many as Kubernetes supports. Creating them takes minutes; {@code -Dringrift.nodes=250} is quick. */
     private static final int MOST_NODES = Integer.getInteger("ringrift.nodes", 5_000);
@@ -83,7 +84,6 @@ class NodesIT {
         }
     }
 
-    @Tag("long")
     @Test
     @Order(3)
     void withItsDefaultMemoryItFindsTheOneFreeZoneAmongFiveThousandNodes() {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The jar as it is shipped, as processes, with no more rights than the chart gives. */
+@Tag("long")
 class PackagedOperatorIT {
     private static final Duration START = Duration.ofMinutes(4);
     private static final String POOL = "metadata: {name: gpu}\nspec: {cluster: ours, replicas: 0}";
@@ -52,7 +53,6 @@ class PackagedOperatorIT {
         api.close();
     }
 
-    @Tag("long")
     @Test
     void oneOfTwoWorksAndTheOtherTakesOver() throws InterruptedException {
         String home = api.newNamespace();
@@ -128,7 +128,6 @@ class PackagedOperatorIT {
     }
 
     /** In a browser, by page/test/operator.js. */
-    @Tag("long")
     @Test
     void aRollOutWithAFaultCanBeFollowedOnThePage() throws Exception {
         String home = api.newNamespace();
@@ -154,7 +153,6 @@ class PackagedOperatorIT {
         }
     }
 
-    @Tag("long")
     @Test
     void anApiServerThatWasAwayLongerThanTheLeaseFindsTheSameProcess() {
         String home = api.newNamespace();
@@ -183,7 +181,6 @@ class PackagedOperatorIT {
         }
     }
 
-    @Tag("long")
     @Test
     void oneThatMayNoLongerWriteItsLeaseSaysSoAndGoesOn() throws Exception {
         String home = api.newNamespace();
@@ -211,7 +208,6 @@ class PackagedOperatorIT {
     }
 
     @Test
-    @Tag("long")
     void oneThatGetsATenthOfAProcessorStarts() throws Exception {
         String home = api.newNamespace();
         api.grantChartRights(home, List.of());
@@ -223,7 +219,6 @@ class PackagedOperatorIT {
         }
     }
 
-    @Tag("long")
     @Test
     void oneThatSleptUntilAnotherTookTheLeaseEnds() throws Exception {
         String home = api.newNamespace();
@@ -304,7 +299,6 @@ class PackagedOperatorIT {
     }
 
     /** To a client a namespace that is gone and one where a right is missing look the same: it is forbidden there. */
-    @Tag("long")
     @Test
     void aNamespaceThatIsMissingKeepsNobodyElseWaitingAndIsTakenUpWhenItIsThere() {
         String home = api.newNamespace();

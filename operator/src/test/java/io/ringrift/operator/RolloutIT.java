@@ -46,6 +46,7 @@ class RolloutIT {
         client = started.client();
     }
 
+    @Tag("long")
     @Test
     void aFaultInTheCanaryRollsBackAndIsNotTriedAgainUntilTheSpecChanges() {
         String namespace = api.newNamespace();

@@ -51,6 +51,7 @@ class RestoreIT {
         }
     }
 
+    @Tag("long")
     @Test
     void noBackupEndsAnAgentAndOneThatIsTooLargeNamesTheMemory() {
         try (AgentCluster cluster = loneVoter("alone")) {

@@ -115,6 +115,7 @@ class SwimIT {
         assertThat(deaths(paused)).isEqualTo(before);
     }
 
+    @Tag("long")
     @Test
     void nobodyIsPolledWhileSwimCoversAll() {
         JsonObject leader = cluster.awaitLeader();

@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,19 +21,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecoveredStateTest {
     private static final List<String> VOTERS = List.of("node-0", "node-1", "node-2", "node-3", "node-4");
 
-    /** Each takes a second and a half; more with {@code -Dringrift.sim.recovery.seeds=60}. */
-    private static final long SEEDS = Long.getLong("ringrift.sim.recovery.seeds", 12);
-
     private final Map<String, Long> generations = new HashMap<>();
     private Simulation simulation;
     private Random random;
 
-    static List<Long> seeds() {
-        return LongStream.rangeClosed(1, SEEDS).boxed().toList();
-    }
-
     @ParameterizedTest
-    @MethodSource("seeds")
+    @MethodSource(RecoverySeeds.SOURCE)
     void theNewestLogThatIsLeftGoesOnUnderHigherEpochs(long seed) {
         found(seed);
         // Logs of different lengths and terms.

@@ -50,6 +50,7 @@ class RollbackAtSizeTest {
     }
 
     /** Real agents spend this much on a message while its code is still interpreted. */
+    @Tag("long")
     @Test
     void pollsThatWouldNeedAllCpuLeaveSomeToTheLeader() {
         startAtStageFour(40, 0.8);

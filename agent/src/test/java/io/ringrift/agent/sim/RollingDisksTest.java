@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Pods without volumes that are replaced one after the other, as when nodes are drained: in the end nobody remembers an epoch of before. */
 @Tag("simulation")
@@ -20,7 +20,7 @@ class RollingDisksTest {
     private long generation = 1;
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    @MethodSource(RecoverySeeds.SOURCE)
     void theLeaderThatStaysLeadsOn(long seed) {
         Simulation simulation = new Simulation(seed, 5);
         Random random = new Random(seed);

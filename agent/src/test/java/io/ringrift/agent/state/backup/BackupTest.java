@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is no backup changes nothing. */
@@ -76,6 +77,7 @@ class BackupTest {
     }
 
     /** Keys that take more bytes than they have characters, and as much finished work as is kept besides. */
+    @Tag("long")
     @Test
     void asMuchAsTheVotersHaveMemoryForCanBeBackedUpAndRestored() throws IOException {
         long limit = StateMemory.roomBytes(HEAP);
