@@ -3,6 +3,7 @@ package io.ringrift.agent.api;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.StreamedBody;
 import io.ringrift.agent.http.validation.Body;
+import io.ringrift.agent.state.SuspendedQueue;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
@@ -17,6 +18,9 @@ public interface RaftApi {
      * Whether this node gets through to the other voters' Raft ports, Raft running or not: {@code {"node_id", "voters": [{"node_id", "address", "port"}]}}.
      */
     Future<JsonObject> reach();
+
+    /** What this voter's state last held, while the queue is off. */
+    Future<SuspendedQueue> suspended();
 
     /** Hands leadership to this voter, or to the one that is furthest: {@code {"leader": node}}. */
     Future<JsonObject> transfer(Optional<String> to, boolean handed);

@@ -5,6 +5,7 @@ import static io.ringrift.agent.http.validation.Check.oneOf;
 import static io.ringrift.agent.http.validation.Shape.optional;
 import static io.ringrift.agent.http.validation.Shape.required;
 
+import io.ringrift.agent.api.state.QueueDocuments;
 import io.ringrift.agent.http.Route;
 import io.ringrift.agent.http.message.Reply;
 import io.ringrift.agent.http.message.Request;
@@ -37,6 +38,13 @@ final class RaftRoutes {
                         Body.NONE,
                         Query.NONE,
                         request -> raft.reach().map(Reply::ok)),
+                new Route(
+                        "GET",
+                        "/raft/suspended",
+                        Route.Access.STATE,
+                        Body.NONE,
+                        Query.NONE,
+                        request -> raft.suspended().map(QueueDocuments::suspended)),
                 change(
                         "/raft/transfer",
                         new Body.Json(Shape.of(optional("to", nodeId())), false),

@@ -63,6 +63,11 @@ final class EntryClock implements PeerClock {
         return time.time().toMillis();
     }
 
+    /** The state's time as far as this node knows it, in milliseconds since 1970. It changes nothing. */
+    synchronized long estimate() {
+        return (time.known() ? time.on(now()) : wall()).toMillis();
+    }
+
     /** How far this node's clock is ahead of the state's time; zero while there is none. */
     synchronized Duration ahead() {
         Duration known = time.on(now());

@@ -5,6 +5,7 @@ import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
+import io.ringrift.agent.state.SuspendedQueue;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.EntryKinds;
@@ -27,6 +28,7 @@ public final class LocalLog implements StateLog {
     private final GroupCommit commands;
     private final HandOver handOver;
     private final FullDisk fullDisk;
+    final QueueMemory queueMemory = new QueueMemory();
     private final List<Runnable> entryListeners = new CopyOnWriteArrayList<>();
     private volatile WorkObserver workObserver = WorkObserver.NONE;
     private volatile Optional<Long> acting = Optional.empty();
@@ -119,6 +121,11 @@ public final class LocalLog implements StateLog {
     public CompletionStage<String> handOver(Optional<String> to, Optional<String> best) {
         return handOver.begin(peer.get().orElse(null), latest.get(), to, best)
                 .whenComplete((done, failure) -> changed.run());
+    }
+
+    /** The queue of the running peer, or of the last one that ran in this process. */
+    public Optional<SuspendedQueue> lastQueue() {
+        return queueMemory.read();
     }
 
     /** Takes a snapshot now; the log index that it holds. */

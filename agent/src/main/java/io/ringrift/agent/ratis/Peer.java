@@ -32,6 +32,9 @@ public interface Peer {
 
     <T> T read(Function<ReplicatedState, T> how);
 
+    /** The index of the last applied entry, also after {@link #close}; negative if there is none. */
+    long appliedIndex();
+
     /** What time it is for entries that are proposed now. */
     EntryClock clock();
 

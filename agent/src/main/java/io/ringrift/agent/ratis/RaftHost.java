@@ -234,6 +234,7 @@ public final class RaftHost implements RaftPort {
             log.log(Level.INFO, "[Raft] Peer {0} is given up: the group that it waited for is gone", known);
         }
         change(Optional.empty());
+        localLog.queueMemory.forget();
         try {
             disk.forget(damaged);
             damaged = false;
@@ -274,6 +275,7 @@ public final class RaftHost implements RaftPort {
         }
         try {
             peer = maker.make(disk.prepare(wanted), addresses, this::tellSoon, this::fail);
+            disk.remembered().flatMap(PeerDisk::group).ifPresent(group -> localLog.queueMemory.follow(peer, group));
             if (abstains) {
                 peer.abstain(true);
             }
@@ -309,6 +311,7 @@ public final class RaftHost implements RaftPort {
         peer = null;
         if (running != null) {
             running.close();
+            localLog.queueMemory.freeze(running);
         }
     }
 

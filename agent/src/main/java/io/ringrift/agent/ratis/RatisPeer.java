@@ -290,6 +290,11 @@ final class RatisPeer implements Peer {
     }
 
     @Override
+    public long appliedIndex() {
+        return machine.getLastAppliedTermIndex().getIndex();
+    }
+
+    @Override
     public EntryClock clock() {
         return machine.clock();
     }

@@ -66,8 +66,9 @@ class ProtectedReadsTest {
                 assertThat(TestAgent.json(agent.get("/status")).getBoolean("protect_reads"))
                         .isEqualTo(protect);
                 for (String path : reads) {
-                    // Raft is off here, so 503 is the answer to a request that was let in.
-                    int refused = protect ? 401 : 503;
+                    // Raft is off here, and has never run.
+                    int letIn = path.equals("/raft/suspended") ? 404 : 503;
+                    int refused = protect ? 401 : letIn;
                     assertThat(status(stranger, to(agent, path))).as(path).isEqualTo(refused);
                     assertThat(status(stranger, to(agent, path).HEAD()))
                             .as(path)
@@ -77,8 +78,8 @@ class ProtectedReadsTest {
                             .isEqualTo(refused);
                     assertThat(status(stranger, with(TestAgent.TOKEN, to(agent, path))))
                             .as(path)
-                            .isEqualTo(503);
-                    assertThat(agent.get(path).statusCode()).as(path).isEqualTo(503);
+                            .isEqualTo(letIn);
+                    assertThat(agent.get(path).statusCode()).as(path).isEqualTo(letIn);
                 }
                 assertThat(status(stranger, to(agent, "/status"))).isEqualTo(200);
             }

@@ -140,7 +140,12 @@ class RaftHostTest {
 
         @Override
         public <T> T read(Function<ReplicatedState, T> how) {
-            throw new UnsupportedOperationException();
+            return how.apply(new ReplicatedState());
+        }
+
+        @Override
+        public long appliedIndex() {
+            return -1;
         }
 
         @Override

@@ -1,6 +1,8 @@
 package io.ringrift.agent.api.state;
 
 import io.ringrift.agent.http.message.JsonBytes;
+import io.ringrift.agent.http.message.Reply;
+import io.ringrift.agent.state.SuspendedQueue;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Cordon;
 import io.ringrift.agent.state.model.NodeWork;
@@ -11,8 +13,22 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Writes nodes and work types as the JSON that clients see. */
-final class QueueDocuments {
+public final class QueueDocuments {
     private QueueDocuments() {}
+
+    /** The answer of {@code GET /raft/suspended}. */
+    public static Reply suspended(SuspendedQueue queue) {
+        return new Reply.Document(
+                200,
+                Reply.JSON,
+                JsonBytes.object(
+                        queue,
+                        (to, of) -> to.text("group", of.group())
+                                .number("applied_index", of.appliedIndex())
+                                .flag("empty", of.empty())
+                                .number("pending", of.pending())
+                                .many("nodes", of.nodes(), QueueDocuments::node)));
+    }
 
     static void nodes(JsonBytes to, Answer.Nodes nodes) {
         to.many("nodes", nodes.nodes(), QueueDocuments::node).number("unfinished", nodes.unfinished());

@@ -68,7 +68,8 @@ final class RoleTable {
                     "GET /jobs",
                     "GET /members/work",
                     "GET /members/outside",
-                    "GET /members/{id}/cordon"),
+                    "GET /members/{id}/cordon",
+                    "GET /raft/suspended"),
             new Row(
                     Set.of(READ),
                     Subject.CLUSTER,

@@ -19,6 +19,7 @@ import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.peers.PeerTransport.Ask;
 import io.ringrift.agent.ratis.LocalLog;
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.SuspendedQueue;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.Command;
@@ -64,6 +65,21 @@ public final class RaftOperations implements RaftApi {
     @Override
     public Future<JsonObject> reach() {
         return reach.ask();
+    }
+
+    @Override
+    public Future<SuspendedQueue> suspended() {
+        AgentView now = view.get();
+        if (!(Course.of(now, false) instanceof Course.Off)) {
+            return Future.failedFuture(
+                    new ApiException(ErrorCode.WRONG_STATE, "The queue is not suspended. Ask GET /members/work."));
+        }
+        return log.lastQueue()
+                .filter(queue -> now.config().raft().voters().contains(now.nodeId()))
+                .map(Future::succeededFuture)
+                .orElseGet(() -> Future.failedFuture(new ApiException(
+                        ErrorCode.NOT_FOUND,
+                        "This agent is no voter, or has not run Raft since it started. Ask another voter.")));
     }
 
     @Override

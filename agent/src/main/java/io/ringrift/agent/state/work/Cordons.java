@@ -83,7 +83,7 @@ public final class Cordons {
     }
 
     /** Reports every node that holds work or is cordoned. */
-    public Answer list(long now) {
+    public Answer.Nodes list(long now) {
         Map<String, List<WorkItem>> held = new TreeMap<>();
         byNode.keySet().forEach(node -> held.put(node, new ArrayList<>()));
         index.held()

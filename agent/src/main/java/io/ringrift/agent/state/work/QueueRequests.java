@@ -70,7 +70,7 @@ public final class QueueRequests {
             case QueueCommands.Explain(var ids) -> explain(ids, now);
             case QueueCommands.ReadAsWorker read -> search.readAsWorker(read);
             case QueueCommands.ListOutside() ->
-                outside.list(((Answer.Nodes) queue.cordons.list(now)).nodes(), queue.held(), now);
+                outside.list(queue.cordons.list(now).nodes(), queue.held(), now);
         };
     }
 
