@@ -15,6 +15,7 @@ case "$name ${1:-}" in
   'uname -s') echo Darwin ;;
   'shasum -a') cksum ;;
   'mvn -B')
+    [ "$2" != -v ] || { echo 'Apache Maven 3.9.16'; exit; }
     for module in agent operator; do
       mkdir -p "$module/target"
       echo jar >"$module/target/ringrift-$module.jar"
@@ -39,6 +40,19 @@ case "$name ${1:-}" in
     ln -s "$0" "$bin/kubectl"
     ln -s "$0" "$bin/helm" ;;
   'kubectl version') echo '"minor": "35",' ;;
+  'helm upgrade') echo '{"podAnnotations":{"ringrift.io/build":"1"}}' >"$HOME/release"; echo crd >"$HOME/crds" ;;
+  'helm get') cat "$HOME/release" ;;
+  'helm uninstall') rm "$HOME/release" ;;
+  'kubectl apply') echo rrc/demo >>"$HOME/resources" ;;
+  'kubectl annotate') echo make-demo >"$HOME/mark" ;;
+  'kubectl config') echo kind-mine ;;
+  'kubectl delete') if [ "$2" = crd ]; then rm "$HOME/crds"; else sed -i /demo/d "$HOME/resources"; fi ;;
+  'kubectl get')
+    case $* in
+      'get crd '*) cat "$HOME/crds" ;;
+      *installed-by*) cat "$HOME/mark" ;;
+      *'-o name') cat "$HOME/resources" ;;
+    esac 2>/dev/null || true ;;
   'kubectl '* | 'helm '*) [ -f "$KUBECONFIG" ] ;;
   *) echo "no stand-in for: $name $*" >&2; exit 1 ;;
 esac

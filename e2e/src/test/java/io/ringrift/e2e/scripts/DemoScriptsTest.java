@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the scripts of {@code make demo} on an imitation of a Mac: no root, no GNU-only programs, and stand-ins for
@@ -45,6 +47,7 @@ class DemoScriptsTest {
 
     private Path bin;
     private Path clone;
+    private String kubeconfig = "";
 
     @BeforeEach
     void prepareMachine() throws IOException {
@@ -115,14 +118,55 @@ class DemoScriptsTest {
         assertThat(calls("kind delete")).hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"release", "crds"})
+    void leavesAnInstallationOfSomebodyElseAlone(String installed) throws IOException {
+        giveACluster();
+        Files.writeString(home.resolve(installed), "null");
+
+        assertThat(failure("hack/demo", "up")).contains("already", "Unset KUBECONFIG");
+        run("hack/demo", "down").ok();
+
+        assertThat(calls("helm")).allMatch(call -> call.startsWith("helm get"));
+        assertThat(calls("kubectl")).allMatch(call -> call.matches("kubectl (get|version) .*"));
+    }
+
+    @Test
+    void removesItsOwnInstallationOnceNothingElseNeedsIt() throws IOException {
+        giveACluster();
+        run("hack/demo", "up").ok();
+        Files.writeString(home.resolve("resources"), "rrc/demo\nrrc/mine\n");
+
+        assertThat(run("hack/demo", "down").err()).contains("operator stays", "rrc/mine");
+        assertThat(home.resolve("resources")).hasContent("rrc/mine");
+        assertThat(home.resolve("release")).exists();
+
+        Files.writeString(home.resolve("resources"), "");
+        run("hack/demo", "down").ok();
+        assertThat(home.resolve("release")).doesNotExist();
+        assertThat(home.resolve("crds")).doesNotExist();
+    }
+
+    @Test
+    void endsItsOwnClusterWhateverKubeconfigNames() throws IOException {
+        install("docker", "mvn", "go", "kind", "kubectl", "helm");
+        run("hack/demo", "up").ok();
+        Files.writeString(home.resolve("release"), "null");
+        giveACluster();
+
+        run("hack/demo", "down").ok();
+
+        assertThat(calls("kind delete")).singleElement().asString().contains("--name ringrift-demo");
+        assertThat(calls("helm uninstall")).isEmpty();
+    }
+
     @Test
     void namesWhatIsMissingBeforeItBuildsAnything() throws IOException {
-        assertThat(failure("hack/demo", "up")).contains("needs Maven");
         install("mvn");
         assertThat(failure("hack/demo", "up")).contains("start Docker");
         install("docker");
         assertThat(failure("hack/demo", "up")).contains("Install kind");
-        assertThat(calls("mvn")).isEmpty();
+        assertThat(calls("mvn")).noneMatch(call -> call.contains("package"));
     }
 
     @Test
@@ -135,6 +179,11 @@ class DemoScriptsTest {
 
         assertThat(result.exit()).isOne();
         assertThat(result.err()).contains("RINGRIFT_KUBE_VERSION is '1.28'", "from 1.29 on");
+    }
+
+    private void giveACluster() throws IOException {
+        install("docker", "mvn", "go", "kind", "kubectl", "helm");
+        kubeconfig = Files.createFile(home.resolve("kubeconfig")).toString();
     }
 
     private void install(String... programs) throws IOException {
@@ -158,6 +207,7 @@ class DemoScriptsTest {
                 "-i",
                 "HOME=" + home,
                 "PATH=" + bin,
+                "KUBECONFIG=" + kubeconfig,
                 "BASH_ENV=" + home.resolve("old-bash"),
                 "JAVA_HOME=" + System.getProperty("java.home"),
                 clone.resolve(script).toString(),
