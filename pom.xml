@@ -60,6 +60,7 @@
     <surefire-plugin.version>3.5.4</surefire-plugin.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>
     <jar-plugin.version>3.4.2</jar-plugin.version>
+    <dependency-plugin.version>2.8</dependency-plugin.version>
     <shade-plugin.version>3.6.1</shade-plugin.version>
     <build-helper-plugin.version>3.6.1</build-helper-plugin.version>
     <flatten-plugin.version>1.7.3</flatten-plugin.version>
@@ -127,6 +128,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>${jar-plugin.version}</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-dependency-plugin</artifactId>
+          <version>${dependency-plugin.version}</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

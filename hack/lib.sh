@@ -6,6 +6,7 @@ set -euo pipefail
 ROOT=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 CACHE=${RINGRIFT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/ringrift}         # outlives `make clean`: container storage, tools
 KUBE=$ROOT/e2e/kube/kube
+MVNW=$ROOT/mvnw MAVEN=
 KUBE_HOME=${RINGRIFT_KUBE_HOME:-${XDG_CACHE_HOME:-$HOME/.cache}/ringrift-kube}
 VERSION=$(sed -n 's#.*<version>\(.*\)</version>.*#\1#p' "$ROOT/pom.xml" | head -n 1)
 export RINGRIFT_KUBE_HOME=$KUBE_HOME
@@ -28,6 +29,17 @@ apt_install() {                                                 # apt_install PA
   apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null </dev/null
 }
 
+find_conda() { type -P micromamba || type -P mamba || type -P conda; }
+
+conda_install() {                                               # conda_install PREFIX PACKAGE...: from conda-forge, once
+  local prefix=$1 conda; shift
+  [ ! -f "$prefix/.complete" ] || return 0
+  conda=$(find_conda) || return 1
+  say "installing $* from conda-forge into $prefix"
+  rm -rf "$prefix"
+  "$conda" create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge "$@" >&2 </dev/null && touch "$prefix/.complete"
+}
+
 conditions() {                                                  # conditions [WORDS]: when, of which commit and on what a benchmark measures
   cat <<TEXT
 $(date -u '+%Y-%m-%d %H:%M') UTC, commit $(git -C "$ROOT" rev-parse --short HEAD 2>/dev/null || echo unknown)${1:-}
@@ -39,23 +51,48 @@ is_jdk25() {                                                    # a JDK (not a J
   [ -x "$1/bin/javac" ] && [ -x "$1/bin/jlink" ] && [ "$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release" 2>/dev/null || echo 0)" -ge 25 ]
 }
 
-find_jdk() {                                                    # exports JAVA_HOME
+use_jdk() { is_jdk25 "$1" && export JAVA_HOME=$1 PATH=$1/bin:$PATH; }
+
+installed_jdk() {
   local d javac
   javac=$(readlink -f "$(command -v javac || true)") || true
   for d in "${JAVA_HOME:-}" "${javac%/bin/javac}" /usr/lib/jvm/*25* /usr/lib/jvm/* /opt/*jdk* "$HOME"/.sdkman/candidates/java/* "$HOME"/.jdks/* \
     {"$HOME",}/Library/Java/JavaVirtualMachines/*/Contents/Home /opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home; do
-    if [ -n "$d" ] && is_jdk25 "$d"; then export JAVA_HOME=$d PATH=$d/bin:$PATH; return 0; fi
+    if [ -n "$d" ] && use_jdk "$d"; then return 0; fi
   done
-  if apt_offers openjdk-25-jdk-headless && apt_install openjdk-25-jdk-headless; then find_jdk; return; fi
-  die "needs a JDK of version 25 or later, which this machine's package lists do not offer. Take one from https://adoptium.net (Temurin 25), unpack it, and set JAVA_HOME to it${JAVA_HOME:+ (JAVA_HOME is $JAVA_HOME now, which is older or no JDK)}"
+  return 1
 }
 
-find_maven() {
-  have mvn || apt_install maven || die "needs Maven 3.8 or later on the PATH, and could not install it: apt-get install maven, or https://maven.apache.org"
+conda_jdk() {
+  local home=$CACHE/jdk-25/lib/jvm trusted
+  conda_install "$CACHE/jdk-25" openjdk=25 || return 1
+  # Like a distribution's JDK, it trusts what this machine trusts. Behind a proxy, Maven could not download anything otherwise.
+  for trusted in /etc/ssl/certs/java/cacerts /etc/pki/java/cacerts; do
+    [ ! -r "$trusted" ] || [ "$trusted" -ef "$home/lib/security/cacerts" ] || ln -sf "$trusted" "$home/lib/security/cacerts"
+  done
+  use_jdk "$home"
+}
+
+find_jdk() {                                                    # exports JAVA_HOME, and puts its programs on the PATH; installs a missing JDK
+  installed_jdk || { apt_offers openjdk-25-jdk-headless && apt_install openjdk-25-jdk-headless && installed_jdk; } || conda_jdk ||
+    die "needs JDK 25 or later${JAVA_HOME:+, which JAVA_HOME=$JAVA_HOME is not}. Unpack Temurin 25 from https://adoptium.net and set JAVA_HOME to it, or install micromamba, with which this gets one itself"
+}
+
+find_maven() {                                                  # sets MAVEN: this machine's if Quarkus accepts it, else the wrapper
+  [ -z "$MAVEN" ] || return 0
+  case $(command mvn -B -v 2>/dev/null) in
+    *'Apache Maven 3.8.'[6-9]* | *'Apache Maven 3.9.'*) MAVEN=$(type -P mvn) ;;
+    *) MAVEN=$MVNW ;;
+  esac
 }
 
 # Maven's own libraries still use what newer JDKs warn of. A build ends before the better compiler has paid for itself.
-mvn() { MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-} --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED" command mvn -B -ntp -Dstyle.color=never -f "$ROOT/pom.xml" "$@"; }
+mvn() {
+  local options='-XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED'
+  [[ $HOME = *' '* ]] || options+=" -Duser.home=$HOME"          # Java ignores HOME, and Maven splits its options at spaces.
+  find_maven
+  MAVEN_OPTS="$options ${MAVEN_OPTS:-}" "$MAVEN" -B -ntp -Dstyle.color=never -f "$ROOT/pom.xml" "$@"
+}
 
 CLASSPATHS=(dependency:build-classpath '-Dmdep.outputFile=${project.build.directory}/classpath')       # goals that leave what hack/lint compiles with
 
