@@ -93,6 +93,24 @@ class ElectionIT {
         assertThat(leader.stop()).isIn(0, 143);
     }
 
+    @Test
+    void onlyTheLeaderOfTheNamedEpochCrashesOnRequest() {
+        JsonObject first = cluster.awaitLeader();
+        AgentProcess leader = cluster.agent(first.getString("leader"));
+        long epoch = first.getLong("epoch");
+        String request = JsonObject.of("epoch", epoch).encode();
+        new StateClient(others(leader).getFirst()).post("/crash", request).expect(409);
+        new StateClient(leader)
+                .post("/crash", "{\"epoch\": " + (epoch + 1) + "}")
+                .expect(409);
+
+        new StateClient(leader).post("/crash", request).expect(202);
+        assertThat(leader.await(AgentCluster.PATIENCE)).isEqualTo(75);
+        AgentProcess next = cluster.agent(cluster.awaitLeader(others(leader)).getString("leader"));
+        assertThat(next.output()).doesNotContain(leader.nodeId() + " is now LEFT");
+        new StateClient(next).post("/crash", request).expect(409);
+    }
+
     @Tag("long")
     @Test
     void aFrozenLeaderIsReplacedAndDoesNotActWhenItWakes() {
