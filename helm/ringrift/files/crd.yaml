@@ -647,6 +647,21 @@ spec:
                         \ + 1)).getSeconds())) <= 86400.0 : self.matches('^([0-9]{1,6}(\\\
                         \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) > duration('0s')\
                         \ && duration(self) <= duration('24h')"
+                  returnWithin:
+                    description: "For how long after leaving a stage the cluster returns\
+                      \ to it without soaks and canaries. 7d if unset. 0s turns this\
+                      \ off. At most 30d."
+                    maxLength: 24
+                    type: "string"
+                    x-kubernetes-validations:
+                    - message: "returnWithin must be a time of at most 720h (30d),\
+                        \ such as 0s, 12h or 7d"
+                      rule: "self.matches('^[0-9]{1,6}(\\\\.[0-9]{1,3})?d([0-9]{1,6}(\\\
+                        \\.[0-9]{1,3})?(ms|s|m|h)){0,4}$') ? (self.contains('d') ?\
+                        \ double(self.substring(0, self.indexOf('d'))) * 86400.0 :\
+                        \ 0.0) + (self.endsWith('d') ? 0.0 : double(duration(self.substring(self.indexOf('d')\
+                        \ + 1)).getSeconds())) <= 2592000.0 : self.matches('^([0-9]{1,6}(\\\
+                        \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) <= duration('720h')"
                   soak:
                     default: "24h"
                     description: "How long the current stage must be healthy before\
@@ -4474,6 +4489,180 @@ spec:
                   type: "string"
                 maxItems: 32
                 type: "array"
+              drills:
+                description: "The latest rollback drill and failover drill, with their\
+                  \ measured times."
+                properties:
+                  failover:
+                    description: "The latest failover drill."
+                    properties:
+                      agentImage:
+                        description: "The agents' image."
+                        type: "string"
+                      epoch:
+                        description: "That leader's epoch."
+                        type: "integer"
+                      failure:
+                        description: "Why the drill failed. A rollback drill still\
+                          \ tries to return."
+                        type: "string"
+                      finished:
+                        description: "When the drill ended."
+                        type: "string"
+                      healthySince:
+                        description: "The start of the soak before the drill. A passed\
+                          \ drill restores it."
+                        type: "string"
+                      lastPassed:
+                        description: "When a drill of this kind last passed."
+                        type: "string"
+                      leader:
+                        description: "The leader before the drill."
+                        type: "string"
+                      members:
+                        description: "The number of members."
+                        type: "integer"
+                      message:
+                        description: "What the drill does, or how it ended, in a sentence."
+                        type: "string"
+                      operatorRestarted:
+                        description: "True if the operator restarted during the drill,\
+                          \ so that times may be too long."
+                        type: "boolean"
+                      phase:
+                        description: "Lowering, Returning or FailingOver while it\
+                          \ runs; then Passed, Failed or Aborted."
+                        type: "string"
+                      requested:
+                        description: "The time in the request."
+                        type: "string"
+                      restarts:
+                        description: "How often that leader's agent had restarted\
+                          \ before the drill."
+                        type: "integer"
+                      since:
+                        description: "When the deadline of the current phase began."
+                        type: "string"
+                      stage:
+                        description: "The stage before and after the drill."
+                        type: "integer"
+                      started:
+                        description: "When the drill started."
+                        type: "string"
+                      successor:
+                        description: "The first leader after the crash."
+                        type: "string"
+                      times:
+                        description: "The measured times, in the order in which they\
+                          \ were taken."
+                        items:
+                          properties:
+                            seconds:
+                              description: "Seconds since the drill was triggered,\
+                                \ on the operator's clock."
+                              type: "number"
+                            until:
+                              description: "What became true, such as OneLeader."
+                              type: "string"
+                          type: "object"
+                        type: "array"
+                      to:
+                        description: "The stage that a rollback drill goes down to."
+                        type: "integer"
+                      triggered:
+                        description: "When the stage was lowered or the agent crashed.\
+                          \ The times count from here."
+                        type: "string"
+                    type: "object"
+                  refusal:
+                    description: "Why that request started no drill."
+                    type: "string"
+                  request:
+                    description: "The value of the annotation ringrift.io/drill that\
+                      \ was answered last."
+                    type: "string"
+                  rollback:
+                    description: "The latest rollback drill."
+                    properties:
+                      agentImage:
+                        description: "The agents' image."
+                        type: "string"
+                      epoch:
+                        description: "That leader's epoch."
+                        type: "integer"
+                      failure:
+                        description: "Why the drill failed. A rollback drill still\
+                          \ tries to return."
+                        type: "string"
+                      finished:
+                        description: "When the drill ended."
+                        type: "string"
+                      healthySince:
+                        description: "The start of the soak before the drill. A passed\
+                          \ drill restores it."
+                        type: "string"
+                      lastPassed:
+                        description: "When a drill of this kind last passed."
+                        type: "string"
+                      leader:
+                        description: "The leader before the drill."
+                        type: "string"
+                      members:
+                        description: "The number of members."
+                        type: "integer"
+                      message:
+                        description: "What the drill does, or how it ended, in a sentence."
+                        type: "string"
+                      operatorRestarted:
+                        description: "True if the operator restarted during the drill,\
+                          \ so that times may be too long."
+                        type: "boolean"
+                      phase:
+                        description: "Lowering, Returning or FailingOver while it\
+                          \ runs; then Passed, Failed or Aborted."
+                        type: "string"
+                      requested:
+                        description: "The time in the request."
+                        type: "string"
+                      restarts:
+                        description: "How often that leader's agent had restarted\
+                          \ before the drill."
+                        type: "integer"
+                      since:
+                        description: "When the deadline of the current phase began."
+                        type: "string"
+                      stage:
+                        description: "The stage before and after the drill."
+                        type: "integer"
+                      started:
+                        description: "When the drill started."
+                        type: "string"
+                      successor:
+                        description: "The first leader after the crash."
+                        type: "string"
+                      times:
+                        description: "The measured times, in the order in which they\
+                          \ were taken."
+                        items:
+                          properties:
+                            seconds:
+                              description: "Seconds since the drill was triggered,\
+                                \ on the operator's clock."
+                              type: "number"
+                            until:
+                              description: "What became true, such as OneLeader."
+                              type: "string"
+                          type: "object"
+                        type: "array"
+                      to:
+                        description: "The stage that a rollback drill goes down to."
+                        type: "integer"
+                      triggered:
+                        description: "When the stage was lowered or the agent crashed.\
+                          \ The times count from here."
+                        type: "string"
+                    type: "object"
+                type: "object"
               history:
                 description: "The last changes of stage, newest first."
                 items:
@@ -4622,6 +4811,20 @@ spec:
                   failure:
                     description: "Why the change of stage failed."
                     type: "string"
+                  formerStages:
+                    description: "Higher stages that the cluster has left, and may\
+                      \ return to without soaks."
+                    items:
+                      properties:
+                        left:
+                          description: "When it was left. spec.rollout.returnWithin\
+                            \ counts from this time."
+                          type: "string"
+                        stage:
+                          description: "The stage that was left."
+                          type: "integer"
+                      type: "object"
+                    type: "array"
                   from:
                     description: "The stage before the change."
                     type: "integer"

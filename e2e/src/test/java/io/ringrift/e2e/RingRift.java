@@ -143,7 +143,8 @@ final class RingRift implements AutoCloseable {
                                                 pod -> pod.getSpec().toString().contains(image)));
     }
 
-    private void edit(int stage) {
+    /** Sets the stage, and does not wait. */
+    void edit(int stage) {
         kubectl("patch", "rrc", name, "--type=merge", "-p", "{\"spec\":{\"stage\":" + stage + "}}")
                 .ok();
     }

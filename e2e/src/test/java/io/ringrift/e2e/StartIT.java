@@ -69,6 +69,25 @@ class StartIT {
         }
     }
 
+    @Test
+    @Order(3)
+    void theQueueIsBackWithinNinetySecondsOfLeavingStageZero() {
+        var lives = ring.lives();
+        ring.walkTo(0);
+
+        ring.edit(4);
+        long edited = System.nanoTime();
+        await("a write")
+                .atMost(Duration.ofSeconds(90))
+                .pollInterval(Duration.ofSeconds(1))
+                .ignoreExceptions()
+                .untilAsserted(() -> writeThrough("new-4"));
+        System.out.printf("stage 0 -> 4 until a write: %.1f s%n", (System.nanoTime() - edited) / 1e9);
+
+        ring.walkTo(4);
+        assertThat(ring.lives()).isEqualTo(lives);
+    }
+
     private static void writeThrough(String pod) {
         // A port-forward to a pod that does not run yet may hang.
         assertThat(ring.pod(pod).getStatus().getPhase()).isEqualTo("Running");

@@ -23,6 +23,7 @@ class OperatorArchitectureTest {
     private static final String[] PURE = {
         "io.ringrift.operator.backup",
         "io.ringrift.operator.budget",
+        "io.ringrift.operator.drill",
         "io.ringrift.operator.injection",
         "io.ringrift.operator.model",
         "io.ringrift.operator.observation",

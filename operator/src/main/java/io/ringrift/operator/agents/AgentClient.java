@@ -12,6 +12,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.SocketAddress;
+import java.net.HttpURLConnection;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -94,6 +95,22 @@ final class AgentClient {
     /** Has it hand leadership over, whoever elected it, and stand no more. Done when another leads, or after two seconds. */
     Future<Void> drain(AgentEndpoint endpoint, String token) {
         return order(endpoint, token, "/drain", Optional.empty());
+    }
+
+    /** Has it crash if it leads under that epoch. The result is why it will never do so, or nothing if it does. */
+    Future<Optional<String>> crash(AgentEndpoint endpoint, String token, long epoch) {
+        RequestOptions options = to(endpoint, HttpMethod.POST, "/crash");
+        return send(
+                        options,
+                        Optional.of(token),
+                        Optional.of(JsonObject.of("epoch", epoch).toBuffer()))
+                .compose(answer -> switch (answer.status()) {
+                    case HttpURLConnection.HTTP_ACCEPTED -> Future.succeededFuture(Optional.empty());
+                    case HttpURLConnection.HTTP_NOT_FOUND ->
+                        Future.succeededFuture(
+                                Optional.of("it is too old for this drill; set spec.agent.image to 0.4.0 or later"));
+                    default -> unexpected(answer.status(), options);
+                });
     }
 
     /** Any request; the caller judges the answer's status. */

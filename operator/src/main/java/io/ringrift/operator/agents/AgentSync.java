@@ -69,6 +69,7 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
     private final Map<ResourceID, Map<String, AgentFigures>> figures = new ConcurrentHashMap<>();
 
     private final Map<ResourceID, String> written = new ConcurrentHashMap<>();
+    private final Map<ResourceID, Duration> elected = new ConcurrentHashMap<>();
 
     private long timer = -1;
 
@@ -197,6 +198,19 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
     }
 
     /**
+     * Has an agent crash if it leads under that epoch. The result is why it cannot, or nothing if it does. Fails with an
+     * {@link AgentException}.
+     */
+    public CompletionStage<Optional<String>> crash(ResourceID cluster, String leader, long epoch) {
+        return onLoop(cluster, sync -> sync.crash(leader, epoch));
+    }
+
+    /** How long ago an agent's event last told of a new leader. */
+    public Optional<Duration> sinceElection(ResourceID cluster) {
+        return Optional.ofNullable(elected.get(cluster)).map(now()::minus);
+    }
+
+    /**
      * Reads a cluster's work queue, and makes the operator's cordons these. Fails if the cluster is not followed.
      *
      * @param cordons the uid of each pod to cordon, by its name
@@ -234,6 +248,7 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
             latest.remove(cluster);
             figures.remove(cluster);
             written.remove(cluster);
+            elected.remove(cluster);
             pollRounds.forget(cluster);
         });
     }
@@ -276,6 +291,7 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
 
         @Override
         public void led() {
+            elected.put(cluster, now());
             // Somebody may be waiting for the next leader.
             publish(cluster, AgentSync.this::wake);
         }

@@ -206,18 +206,24 @@ final class ClusterSync {
 
     /** Has that member hand Raft's leadership over. Fails with an {@link AgentException}. */
     Future<Void> handOver(String member, String successor) {
-        AgentDocument document = wanted.get(member);
-        return document == null
-                ? Future.failedFuture(new AgentException("is not known yet"))
-                : reach(member, endpoint -> client.handOver(endpoint, document.token(), successor));
+        return withToken(member, token -> reach(member, endpoint -> client.handOver(endpoint, token, successor)));
+    }
+
+    /** See {@link AgentSync#crash}. */
+    Future<Optional<String>> crash(String member, long epoch) {
+        return withToken(member, token -> reach(member, endpoint -> client.crash(endpoint, token, epoch)));
     }
 
     /** Has that agent, which need not be one of those that are asked any more, hand leadership over. Fails with an {@link AgentException}. */
     Future<Void> drain(AgentEndpoint leaving) {
-        AgentDocument document = wanted.get(leaving.member());
+        return withToken(leaving.member(), token -> client.drain(leaving, token));
+    }
+
+    private <T> Future<T> withToken(String member, Function<String, Future<T>> request) {
+        AgentDocument document = wanted.get(member);
         return document == null
                 ? Future.failedFuture(new AgentException("is not known yet"))
-                : client.drain(leaving, document.token());
+                : request.apply(document.token());
     }
 
     /** Reads the work queue and keeps these cordons, through the leader if it answers, or else through any agent. */

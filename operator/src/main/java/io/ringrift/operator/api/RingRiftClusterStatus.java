@@ -50,6 +50,9 @@ public record RingRiftClusterStatus(
         @JsonPropertyDescription("The last scheduled backup and the last automatic restore.")
         BackupStatus backup,
 
+        @JsonPropertyDescription("The latest rollback drill and failover drill, with their measured times.")
+        DrillsStatus drills,
+
         @StatusReplicas @JsonPropertyDescription("Number of pods that exist.")
         Integer replicas,
 
@@ -87,5 +90,10 @@ public record RingRiftClusterStatus(
     /** What is known of a cluster that was never looked at. */
     public static final RingRiftClusterStatus UNKNOWN = new RingRiftClusterStatus(
             null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-            null);
+            null, null);
+
+    /** The drills; never null. */
+    public DrillsStatus knownDrills() {
+        return drills == null ? DrillsStatus.NONE : drills;
+    }
 }

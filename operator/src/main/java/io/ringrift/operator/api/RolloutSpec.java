@@ -9,7 +9,7 @@ import io.fabric8.generator.annotation.ValidationRule;
 import java.util.List;
 
 /**
- * How the cluster walks from stage to stage; no component is null.
+ * How the cluster walks from stage to stage; only the last two components may be null.
  *
  * @param soak how long a stage must have been healthy before the next one
  * @param verify how long the gates watch each step
@@ -17,29 +17,34 @@ import java.util.List;
  * @param progressDeadline a step that is not through by then is rolled back
  * @param automaticRollback false: a failed gate holds instead
  * @param hooks null: none
+ * @param returnWithin null: seven days
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record RolloutSpec(
         @JsonPropertyDescription(
                 "How long the current stage must be healthy before the next one starts. 0s means no wait. At"
                         + " most 30d.")
-        @Size(max = 24) @Default("24h")
+        @Size(max = 24)
+        @Default("24h")
         @ValidationRule(value = Rules.SOAK, message = Rules.SOAK_MESSAGE)
         String soak,
 
         @JsonPropertyDescription("How long all gates must pass after each step. Must be less than progressDeadline.")
-        @Size(max = 24) @Default("30s")
+        @Size(max = 24)
+        @Default("30s")
         @ValidationRule(value = Rules.VERIFY, message = Rules.VERIFY_MESSAGE)
         String verify,
 
         @JsonPropertyDescription(
                 "The total number of switched pods after each step: numbers from 1 to 9999, or percentages"
                         + " from 1% to 100%. All pods are switched in the end.")
-        @Size(min = 1, max = 20) @Default("[\"1\", \"50%\", \"100%\"]")
+        @Size(min = 1, max = 20)
+        @Default("[\"1\", \"50%\", \"100%\"]")
         List<@Size(min = 1, max = 5) String> steps,
 
         @JsonPropertyDescription("A step that has not passed its gates in this time is rolled back. At most 24h.")
-        @Size(max = 24) @Default("10m")
+        @Size(max = 24)
+        @Default("10m")
         @ValidationRule(value = Rules.PROGRESS_DEADLINE, message = Rules.PROGRESS_DEADLINE_MESSAGE)
         String progressDeadline,
 
@@ -52,7 +57,16 @@ public record RolloutSpec(
         @JsonPropertyDescription("Webhooks: your own gate, and a receiver of Events.")
         // Left out of the digest of resources that do not have it, as it was before there was such a thing.
         @JsonInclude(JsonInclude.Include.NON_NULL)
-        HooksSpec hooks) {
+        HooksSpec hooks,
+
+        @JsonPropertyDescription(
+                "For how long after leaving a stage the cluster returns to it without soaks and canaries. 7d if"
+                        + " unset. 0s turns this off. At most 30d.")
+        @Size(max = 24)
+        @ValidationRule(value = Rules.SOAK, message = Rules.RETURN_WITHIN_MESSAGE)
+        // A default in the schema would change the spec's digest, and so retry an aborted roll-out at an upgrade.
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        String returnWithin) {
     public RolloutSpec {
         soak = soak == null ? "24h" : soak;
         verify = verify == null ? "30s" : verify;
@@ -62,7 +76,12 @@ public record RolloutSpec(
     }
 
     /** The defaults. */
-    static final RolloutSpec UNSET = new RolloutSpec(null, null, null, null, null, null);
+    static final RolloutSpec UNSET = new RolloutSpec(null, null, null, null, null, null, null);
+
+    /** {@code returnWithin}, or its default. */
+    public String knownReturnWithin() {
+        return returnWithin == null ? "7d" : returnWithin;
+    }
 
     /** The hooks; those that are not set are null. */
     public HooksSpec knownHooks() {

@@ -38,6 +38,7 @@ import java.util.List;
  * @param directive the text of the annotation {@code ringrift.io/rollout} that was acted on and stands there still
  * @param waitingFor the gates that do not hold, such as {@code OneLeader}; never null, empty: all do
  * @param failedSince when the change first failed; null: it is not retried automatically
+ * @param formerStages never null
  */
 @RecordBuilder
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -127,11 +128,15 @@ public record RolloutStatus(
         List<String> waitingFor,
 
         @JsonPropertyDescription("When the change of stage first failed. Unset if it is not retried automatically.")
-        String failedSince)
+        String failedSince,
+
+        @JsonPropertyDescription("Higher stages that the cluster has left, and may return to without soaks.")
+        List<FormerStage> formerStages)
         implements RolloutStatusBuilder.With {
     public RolloutStatus {
         voters = voters == null ? List.of() : List.copyOf(voters);
         nextVoters = nextVoters == null ? List.of() : List.copyOf(nextVoters);
         waitingFor = waitingFor == null ? List.of() : List.copyOf(waitingFor);
+        formerStages = formerStages == null ? List.of() : List.copyOf(formerStages);
     }
 }

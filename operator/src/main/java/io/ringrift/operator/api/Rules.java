@@ -20,6 +20,8 @@ final class Rules {
 
     static final String SOAK = IF_DAYS + SECONDS + " <= 2592000.0" + ELSE_TIME + "duration(self) <= duration('720h')";
     static final String SOAK_MESSAGE = "soak must be a time of at most 720h (30d), such as 0s, 30m or 1d";
+    static final String RETURN_WITHIN_MESSAGE =
+            "returnWithin must be a time of at most 720h (30d), such as 0s, 12h or 7d";
 
     static final String FINISH_WITHIN = SOAK;
     static final String FINISH_WITHIN_MESSAGE =

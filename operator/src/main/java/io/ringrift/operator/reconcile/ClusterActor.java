@@ -2,7 +2,7 @@ package io.ringrift.operator.reconcile;
 
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.RingRiftCluster;
-import io.ringrift.operator.rollout.HookVerdict;
+import io.ringrift.operator.drill.io.DrillProber;
 import io.ringrift.operator.rollout.hooks.Hooks;
 import java.util.Optional;
 
@@ -10,24 +10,22 @@ import java.util.Optional;
 final class ClusterActor {
     private final LeaderActor leader;
     private final Hooks hooks;
+    private final DrillProber drills;
     private final ObjectActor objects;
     private final PodActor pods;
 
-    ClusterActor(LeaderActor leader, Hooks hooks, ObjectActor objects, PodActor pods) {
+    ClusterActor(LeaderActor leader, Hooks hooks, DrillProber drills, ObjectActor objects, PodActor pods) {
         this.leader = leader;
         this.hooks = hooks;
+        this.drills = drills;
         this.objects = objects;
         this.pods = pods;
     }
 
     Outcome act(Observation observed, Plan plan, Context<RingRiftCluster> context) {
         leader.drainIfLeaving(observed.cluster(), observed.seen());
-        if (plan.needsVerdict()) {
-            hooks.ask(
-                    observed.id(),
-                    observed.hooks(),
-                    HookVerdict.question(plan.decision().state()));
-        }
+        plan.question().ifPresent(question -> hooks.ask(observed.id(), observed.hooks(), question));
+        drills.act(observed.id(), plan.drill());
         ObjectActor.Result applied = objects.apply(observed, plan, context);
         if (applied.awaitsAnswer() || !observed.complete()) {
             leader.moveLabel(observed, context);

@@ -12,6 +12,7 @@ import io.ringrift.operator.agents.AgentSync;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.budget.OtherBudgets;
+import io.ringrift.operator.drill.io.DrillProber;
 import io.ringrift.operator.events.PodFailures;
 import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.model.ClusterModel;
@@ -40,6 +41,7 @@ final class ClusterObserver {
     private final ClusterObjects objects;
     private final AgentSync agents;
     private final Hooks hooks;
+    private final DrillProber drills;
     private final PodFailures failures;
     private final Supplier<Platform> platform;
     private final String defaultAgentImage;
@@ -50,6 +52,7 @@ final class ClusterObserver {
             ClusterObjects objects,
             AgentSync agents,
             Hooks hooks,
+            DrillProber drills,
             PodFailures failures,
             Supplier<Platform> platform,
             String defaultAgentImage,
@@ -57,6 +60,7 @@ final class ClusterObserver {
         this.objects = objects;
         this.agents = agents;
         this.hooks = hooks;
+        this.drills = drills;
         this.failures = failures;
         this.platform = platform;
         this.defaultAgentImage = defaultAgentImage;
@@ -82,6 +86,7 @@ final class ClusterObserver {
                 agents.written(cluster),
                 highestGeneration(model, seen, context),
                 hooks.consent(id(model), model.spec().rollout().knownHooks()),
+                drills.results(cluster),
                 secrets,
                 clock.instant());
     }

@@ -6,15 +6,19 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.api.HooksSpec;
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.drill.ProbeResults;
 import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.rollout.HookVerdict;
 import io.ringrift.operator.status.StatusReport;
+import io.ringrift.operator.workload.AgentContainer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -29,6 +33,7 @@ import java.util.function.Supplier;
  * @param writtenGroup the Raft group that holds state by an agent's event, if the status does not name it yet
  * @param highestGeneration the highest number of a configuration that can be seen anywhere
  * @param verdict what the resource's gate hook says to the next step; empty if it has none
+ * @param probes what the agents have answered during a drill
  * @param secrets waits for the cluster's Secrets, which are read in the background while the plan is recorded
  */
 record Observation(
@@ -42,6 +47,7 @@ record Observation(
         Optional<String> writtenGroup,
         long highestGeneration,
         Optional<HookVerdict> verdict,
+        ProbeResults probes,
         Supplier<Map<String, Secret>> secrets,
         Instant now) {
 
@@ -56,6 +62,18 @@ record Observation(
 
     HooksSpec hooks() {
         return model.spec().rollout().knownHooks();
+    }
+
+    /** How often the agent in each pod has restarted. */
+    Map<String, Integer> agentRestarts() {
+        Map<String, Integer> restarts = new HashMap<>();
+        pods.stream()
+                .filter(pod -> pod.getStatus() != null)
+                .forEach(pod -> pod.getStatus().getInitContainerStatuses().stream()
+                        .filter(container -> AgentContainer.NAME.equals(container.getName()))
+                        .forEach(agent -> restarts.put(
+                                pod.getMetadata().getName(), Objects.requireNonNullElse(agent.getRestartCount(), 0))));
+        return restarts;
     }
 
     /** How long the status has said that nobody leads. */

@@ -6,6 +6,9 @@ import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutStatus;
 import io.ringrift.operator.budget.Electorate;
 import io.ringrift.operator.budget.Electorates;
+import io.ringrift.operator.drill.DrillPlan;
+import io.ringrift.operator.drill.DrillPlanner;
+import io.ringrift.operator.drill.DrillView;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.podupdate.RollView;
@@ -13,6 +16,7 @@ import io.ringrift.operator.podupdate.io.PodRolls;
 import io.ringrift.operator.rollout.Assignment;
 import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.rollout.Gate;
+import io.ringrift.operator.rollout.HookVerdict;
 import io.ringrift.operator.rollout.RolloutRecord;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
 import io.ringrift.operator.rollout.io.RolloutAnnotation;
@@ -31,13 +35,15 @@ import java.util.Optional;
  * @param documents the configuration of each agent
  * @param electorate what the disruption budget protects; empty until every agent has been asked
  * @param pods the members' pods as a roll sees them
+ * @param drill what a drill needs
  */
 record Plan(
         Decision decision,
         RingRiftClusterStatus status,
         RuntimeDocuments documents,
         Optional<Electorate> electorate,
-        RollView pods) {
+        RollView pods,
+        DrillPlan drill) {
 
     static Plan decide(Observation observed) {
         RingRiftCluster cluster = observed.cluster();
@@ -45,24 +51,38 @@ record Plan(
         Instant now = observed.now();
         ClusterModel model = observed.model().remembering(replicatedState(observed));
 
-        Decision next = RolloutPlanner.decide(
+        Decision staged = RolloutPlanner.decide(
                 cluster, model, seen, observed.complete(), observed.highestGeneration(), observed.verdict(), now);
+        DrillPlan drill = DrillPlanner.next(new DrillView(
+                cluster,
+                staged,
+                seen,
+                observed.complete(),
+                observed.verdict(),
+                observed.probes(),
+                observed.agentRestarts(),
+                model.agentImage(),
+                now));
+        Decision next = drill.decision();
         RollView pods = PodRolls.view(model, model.existing(), observed.pods(), seen, next);
         Decision decision = PodRolls.described(next, pods);
         RolloutStatus rollout = RolloutAnnotation.recorded(
                 cluster,
                 decision,
-                RolloutRecord.write(decision, cluster.knownStatus().rollout(), now));
+                drill.withEarlierSoak(
+                        RolloutRecord.write(decision, cluster.knownStatus().rollout(), now)));
         int stage = decision.assignment().decidingStage();
         RingRiftClusterStatus decided =
                 StatusReport.decided(cluster, decision, rollout, model.state(), seen, observed.agentImage(), now);
         return new Plan(
                 decision,
                 RolledOutCondition.beforeRoll(decided, cluster, pods.progress(), now)
+                        .withDrills(drill.status())
                         .withProtectReadsByDefault(model.platform().protectReads() ? true : null),
                 RolloutPlanner.documents(model, decision.assignment()),
                 observed.complete() ? Optional.of(electorate(model, stage, seen, pods)) : Optional.empty(),
-                pods);
+                pods,
+                drill);
     }
 
     /** The budget must not keep pods of another cluster's name, since they can only go together. */
@@ -88,8 +108,10 @@ record Plan(
         return decision.assignment();
     }
 
-    /** Whether the next step waits for the resource's gate hook. */
-    boolean needsVerdict() {
-        return decision.gates().stream().anyMatch(gate -> gate.name() == Gate.Name.CONSENT);
+    /** What to ask the resource's gate hook, if the next step or a drill waits for it. */
+    Optional<String> question() {
+        return decision.gates().stream().anyMatch(gate -> gate.name() == Gate.Name.CONSENT)
+                ? Optional.of(HookVerdict.question(decision.state()))
+                : drill.question();
     }
 }

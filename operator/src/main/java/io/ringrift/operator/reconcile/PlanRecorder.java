@@ -11,6 +11,7 @@ import io.ringrift.operator.status.Transitions;
 import io.ringrift.operator.status.io.FormerClusters;
 import io.ringrift.operator.status.io.StatusRecorder;
 import io.ringrift.operator.status.io.StatusWriter.StaleException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,7 +43,8 @@ final class PlanRecorder {
         if (injector.keep(cluster, observed.workload())) {
             return Optional.empty();
         }
-        List<Transition> news = Transitions.of(plan.decision());
+        List<Transition> news = new ArrayList<>(Transitions.of(plan.decision()));
+        news.addAll(plan.drill().events());
         if (StatusReport.tellsOnly(plan.status(), cluster.getStatus())) {
             news.forEach(transition -> statuses.events().publish(cluster, transition));
             return Optional.of(cluster);

@@ -33,6 +33,7 @@ final class Requeue {
         }
         List<Duration> due = new ArrayList<>();
         plan.decision().recheck().ifPresent(due::add);
+        plan.drill().recheck().ifPresent(due::add);
         SidecarInjector.recheck(observed.workload()).ifPresent(due::add);
         outcome.objects().backups().ifPresent(backups -> due.add(backups.recheck()));
         switch (outcome.objects().volumeChange().state()) {

@@ -21,6 +21,7 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.backup.io.BackupJobs;
 import io.ringrift.operator.budget.io.BudgetGuards;
+import io.ringrift.operator.drill.io.DrillProber;
 import io.ringrift.operator.events.EventRecorder;
 import io.ringrift.operator.events.PodFailures;
 import io.ringrift.operator.injection.ForeignWorkload;
@@ -123,8 +124,9 @@ public final class RingRiftClusterReconciler
 
         var objects = new ClusterObjects(client, clock);
         var patcher = new PodPatcher(client, clock);
+        var drills = new DrillProber(agents, clock);
         var observer = new ClusterObserver(
-                objects, agents, hooks, new PodFailures(client, clock), platform, agentImage, clock);
+                objects, agents, hooks, drills, new PodFailures(client, clock), platform, agentImage, clock);
         var leaderActor = new LeaderActor(observer, new LeaderDrainer(agents, clock), patcher, events);
         var work = new WorkGuard(queues, nodes, patcher, clock);
         var objectActor = new ObjectActor(
@@ -151,7 +153,7 @@ public final class RingRiftClusterReconciler
         this.reconciliation = new Reconciliation(
                 observer,
                 recorder,
-                new ClusterActor(leaderActor, hooks, objectActor, podActor),
+                new ClusterActor(leaderActor, hooks, drills, objectActor, podActor),
                 new StatusReporter(observer, statuses, metrics, hooks, client, clock));
         this.upkeep = new Upkeep(observer, leaderActor, objectActor, work, statuses, agents, clock);
     }

@@ -2,6 +2,7 @@ package io.ringrift.operator.reconcile;
 
 import io.javaoperatorsdk.operator.processing.event.source.filter.OnUpdateFilter;
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.drill.DrillRequest;
 import io.ringrift.operator.rollout.io.RolloutAnnotation;
 import io.ringrift.operator.secrets.GossipAnnotation;
 import io.ringrift.operator.secrets.LimitedTokens;
@@ -17,6 +18,7 @@ public final class WantedChanged implements OnUpdateFilter<RingRiftCluster> {
         return !Objects.equals(wanted.getGeneration(), known.getGeneration())
                 || !Objects.equals(wanted.getDeletionTimestamp(), known.getDeletionTimestamp())
                 || !Objects.equals(RolloutAnnotation.word(now), RolloutAnnotation.word(before))
+                || !DrillRequest.text(now).equals(DrillRequest.text(before))
                 || !Objects.equals(now.acknowledgedLoss(), before.acknowledgedLoss())
                 || !Objects.equals(TokenHolders.revocationOf(now), TokenHolders.revocationOf(before))
                 || !LimitedTokens.announcement(now).equals(LimitedTokens.announcement(before))

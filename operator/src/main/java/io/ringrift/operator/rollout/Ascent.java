@@ -103,8 +103,9 @@ final class Ascent {
             return what + (move.step() == PREPARE ? ", prepare" : ", commit") + " (step " + (move.step() + 1) + " of "
                     + PHASES + ")";
         }
-        return what + ", step " + (move.step() + 1) + " of "
-                + Math.max(spec.steps().size(), move.step() + 1);
+        return move.step() < spec.steps().size()
+                ? what + ", step " + (move.step() + 1) + " of " + spec.steps().size()
+                : what + " for all agents";
     }
 
     static boolean changesVoters(Move move) {

@@ -35,6 +35,11 @@ public record Decision(
         return new Decision(state, assignment, phase, updated, sentence, gates, transitions, directiveDone, recheck);
     }
 
+    /** The same in another phase. */
+    public Decision in(Phase other) {
+        return new Decision(state, assignment, other, updated, message, gates, transitions, directiveDone, recheck);
+    }
+
     /**
      * Something that became true.
      *

@@ -38,6 +38,7 @@ public final class RolloutEngine {
     private final RolloutRequest spec;
     private final Ascent ascent;
     private final Startup startup;
+    private final QuickReturn returns;
     private final Collection<NodeReport> reports;
     private final Instant now;
     private final List<Transition> transitions = new ArrayList<>();
@@ -47,6 +48,7 @@ public final class RolloutEngine {
         this.spec = spec;
         this.ascent = new Ascent(spec);
         this.startup = new Startup(spec, reports);
+        this.returns = new QuickReturn(spec, now);
         this.reports = reports;
         this.now = now;
     }
@@ -96,7 +98,7 @@ public final class RolloutEngine {
             state = state.withMove(Optional.empty());
         }
         if (target < state.heading()) {
-            state = goDown(state, target, "spec.stage is " + target);
+            state = goDown(state, target, spec.whyDown(target));
         } else if (leadsToVotersOfThePast(state)) {
             state = goDown(state, state.stage(), "the voters were edited again");
         } else if (state.move().isEmpty() && wantsOtherVoters(state)) {
@@ -190,7 +192,7 @@ public final class RolloutEngine {
      * so that its alert does not end and fire again with each attempt.
      */
     private Decision awaitRetry(RolloutState state, Answers answers) {
-        Optional<Instant> due = RetrySchedule.next(state, spec.soak())
+        Optional<Instant> due = RetrySchedule.next(state, returns.soak(state))
                 .filter(any -> state.pausedSince().isEmpty());
         boolean mayRetry = due.filter(time -> !now.isBefore(time)).isPresent() && answers.passing();
         int next = state.stage() + 1;
@@ -238,7 +240,7 @@ public final class RolloutEngine {
             return decision(seen, assignment, Phase.SOAKING, message, answers, Optional.of(WATCHFUL));
         }
         boolean promoted = spec.directive() == Directive.PROMOTE;
-        Instant until = seen.healthySince().get().plus(spec.soak());
+        Instant until = seen.healthySince().get().plus(returns.soak(state));
         if (promoted || !now.isBefore(until)) {
             Optional<Gate> withheld = withheld(seen);
             if (withheld.isPresent()) {
@@ -335,7 +337,7 @@ public final class RolloutEngine {
                         since(answers.passing(), move.passingSince()),
                         since(answers.failing() && startup.isComplete(), move.failingSince()));
         RolloutState seen = state.withMove(Optional.of(judged));
-        if (answers.passing() && elapsed(judged.passingSince().get(), startup.verify())) {
+        if (answers.passing() && elapsed(judged.passingSince().get(), spec.briefVerify())) {
             return arrive(seen, judged);
         }
         if (state.pausedSince().isPresent() && !answers.passing()) {
@@ -345,7 +347,7 @@ public final class RolloutEngine {
         if (failure.isPresent()) {
             return fail(seen, failure.get(), answers);
         }
-        String message = describe(move, answers, startup.verify());
+        String message = describe(move, answers, spec.briefVerify());
         return decision(seen, assignment, Phase.VERIFYING, message, shown, Optional.of(WATCHFUL));
     }
 
@@ -371,7 +373,7 @@ public final class RolloutEngine {
         Move move = Move.of(direction, from, to, generation, voters, now)
                 .withBaseGeneration(up ? state.generation() : generation)
                 .withReason(reason);
-        return state.withGeneration(generation).withMove(Optional.of(move));
+        return returns.begin(state, move).withGeneration(generation);
     }
 
     private Decision climb(RolloutState state) {
@@ -384,28 +386,24 @@ public final class RolloutEngine {
         boolean passing = answers.passing();
         Move judged = move.judged(since(passing, move.passingSince()), since(answers.failing(), move.failingSince()));
         RolloutState seen = state.withMove(Optional.of(judged));
+        Duration verify = returns.verify(state, move);
         Optional<String> failure = failure(judged, answers);
         if (failure.isPresent() && ascent.followsScaleIn(state, judged)) {
-            String message = describe(move, answers, spec.verify()) + "; " + ascent.afterScaleIn(state);
+            String message = describe(move, answers, verify) + "; " + ascent.afterScaleIn(state);
             return decision(seen, assignment, Phase.PENDING, message, answers, Optional.empty());
         }
         if (failure.isPresent()) {
             return fail(seen, failure.get(), answers);
         }
-        if (passing && elapsed(judged.passingSince().get(), spec.verify())) {
+        if (passing && elapsed(judged.passingSince().get(), verify)) {
             Optional<Gate> withheld = ascent.isLast(judged) ? Optional.empty() : withheld(seen);
             if (withheld.isEmpty()) {
                 return advance(seen, judged);
             }
             answers = answers.with(withheld.get());
         }
-        return decision(
-                seen,
-                assignment,
-                passing ? Phase.VERIFYING : Phase.CANARY,
-                describe(move, answers, spec.verify()),
-                answers,
-                Optional.of(WATCHFUL));
+        Phase phase = passing ? Phase.VERIFYING : Phase.CANARY;
+        return decision(seen, assignment, phase, describe(move, answers, verify), answers, Optional.of(WATCHFUL));
     }
 
     private String describe(Move move, Answers answers, Duration verify) {

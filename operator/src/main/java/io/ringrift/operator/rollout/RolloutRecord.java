@@ -1,5 +1,6 @@
 package io.ringrift.operator.rollout;
 
+import io.ringrift.operator.api.FormerStage;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutStatus;
 import io.ringrift.operator.rollout.RolloutState.Direction;
@@ -9,6 +10,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** The roll-out's state as the resource's status holds it. */
 public final class RolloutRecord {
@@ -42,7 +45,9 @@ public final class RolloutRecord {
                 Optional.ofNullable(rollout.failure()),
                 instant(rollout.pausedSince()),
                 rollout.voters(),
-                instant(rollout.failedSince()));
+                instant(rollout.failedSince()),
+                rollout.formerStages().stream()
+                        .collect(Collectors.toMap(FormerStage::stage, former -> Instant.parse(former.left()))));
     }
 
     /**
@@ -89,7 +94,12 @@ public final class RolloutRecord {
                         .filter(gate -> gate.verdict() != Gate.Verdict.PASS)
                         .map(gate -> gate.name().word())
                         .toList(),
-                text(state.failedSince()));
+                text(state.failedSince()),
+                new TreeMap<>(state.formerStages())
+                        .entrySet().stream()
+                                .map(former -> new FormerStage(
+                                        former.getKey(), former.getValue().toString()))
+                                .toList());
     }
 
     private static String handedOut(RolloutState state, Integer step, RolloutStatus before, Instant now) {

@@ -28,6 +28,8 @@ import java.util.Optional;
  * @param automaticRollback whether a failed step goes back by itself; otherwise it is held
  * @param directive what the annotation {@code ringrift.io/rollout} asks
  * @param consent what somebody outside says to the next step; empty: nobody has to agree
+ * @param returnWithin for how long a stage that was left can be reached again without soaks
+ * @param drill a drill has set the target stage, not the spec
  */
 public record RolloutRequest(
         long generation,
@@ -48,9 +50,28 @@ public record RolloutRequest(
         Duration progressDeadline,
         boolean automaticRollback,
         Directive directive,
-        Optional<HookVerdict> consent) {
+        Optional<HookVerdict> consent,
+        Duration returnWithin,
+        boolean drill) {
+    /** An agent that gets no UDP reports it after 5 s. */
+    private static final Duration BRIEF_VERIFY = Duration.ofSeconds(10);
+
     public RolloutRequest {
         absent = Map.copyOf(absent);
+    }
+
+    /** Caps the verification of a stage that a new cluster starts at, or that the cluster has run before. */
+    public static Duration brief(Duration verify) {
+        return verify.compareTo(BRIEF_VERIFY) < 0 ? verify : BRIEF_VERIFY;
+    }
+
+    Duration briefVerify() {
+        return brief(verify);
+    }
+
+    /** Why the cluster goes down to that stage, as a clause. */
+    String whyDown(int stage) {
+        return drill ? "a drill tests the rollback" : "spec.stage is " + stage;
     }
 
     /** The annotation {@code ringrift.io/rollout}. */

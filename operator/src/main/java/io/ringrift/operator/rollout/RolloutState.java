@@ -3,7 +3,9 @@ package io.ringrift.operator.rollout;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -25,6 +27,7 @@ import java.util.OptionalLong;
  * @param pausedSince since when the roll-out is held by annotation
  * @param voters node ids that vote in Raft, or did before the present move; empty: nothing was decided yet
  * @param failedSince when this spec first failed; empty if it is not retried automatically, as after an abort
+ * @param formerStages when the cluster left each stage above the present one that it had earned
  */
 @RecordBuilder
 public record RolloutState(
@@ -41,10 +44,12 @@ public record RolloutState(
         Optional<String> failure,
         Optional<Instant> pausedSince,
         List<String> voters,
-        Optional<Instant> failedSince)
+        Optional<Instant> failedSince,
+        Map<Integer, Instant> formerStages)
         implements RolloutStateBuilder.With {
     public RolloutState {
         voters = List.copyOf(voters);
+        formerStages = Map.copyOf(formerStages);
     }
 
     /** Where every cluster begins: stage 0, nothing handed out yet. */
@@ -63,7 +68,8 @@ public record RolloutState(
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
     }
 
     /** The stage that it is at or on its way to. */
@@ -111,7 +117,10 @@ public record RolloutState(
 
     /** The move is over and everybody runs where it led. */
     RolloutState arrived(Move over) {
+        Map<Integer, Instant> above = new HashMap<>(formerStages);
+        above.keySet().removeIf(former -> former <= over.to);
         return with().stage(over.to)
+                .formerStages(above)
                 .lastGoodStage(over.to)
                 .move(Optional.empty())
                 .voters(over.voters)

@@ -1,7 +1,6 @@
 package io.ringrift.operator.rollout;
 
 import io.ringrift.operator.rollout.RolloutState.Move;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -13,9 +12,6 @@ import java.util.stream.Collectors;
  * that says no does not always mean that something is wrong.
  */
 final class Startup {
-    /** An agent that gets no UDP reports it after 5 s. A longer check would protect nothing that runs. */
-    private static final Duration LONGEST_VERIFY = Duration.ofSeconds(10);
-
     private final RolloutRequest spec;
     private final Collection<NodeReport> reports;
     private final Set<String> answering;
@@ -27,11 +23,6 @@ final class Startup {
                 .map(NodeReport::node)
                 .filter(Set.copyOf(spec.nodes())::contains)
                 .collect(Collectors.toUnmodifiableSet());
-    }
-
-    /** How long all gates must hold. */
-    Duration verify() {
-        return spec.verify().compareTo(LONGEST_VERIFY) < 0 ? spec.verify() : LONGEST_VERIFY;
     }
 
     /** Whether every member answers. Until then each newcomer makes the views differ for a moment. */

@@ -48,6 +48,7 @@ public final class StatusReport {
                 previous.replicatedState(),
                 previous.work(),
                 previous.backup(),
+                previous.drills(),
                 facts.observation().podCount(),
                 facts.observation().readyPods(),
                 selector(facts.cluster()),

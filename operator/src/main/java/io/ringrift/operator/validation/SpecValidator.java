@@ -193,6 +193,7 @@ public final class SpecValidator {
 
     private void rollout(RolloutSpec spec) {
         time("spec.rollout.soak", spec.soak(), Duration.ZERO, Duration.ofDays(30));
+        time("spec.rollout.returnWithin", spec.knownReturnWithin(), Duration.ZERO, Duration.ofDays(30));
         Optional<Duration> verify = time("spec.rollout.verify", spec.verify(), Duration.ZERO, Duration.ofDays(1));
         Optional<Duration> deadline = time(
                 "spec.rollout.progressDeadline", spec.progressDeadline(), Duration.ofMillis(1), Duration.ofDays(1));

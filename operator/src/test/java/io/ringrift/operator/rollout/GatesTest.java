@@ -185,7 +185,9 @@ class GatesTest {
                 Duration.ZERO,
                 true,
                 Directive.NONE,
-                Optional.empty());
+                Optional.empty(),
+                Duration.ZERO,
+                false);
         return new Gates(Assignment.everybody(setting, 7), spec, reports).ask();
     }
 

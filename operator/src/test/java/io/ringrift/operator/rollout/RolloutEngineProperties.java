@@ -66,6 +66,8 @@ class RolloutEngineProperties {
         private final Map<Long, String> meaning = new HashMap<>();
         private final SimulatedAgents agents = new SimulatedAgents();
         private final boolean foreignWorkload;
+        private final Duration returnWithin;
+        private int highestEarned;
         private boolean neverRan;
         private boolean calm;
         private Instant now = Instant.parse("2026-01-01T00:00:00Z");
@@ -82,6 +84,7 @@ class RolloutEngineProperties {
         World(RandomGenerator random, int operators) {
             this.random = random;
             this.foreignWorkload = random.nextBoolean();
+            this.returnWithin = Duration.ofMinutes(5L * random.nextInt(3));
             this.neverRan = random.nextBoolean();
             this.target = neverRan ? random.nextInt(5) : 0;
             this.operators = Stream.generate(Operator::new).limit(operators).toList();
@@ -227,6 +230,7 @@ class RolloutEngineProperties {
                 assertThat(assignment.generationOf(node)).isLessThanOrEqualTo(after.generation());
             }
             checkClimb(before, after, decidedAt);
+            highestEarned = Math.max(highestEarned, after.isStarting() ? after.heading() : after.stage());
             if (before.isStarting() && after.stage() > 0) {
                 assertThat(decidedAt).isAfterOrEqualTo(passingFrom.plusSeconds(10));
             }
@@ -262,7 +266,8 @@ class RolloutEngineProperties {
                 assertThat(step).hasValue(move.step() + 1);
             }
             if (arrived || advanced) {
-                assertThat(decidedAt).isAfterOrEqualTo(passingFrom.plus(VERIFY));
+                boolean mayReturn = returnWithin.isPositive() && move.from() < move.to() && move.to() <= highestEarned;
+                assertThat(decidedAt).isAfterOrEqualTo(passingFrom.plus(mayReturn ? Duration.ofSeconds(10) : VERIFY));
             }
         }
 
@@ -290,7 +295,9 @@ class RolloutEngineProperties {
                     Duration.ofMinutes(10),
                     true,
                     directive,
-                    Optional.empty());
+                    Optional.empty(),
+                    returnWithin,
+                    false);
         }
     }
 }

@@ -29,6 +29,7 @@ final class Script {
     boolean neverRan;
     boolean foreignWorkload;
     Duration soak = Duration.ZERO;
+    Duration returnWithin = Duration.ofDays(7);
     boolean automaticRollback = true;
     Directive directive = Directive.NONE;
     Optional<HookVerdict> consent = Optional.empty();
@@ -57,7 +58,9 @@ final class Script {
                 Duration.ofMinutes(10),
                 automaticRollback,
                 directive,
-                consent);
+                consent,
+                returnWithin,
+                false);
     }
 
     Decision step() {

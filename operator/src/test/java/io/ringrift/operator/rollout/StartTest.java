@@ -61,6 +61,7 @@ class StartTest {
 
         script.agents.fallbacks.clear();
         script.specGeneration++;
+        script.returnWithin = Duration.ZERO;
         assertThat(script.step().phase()).isEqualTo(Phase.SOAKING);
     }
 

@@ -783,7 +783,8 @@ class StatusReportTest {
                 Optional.empty(),
                 Optional.empty(),
                 VOTERS,
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
         return new Decision(state, assignment, phase, 3, message, List.of(), List.of(), false, Optional.empty());
     }
 

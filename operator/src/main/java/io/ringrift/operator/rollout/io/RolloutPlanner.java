@@ -1,6 +1,7 @@
 package io.ringrift.operator.rollout.io;
 
 import io.ringrift.operator.api.ConsensusStatus;
+import io.ringrift.operator.api.DrillStatus;
 import io.ringrift.operator.api.Durations;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.api.RingRiftCluster;
@@ -97,10 +98,15 @@ public final class RolloutPlanner {
     static RolloutRequest request(
             RingRiftCluster cluster, ClusterModel model, ClusterObservation seen, Optional<HookVerdict> consent) {
         RolloutSpec rollout = model.spec().rollout();
+        // A lower spec.stage ends a drill at once, and a higher one waits for its end.
+        Optional<DrillStatus> drill = cluster.knownStatus()
+                .knownDrills()
+                .running()
+                .filter(running -> running.stage() <= model.spec().stage());
         return new RolloutRequest(
                 cluster.getMetadata().getGeneration(),
                 TemplateDigest.ofWish(cluster.getSpec()),
-                model.spec().stage(),
+                drill.map(DrillStatus::targetStage).orElse(model.spec().stage()),
                 RuntimeConfig.digest(model),
                 ladder(model),
                 // Named in another order they are the same.
@@ -117,7 +123,10 @@ public final class RolloutPlanner {
                 Durations.parse(rollout.progressDeadline()),
                 rollout.automaticRollback(),
                 RolloutAnnotation.of(cluster),
-                consent);
+                // The hook has agreed to the whole drill.
+                consent.filter(any -> drill.isEmpty()),
+                Durations.parse(rollout.knownReturnWithin()),
+                drill.isPresent());
     }
 
     /** Nothing was handed out yet, or only stage 0 and too few agents ever came to elect a leader. */

@@ -1,0 +1,22 @@
+package io.ringrift.operator.drill;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * What this operator has heard from the agents during the current drill. The times are those of the answers, which are
+ * more exact than that of a reconciliation.
+ *
+ * @param crashed when the leader's agent agreed to crash
+ * @param crashRefusal why it will not, as a clause
+ * @param elected when an agent's event last told of a new leader
+ * @param read when a read of the replicated state first succeeded
+ */
+@RecordBuilder
+public record ProbeResults(
+        Optional<Instant> crashed, Optional<String> crashRefusal, Optional<Instant> elected, Optional<Instant> read)
+        implements ProbeResultsBuilder.With {
+    public static final ProbeResults NONE =
+            new ProbeResults(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+}
