@@ -96,6 +96,7 @@ type Status struct {
 	} `json:"consensus"`
 	Conditions []Condition `json:"conditions"`
 	History    []History   `json:"history"`
+	Drills     Drills      `json:"drills"`
 }
 
 // Rollout is the change of configuration that is under way, or the last one.

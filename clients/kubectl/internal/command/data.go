@@ -202,13 +202,18 @@ func (f *backupFile) close() {
 	}
 }
 
-// confirm has the cluster's name typed.
 func (a *app) confirm(r *cluster.Resource, path string) error {
+	effect := fmt.Sprintf("This replaces all keys, work, jobs and locks of %s (kubectl ringrift backup saves them).", r.Name)
+	return a.confirmByName(r, effect, path != "-")
+}
+
+// confirmByName has the cluster's name typed. The input is not free if it carries data.
+func (a *app) confirmByName(r *cluster.Resource, effect string, inputIsFree bool) error {
 	file, ok := a.in.(*os.File)
-	if path == "-" || !ok || !term.IsTerminal(int(file.Fd())) {
-		return problem.New(problem.Usage, "This replaces all keys, work, jobs and locks of %s. Without a terminal to ask at, --yes says that you mean it.", r.Name)
+	if !inputIsFree || !ok || !term.IsTerminal(int(file.Fd())) {
+		return problem.New(problem.Usage, "%s Without a terminal to ask at, --yes says that you mean it.", effect)
 	}
-	fmt.Fprintf(a.err, "This replaces all keys, work, jobs and locks of %s (kubectl ringrift backup saves them).\nType its name to go on: ", r.Name)
+	fmt.Fprintf(a.err, "%s\nType the cluster's name to go on: ", effect)
 	var typed string
 	_, err := fmt.Fscanln(file, &typed)
 	if err != nil && !errors.Is(err, io.EOF) && err.Error() != "unexpected newline" {

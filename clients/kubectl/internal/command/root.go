@@ -91,7 +91,7 @@ Exit codes:
 	}
 	a.flags = kube.AddFlags(root.PersistentFlags())
 	root.AddCommand(
-		a.status(), a.why(), a.stage(),
+		a.status(), a.why(), a.stage(), a.drill(),
 		a.pause(), a.resume(), a.promote(), a.abort(), a.transfer(), a.cordon(), a.uncordon(),
 		a.token(), a.join(), a.backup(), a.restore(), a.doctor(), a.report(), a.versionCommand(),
 	)

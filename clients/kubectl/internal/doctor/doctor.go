@@ -87,6 +87,7 @@ func Examine(facts Facts) []Finding {
 	e.reads()
 	e.credential()
 	e.pools()
+	e.drills()
 	slices.SortStableFunc(e.findings, func(a, b Finding) int {
 		return cmp.Compare(later(a, facts.Stage), later(b, facts.Stage))
 	})
@@ -136,7 +137,7 @@ func (e *examination) rollout() {
 		if since := r.Status.Rollout.HealthySince; since != nil {
 			healthy = min(e.Snapshot.Now.Sub(since.Time), soak)
 		}
-		e.find(1, Good, "soak", fmt.Sprintf("The next stage begins when this one has been healthy for %s, which it has for %s; each stage on the way soaks as long",
+		e.find(1, Good, "soak", fmt.Sprintf("The next stage begins when this one has been healthy for %s, which it has for %s; each stage on the way soaks as long, unless the cluster has left it within rollout.returnWithin",
 			text.Duration(soak), text.Duration(healthy)), "kubectl ringrift promote skips the rest of one soak.")
 	}
 }

@@ -26,6 +26,7 @@ func healthy(t *testing.T, stage int) Facts {
 		t.Fatal(err)
 	}
 	r.Spec.Stage, r.Status.Stage = stage, &stage
+	r.Status.Drills.Rollback = &cluster.Drill{Phase: "Passed", Finished: &now, Stage: stage, To: new(int), Members: 3}
 	facts := Facts{Snapshot: show.Snapshot{Resource: &r, Now: now}, Stage: stage, Nodes: map[string]Node{}}
 	for i, member := range r.Members(nil) {
 		node := string(rune('a' + i))

@@ -23,12 +23,12 @@ var Codes = []struct {
 	{0, "it is so, or was done"},
 	{Failed, "it failed, for another reason than those below"},
 	{Usage, "the command is wrong, or more than one cluster could be meant"},
-	{Attention, "something is wrong, or in the way of the stage (status, doctor, stage --dry-run), or of cordon --if-idle or uncordon"},
+	{Attention, "something is wrong, or in the way of the stage (status, doctor, stage --dry-run), or of cordon --if-idle, uncordon or a drill"},
 	{TimedOut, "the time that --timeout allows was over"},
 	{Forbidden, "a right is missing; the message says which, and the Role that gives it"},
 	{NotFound, "there is no such cluster or member, or no RingRift in this Kubernetes"},
 	{Unreachable, "the API server, or an agent that is needed, does not answer"},
-	{RolledBack, "the change of stage failed, and was rolled back or held (stage --wait)"},
+	{RolledBack, "the change of stage failed, and was rolled back or held (stage --wait), or a drill failed"},
 }
 
 // Problem is an error with its exit code.
