@@ -36,6 +36,7 @@ class Tokens:
         self._cluster = cluster
         self._lines: dict[str, str] = {}
         self._generation = 0
+        self._other_keys: dict[str, str] = {}
 
     def create(self, name: str, role: str, *types: str, **fields: Any) -> str:
         token = f"rrt_{name}_{secrets.token_hex(32)}"
@@ -48,11 +49,16 @@ class Tokens:
         del self._lines[name]
         self._push()
 
+    def configure(self, **keys: str) -> None:
+        """Sets other keys beside the tokens."""
+        self._other_keys = keys
+        self._push()
+
     def _push(self) -> None:
         self._generation += 1
         document = {
             "generation": self._generation,
-            "keys": {"RINGRIFT_LIMITED_TOKENS": "\n".join(self._lines.values())},
+            "keys": {"RINGRIFT_LIMITED_TOKENS": "\n".join(self._lines.values()), **self._other_keys},
         }
         for agent in self._cluster.agents:
             status, answer = send(agent.url, TOKEN, "PUT /config", document)

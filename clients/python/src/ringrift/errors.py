@@ -213,7 +213,7 @@ class Overloaded(ApiError, code="OVERLOADED"):
 
 
 class RaftDisabled(ApiError, code="RAFT_DISABLED"):
-    """The cluster is at a stage without replicated state."""
+    """The stage or `consensus.mode` switches the replicated state off."""
 
 
 class NoQuorum(ApiError, code="NO_QUORUM"):

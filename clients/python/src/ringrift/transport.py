@@ -272,7 +272,10 @@ class Transport:
                 else " None was sent: set RINGRIFT_CLUSTER_AUTH_TOKEN, or RINGRIFT_CLUSTER_AUTH_TOKEN_FILE to a file with it."
             )
         elif isinstance(error, RaftDisabled):
-            hint = " Keys, work and locks need stage 3 or 4 of the cluster: spec.stage of its RingRiftCluster."
+            hint = (
+                " Keys, work and locks need stage 3 or 4 (spec.stage of the RingRiftCluster), and spec.consensus.mode"
+                " must not be bully. What the cluster holds is suspended until then."
+            )
         elif isinstance(error, NoQuorum):
             hint = " A majority of the cluster's voters has to run and reach each other; `ringrift status` shows them."
         if hint:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import logging
 import math
 from collections.abc import AsyncGenerator, AsyncIterator, Iterable, Mapping, Sequence
 from contextlib import aclosing
@@ -10,7 +11,7 @@ from datetime import datetime, timedelta, timezone
 from typing import TYPE_CHECKING, Any, TypedDict, overload
 
 from .durations import to_seconds
-from .errors import InvalidRequest, RingRiftError, UpgradePending
+from .errors import InvalidRequest, RaftDisabled, RingRiftError, UpgradePending
 from .model import BulkResult, WorkId, WorkItem, WorkStatus, WorkType, id_of, read
 from .model import Seconds as Seconds
 from .names import check_node, check_type
@@ -29,6 +30,8 @@ from .values import as_config
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
+
+log = logging.getLogger("ringrift")
 
 Dependencies = WorkId | Sequence[WorkId]
 
@@ -233,7 +236,7 @@ class AsyncWork:
         """Waits until an item has ended or the time is over, and returns it as it is then."""
         clock = asyncio.get_running_loop().time
         until = math.inf if timeout is None else clock() + to_seconds("timeout", timeout)
-        waits = True
+        waits, is_suspended = True, False
         item: WorkItem | None = None
         while item is None or (not item.is_over and clock() < until):
             left = until - clock()
@@ -250,6 +253,13 @@ class AsyncWork:
                 if query is None or not is_unknown(refused):
                     raise
                 waits = False  # An agent of an earlier version.
+            except RaftDisabled as off:
+                if item is None:
+                    raise
+                if not is_suspended:
+                    log.warning("Still waiting for work %s: %s", item.work_id, off)
+                is_suspended = True
+                await asyncio.sleep(min(_POLL_EVERY, left))
         return item
 
     async def list(

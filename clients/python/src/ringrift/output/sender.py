@@ -12,7 +12,7 @@ from collections.abc import Callable
 from concurrent.futures import Future
 from contextlib import suppress
 
-from ..errors import ApiError, ConfigurationError, Overloaded, RingRiftError, UpgradePending
+from ..errors import ApiError, ConfigurationError, Overloaded, RaftDisabled, RingRiftError, UpgradePending
 from ..model import WorkItem
 from ..portal import Portal
 from ..transport import Transport, segment
@@ -35,6 +35,7 @@ _HURRIED_WAIT_SECONDS = 0.5
 # After a request has failed, reports do not wait for this long.
 _TROUBLE_SECONDS = 10.0
 # The output of a job that has ended is dropped after so many rounds, or if so many others wait to be sent.
+# Rounds do not count while the queue is suspended.
 _LAST_ROUNDS = 30
 _MAX_WAITING = 256
 _SUMMARY_CHARACTERS = 150
@@ -119,9 +120,11 @@ class AttemptOutput:
         return self._ending.is_set()
 
     async def _last_rounds(self) -> None:
-        for _ in range(_LAST_ROUNDS):
+        left = _LAST_ROUNDS
+        while left:
             if (self._sender.waiting > _MAX_WAITING and self._sender.has_trouble) or await self._round(ending=True):
                 return
+            left = _LAST_ROUNDS if self._sender.is_suspended else left - 1
             await asyncio.sleep(_INTERVAL_SECONDS)
 
     async def _round(self, ending: bool) -> bool:
@@ -146,11 +149,13 @@ class OutputSender:
     """Runs inside an `async with` on the worker's event loop.
 
     :ivar allowed_in_errors: false if the cluster has said that output is switched off
+    :ivar is_suspended: the last request found the queue switched off
     :ivar waiting: the number of attempts that have ended, and whose output is not sent yet
     """
 
     def __init__(self, transport: Transport, node_id: str) -> None:
         self.allowed_in_errors = True
+        self.is_suspended = False
         self.waiting = 0
         self._node_id = node_id
         self._switched_on = _is_switched_on()
@@ -204,6 +209,7 @@ class OutputSender:
         try:
             answer = await self._portal.inside.request("POST", path, body=body, key="", timeout=_REQUEST_SECONDS)
         except RingRiftError as error:
+            self.is_suspended = isinstance(error, RaftDisabled)
             log.debug("The output of work %s was not sent: %s", item.work_id, error)
             if isinstance(error, UpgradePending) or (
                 isinstance(error, ApiError) and error.status < 500 and error.status != 429
@@ -211,6 +217,7 @@ class OutputSender:
                 raise _Unwanted from error  # The agents are too old, or the item is gone.
             self._trouble_until = time.monotonic() + _TROUBLE_SECONDS
             raise
+        self.is_suspended = False
         self.allowed_in_errors = answer.get("enabled") is not False
         if answer.get("stored") is False:
             raise _Unwanted

@@ -10,6 +10,7 @@ import io.ringrift.agent.coordinator.HybridCoordinator;
 import io.ringrift.agent.coordinator.io.CoreLoop;
 import io.ringrift.agent.coordinator.io.EventLog;
 import io.ringrift.agent.election.io.EpochStore;
+import io.ringrift.agent.gateway.Course;
 import io.ringrift.agent.gateway.Housekeeper;
 import io.ringrift.agent.gateway.StateGateway;
 import io.ringrift.agent.gateway.admin.RaftOperations;
@@ -209,9 +210,10 @@ final class Agent {
                 store,
                 new EventLog(config.nodeId(), System.getLogger(LoggerNames.EVENT_LOG)),
                 swim::seeds);
-        loop.onView(new StartupValidation(log, delay -> vertx.setTimer(delay.toMillis() + 1, fired -> loop.wake())));
-        swim.subscribe(loop::wake);
         raft = RaftHost.of(config, tls);
+        loop.onView(new StartupValidation(log, delay -> vertx.setTimer(delay.toMillis() + 1, fired -> loop.wake()))
+                .andThen(now -> raft.queueConfigured(Course.isOff(now))));
+        swim.subscribe(loop::wake);
         loop.drive(raft);
         loop.counters().observe(metrics);
         raft.localLog().observe(metrics);

@@ -26,6 +26,11 @@ public sealed interface Course {
         return leader.isEmpty() || this instanceof Here || this instanceof Off ? this : new There(leader.get());
     }
 
+    /** Whether the configuration switches the replicated state off. */
+    static boolean isOff(AgentView view) {
+        return !view.raft().enabled() || view.config().consensusMode() == ConsensusMode.BULLY;
+    }
+
     /** @param acts this node may act as Raft's leader at this moment */
     static Course of(AgentView view, boolean acts) {
         if (!view.raft().enabled()) {

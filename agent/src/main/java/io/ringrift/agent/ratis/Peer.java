@@ -24,6 +24,9 @@ public interface Peer {
     /** The highest kind of entry ({@link io.ringrift.agent.state.EntryKinds}) that every voter reads, as far as this peer knows; of use where it leads. */
     int newestEntry();
 
+    /** The same if voters that have not been heard read {@code ofAbsent}. */
+    int newestEntry(int ofAbsent);
+
     /** The kind of entry in which requests come to most now, whoever reads it. */
     int preferredEntry();
 

@@ -22,6 +22,7 @@ import io.ringrift.agent.ratis.storage.RaftDirectory;
 import io.ringrift.agent.ratis.transport.Sockets;
 import io.ringrift.agent.security.TlsWatch;
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.model.EntryKinds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
@@ -73,6 +74,7 @@ public final class RaftHost implements RaftPort {
     private final DiskWatch diskWatch;
     private final LeaderDeath death;
     private final VoterConnections connections = new VoterConnections();
+    private final SuspensionTracker suspensions = new SuspensionTracker();
     private final long startNanos = System.nanoTime();
 
     private Optional<PeerPlan> plan = Optional.empty();
@@ -80,6 +82,9 @@ public final class RaftHost implements RaftPort {
     private Optional<ScheduledFuture<?>> looking = Optional.empty();
     private volatile Optional<String> trouble = Optional.empty();
     private volatile Peer peer;
+    /** What every voter read when the last peer stopped. It stands for those that are away when the queue returns. */
+    private int readBeforeStop = EntryKinds.FIRST;
+
     private boolean abstains;
     private boolean damaged;
     private boolean blocked;
@@ -189,6 +194,11 @@ public final class RaftHost implements RaftPort {
         closed.completeOnTimeout(null, CLOSING.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         thread.shutdownNow();
+    }
+
+    /** Tells the host, from any thread, whether the configuration switches the queue off. */
+    public void queueConfigured(boolean off) {
+        suspensions.configured(off, now());
     }
 
     /** What is asked of the peer, by others than the loop. */
@@ -310,6 +320,7 @@ public final class RaftHost implements RaftPort {
         Peer running = peer;
         peer = null;
         if (running != null) {
+            readBeforeStop = running.newestEntry(readBeforeStop);
             running.close();
             localLog.queueMemory.freeze(running);
         }
@@ -349,12 +360,35 @@ public final class RaftHost implements RaftPort {
         if (running == null || latest.term() != term) {
             return;
         }
-        running.propose(ReplicatedState.begin(epoch, directory.nodeId())).whenComplete((applied, failure) -> {
-            if (failure != null) {
-                log.log(Level.DEBUG, "[Raft] Epoch {0} was not begun: {1}", epoch, failure.getMessage());
+        firstEntry(running, term, epoch)
+                .ifPresent(entry -> running.propose(entry).whenComplete((applied, failure) -> {
+                    if (failure != null) {
+                        log.log(Level.DEBUG, "[Raft] Epoch {0} was not begun: {1}", epoch, failure.getMessage());
+                    }
+                    tellSoon();
+                }));
+    }
+
+    /** Empty if it is too early to choose. The order to begin is repeated every second. */
+    private Optional<byte[]> firstEntry(Peer running, long term, long epoch) {
+        byte[] plain = ReplicatedState.begin(epoch, directory.nodeId());
+        if (!running.read(
+                state -> state.work().size() > 0 && state.work().retention.isUpgraded())) {
+            return Optional.of(plain);
+        }
+        long millis = running.clock().millis();
+        Duration gap = Duration.ofMillis(millis - running.read(ReplicatedState::nowMillis));
+        return switch (suspensions.decide(term, gap, running.newestEntry(readBeforeStop), now())) {
+            case BEGIN -> Optional.of(plain);
+            case WAIT -> Optional.empty();
+            case RESUME -> {
+                log.log(
+                        Level.INFO,
+                        "[Raft] The queue resumes after {0} s; running jobs get time to report",
+                        text(gap.toSeconds()));
+                yield Optional.of(ReplicatedState.resume(epoch, directory.nodeId(), millis));
             }
-            tellSoon();
-        });
+        };
     }
 
     private void act(Optional<Long> epoch) {

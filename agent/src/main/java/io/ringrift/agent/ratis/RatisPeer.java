@@ -254,6 +254,11 @@ final class RatisPeer implements Peer {
     /** A voter that is away is taken to read what the log holds already. */
     @Override
     public int newestEntry() {
+        return newestEntry(machine.newestApplied());
+    }
+
+    @Override
+    public int newestEntry(int ofAbsent) {
         try {
             Collection<RaftPeer> voters =
                     server.getDivision(group).getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER);
@@ -262,7 +267,7 @@ final class RatisPeer implements Peer {
             int ofRemoved = Math.max(removed.newestEntry(isVoter, now()), machine.newestApplied());
             return voters.stream()
                     .filter(peer -> !peer.getId().equals(self))
-                    .mapToInt(peer -> newestEntryOf(peer.getId()).orElseGet(machine::newestApplied))
+                    .mapToInt(peer -> newestEntryOf(peer.getId()).orElse(ofAbsent))
                     .reduce(Math.min(machine.allowedEntry(), ofRemoved), Math::min);
         } catch (IOException closed) {
             return EntryKinds.FIRST;

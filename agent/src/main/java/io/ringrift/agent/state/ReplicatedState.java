@@ -71,6 +71,12 @@ public final class ReplicatedState {
         return Encoder.bytes(out -> out.tag(EntryKinds.BEGIN).number(epoch).text(holder));
     }
 
+    /** The same as {@link #begin} for a queue that has been off since the last entry: see {@link WorkQueue#resume}. */
+    public static byte[] resume(long epoch, String holder, long nowMillis) {
+        return Encoder.bytes(out ->
+                out.tag(EntryKinds.RESUME).number(nowMillis).number(epoch).text(holder));
+    }
+
     /**
      * An entry with requests that the holder of {@code epoch} proposes; refused as a whole where another one leads by then.
      *
@@ -100,6 +106,7 @@ public final class ReplicatedState {
             return switch (kind) {
                 case 0 -> applied(false, List.of());
                 case EntryKinds.BEGIN -> begin(in);
+                case EntryKinds.RESUME -> resume(in);
                 default -> batch(in, kind);
             };
         } catch (IOException unreadable) {
@@ -380,6 +387,19 @@ public final class ReplicatedState {
         journal.advance(now, epoch);
         begun = true;
         return applied(true, List.of());
+    }
+
+    private Applied resume(Decoder in) throws IOException {
+        long time = in.number();
+        Applied begin = begin(in);
+        if (begin.accepted() && time > now) {
+            tables.work.resume(now, time);
+            // The usual renewal would shorten the leases again.
+            begun = false;
+            now = time;
+            entries++;
+        }
+        return begin;
     }
 
     private Applied batch(Decoder in, int kind) throws IOException {

@@ -28,7 +28,7 @@ public final class RuleUpdates {
         Retention present = state.work().retention.present();
         boolean mayShorten = present.equals(Retention.DEFAULT) || led.compareTo(BEFORE_SHORTENING) >= 0;
         Retention next = mayShorten
-                ? wanted
+                ? present.towards(wanted, state.nowMillis())
                 : new Retention(
                         Math.max(wanted.completedMillis(), present.completedMillis()),
                         Math.max(wanted.failedMillis(), present.failedMillis()));

@@ -129,6 +129,11 @@ class RaftHostTest {
         }
 
         @Override
+        public int newestEntry(int ofAbsent) {
+            return EntryKinds.FIRST;
+        }
+
+        @Override
         public int preferredEntry() {
             return EntryKinds.FIRST;
         }

@@ -66,6 +66,9 @@ final class StateFixtures {
                 ReplicatedStateProperties.entries(new Random(1), release.newestKind() >= EntryKinds.SWEEPS)) {
             append(entry);
         }
+        if (release.newestKind() >= EntryKinds.RESUME) {
+            append(ReplicatedState.resume(EPOCH - 1, "n2", now));
+        }
         append(ReplicatedState.begin(EPOCH, "n2"));
         ask(new Command.Restore(1, 0, true, plain), new Command.RestoreLarge(2, 0, true, plain));
         fillWork();

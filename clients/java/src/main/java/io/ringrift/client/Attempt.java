@@ -37,6 +37,7 @@ final class Attempt {
     private volatile boolean hung;
     private volatile boolean interrupted;
     private Optional<JsonNode> sentProgress = Optional.empty();
+    private boolean suspended;
 
     private sealed interface Outcome {}
 
@@ -274,6 +275,7 @@ final class Attempt {
             Optional<JsonNode> progress = work.lastProgress();
             Heartbeat answer = send(new WorkQueue(api.with(new Patience(timeout, timeout.dividedBy(2)))), progress);
             sentProgress = progress;
+            suspended = false;
             if (answer.cancelled()) {
                 lose(CANCELLED);
             }
@@ -284,7 +286,11 @@ final class Attempt {
                 lose(refused.getMessage());
             } else {
                 // The function goes on: only the cluster can say that the work is somebody else's.
-                Log.write(Level.WARNING, item.label() + " could not send a heartbeat: " + failure.getMessage());
+                Log.write(
+                        suspended ? Level.DEBUG : Level.WARNING,
+                        item.label() + " could not send a heartbeat: " + failure.getMessage());
+                // A suspension may last for days, so it is logged once.
+                suspended = failure instanceof ApiException refused && refused.is("RAFT_DISABLED");
             }
             return Optional.empty();
         }

@@ -7,8 +7,9 @@ import java.time.Duration;
  *
  * @param total zero: it is made once
  * @param answer that one attempt may take
+ * @param awaitsUpgrade whether an endless request also waits until all voters know it
  */
-record Patience(Duration total, Duration answer) {
+record Patience(Duration total, Duration answer, boolean awaitsUpgrade) {
     /** The agent itself holds a request for up to 8 s while leaders change. */
     private static final Duration ANSWER = Duration.ofSeconds(12);
 
@@ -16,6 +17,13 @@ record Patience(Duration total, Duration answer) {
     private static final Duration ENDLESS = Duration.ofDays(36_500);
 
     static final Patience FOREVER = of(ENDLESS);
+
+    /** For a request that has a fallback for older agents. */
+    static final Patience UNLESS_TOO_OLD = new Patience(ENDLESS, ANSWER, false);
+
+    Patience(Duration total, Duration answer) {
+        this(total, answer, true);
+    }
 
     static Patience of(Duration total) {
         return new Patience(total, ANSWER);

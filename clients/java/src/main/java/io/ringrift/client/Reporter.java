@@ -10,9 +10,6 @@ import java.util.Set;
 final class Reporter {
     static final String WORKER_ENDED = "its worker was ended";
 
-    /** Not endless, because an endless request would wait out {@code UPGRADE_PENDING} instead of falling back. */
-    private static final Patience RELEASE = Patience.of(Duration.ofDays(1));
-
     private static final Duration OLD_LONGEST_PAUSE = Duration.ofHours(1);
 
     private final Api api;
@@ -112,7 +109,7 @@ final class Reporter {
         boolean isLong = pause.compareTo(OLD_LONGEST_PAUSE) > 0;
         try {
             // Agents that do not number attempts take nothing but the text.
-            new WorkQueue(isLong || failure.isPostponement() ? api.with(RELEASE) : api)
+            new WorkQueue(isLong || failure.isPostponement() ? api.with(Patience.UNLESS_TOO_OLD) : api)
                     .fail(item, item.attempt() > 0 ? failure.acceptable() : WorkFailure.retry(failure.text()));
         } catch (ApiException refused) {
             if (failure.isPostponement() && isTooOld(refused)) {
@@ -137,7 +134,7 @@ final class Reporter {
     /** Counts as an interruption. With agents that cannot release running work it costs an attempt. */
     void giveBack(String why) {
         try {
-            new WorkQueue(api.with(RELEASE)).release(item);
+            new WorkQueue(api.with(Patience.UNLESS_TOO_OLD)).release(item);
         } catch (ApiException refused) {
             if (!refused.is("STALE_ATTEMPT", "NOT_CLAIMANT")) {
                 fail(WorkFailure.retry(why, Duration.ZERO));

@@ -164,7 +164,8 @@ final class Transport {
         return refused.is(PASSING)
                 || refused.isFromProxy()
                 || (patience.isEndless()
-                        && (refused.is("RAFT_DISABLED", "UPGRADE_PENDING")
+                        && (refused.is("RAFT_DISABLED")
+                                || (refused.is("UPGRADE_PENDING") && patience.awaitsUpgrade())
                                 || (refused.is("UNAUTHORIZED")
                                         && settings.tokenFile().isPresent()
                                         && !LimitedTokens.isRevoked(refused))));
@@ -180,10 +181,15 @@ final class Transport {
         if (failures + 1 == WORTH_A_WORD) {
             LOG.log(Level.WARNING, call.name() + ": " + failure.getMessage() + " Trying again.");
         }
+        sleep(pause, call.name());
+    }
+
+    /** @throws CancellationException the thread was interrupted */
+    static void sleep(Duration pause, String during) {
         try {
             Thread.sleep(pause.toMillis());
         } catch (InterruptedException e) {
-            throw interrupted(call);
+            throw interrupted(during);
         }
     }
 
@@ -232,7 +238,7 @@ final class Transport {
             Throwable cause = failed.getCause();
             throw unreachable(url, cause.getMessage() == null ? cause.toString() : cause.getMessage(), cause);
         } catch (InterruptedException e) {
-            throw interrupted(call);
+            throw interrupted(call.name());
         } finally {
             // It closes the connection of a request that nobody waits for, so that the agent takes back what it would
             // have given.
@@ -247,9 +253,9 @@ final class Transport {
                 cause);
     }
 
-    private static CancellationException interrupted(Call call) {
+    private static CancellationException interrupted(String during) {
         Thread.currentThread().interrupt();
-        return new CancellationException("interrupted during " + call.name());
+        return new CancellationException("interrupted during " + during);
     }
 
     private ApiException explained(ApiException refused, String url, boolean hadCredential) {
@@ -265,8 +271,8 @@ final class Transport {
                                 : "None was sent: set " + Settings.TOKEN + ", or " + Settings.TOKEN_FILE
                                         + " to a file with it.");
             case "RAFT_DISABLED" ->
-                refused.with(
-                        "Keys, work and locks need stage 3 or 4 of the cluster: spec.stage of its RingRiftCluster.");
+                refused.with("Keys, work and locks need stage 3 or 4 (spec.stage of the RingRiftCluster), and"
+                        + " spec.consensus.mode must not be bully. What the cluster holds is suspended until then.");
             case "NO_QUORUM" -> refused.with("A majority of the cluster's voters has to run and reach each other.");
             default -> refused;
         };

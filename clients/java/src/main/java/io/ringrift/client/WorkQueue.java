@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  */
 public final class WorkQueue {
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
+    private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
     private static final AtomicBoolean WARNED_OF_OLD_AGENTS = new AtomicBoolean();
 
     private final Api api;
@@ -245,14 +246,34 @@ public final class WorkQueue {
      */
     public WorkItem await(String id, Duration atMost) {
         long began = System.nanoTime();
-        while (true) {
+        // A suspension is waited out only once the queue has answered, because the cluster may never have had one.
+        WorkItem item = poll(id, Patience.shorter(SHORT_WAIT, atMost));
+        boolean suspended = false;
+        while (!item.isOver()) {
             Duration left = atMost.minusNanos(System.nanoTime() - began);
-            Duration wait = Patience.shorter(LONGEST_WAIT, Patience.longer(Duration.ZERO, left));
-            WorkItem item = new WorkItem(api.get(path(id) + "?wait_seconds=" + Json.seconds(wait), wait));
-            if (item.isOver() || wait.isZero()) {
-                return item;
+            if (left.isNegative() || left.isZero()) {
+                break;
+            }
+            try {
+                item = poll(id, left);
+            } catch (ApiException refused) {
+                // When the queue returns, it has no leader at first.
+                if (!refused.is("RAFT_DISABLED") && !(suspended && refused.is("NO_QUORUM"))) {
+                    throw refused;
+                }
+                Log.write(
+                        suspended ? Level.DEBUG : Level.WARNING,
+                        "Still waiting for work " + id + ": " + refused.getMessage());
+                suspended = true;
+                Transport.sleep(Patience.shorter(SHORT_WAIT, left), "the wait for work " + id);
             }
         }
+        return item;
+    }
+
+    private WorkItem poll(String id, Duration atMost) {
+        Duration wait = Patience.shorter(LONGEST_WAIT, Patience.longer(Duration.ZERO, atMost));
+        return new WorkItem(api.get(path(id) + "?wait_seconds=" + Json.seconds(wait), wait));
     }
 
     /** All work. The stream asks for the next page when it needs it. */

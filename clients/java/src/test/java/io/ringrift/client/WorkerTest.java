@@ -89,6 +89,39 @@ class WorkerTest {
                 .isEqualTo("{\"attempt\":2}");
     }
 
+    @ParameterizedTest
+    @CsvSource({"complete", "postpone"})
+    void anOutcomeIsOfferedUntilASuspensionEnds(String step) throws IOException {
+        Semaphore refusals = new Semaphore(3);
+        WorkFunction function = work -> {
+            if (step.equals("postpone")) {
+                throw WorkFailure.postpone("later", Duration.ofMinutes(1));
+            }
+            return 1;
+        };
+        try (StubAgent agent = agent(asked ->
+                        isStep(asked, step) && refusals.tryAcquire() ? Answer.refused(503, "RAFT_DISABLED") : DONE);
+                Worker worker = worker(agent).on("t", function).start()) {
+            await().atMost(PATIENCE)
+                    .until(() -> agent.asked().stream()
+                                    .filter(asked -> isStep(asked, step))
+                                    .count()
+                            == 4);
+        }
+    }
+
+    @Test
+    void aSubmitterWaitsThroughASuspension() throws IOException {
+        try (StubAgent agent = StubAgent.inTurn(
+                Answer.ok(ITEM),
+                Answer.refused(503, "RAFT_DISABLED"),
+                Answer.ok(ITEM.replace("claimed\",", "completed\",")))) {
+            RingRift client = new RingRift.Builder(Map.of()).url(agent.url()).build();
+
+            assertThat(client.work().await("w", PATIENCE).isOver()).isTrue();
+        }
+    }
+
     @Test
     void whatItThrowsIsKeptWithItsText() throws IOException {
         JsonNode said = said("fail", work -> {

@@ -70,7 +70,7 @@ public final class RaftOperations implements RaftApi {
     @Override
     public Future<SuspendedQueue> suspended() {
         AgentView now = view.get();
-        if (!(Course.of(now, false) instanceof Course.Off)) {
+        if (!Course.isOff(now)) {
             return Future.failedFuture(
                     new ApiException(ErrorCode.WRONG_STATE, "The queue is not suspended. Ask GET /members/work."));
         }

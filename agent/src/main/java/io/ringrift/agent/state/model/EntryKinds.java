@@ -46,8 +46,17 @@ public final class EntryKinds {
      */
     public static final int SWEEPS = 8;
 
+    /**
+     * Like {@link #BEGIN}, and moves the queue's deadlines past a suspension. It holds no requests, and what it leaves fits
+     * {@link Formats#SWEEPS}.
+     */
+    public static final int RESUME = 9;
+
     /** The newest that is read here. */
-    public static final int NEWEST = SWEEPS;
+    public static final int NEWEST = RESUME;
+
+    /** The newest that holds requests. */
+    private static final int NEWEST_WITH_REQUESTS = SWEEPS;
 
     /** What came with each kind above the first, for people who wait for it. */
     private static final Map<Integer, String> FEATURES = new TreeMap<>(Map.of(
@@ -62,7 +71,9 @@ public final class EntryKinds {
             CORDONS,
             "cordons and interruptions",
             SWEEPS,
-            "sweeps and history"));
+            "sweeps and history",
+            RESUME,
+            "suspensions"));
 
     private EntryKinds() {}
 
@@ -99,6 +110,7 @@ public final class EntryKinds {
     /** The kind of an entry with these encoded requests; one that is not known here makes none that would not be either. */
     public static int of(Collection<byte[]> requests) {
         return Math.min(
-                NEWEST, requests.stream().mapToInt(StateRequest::kind).max().orElse(FIRST));
+                NEWEST_WITH_REQUESTS,
+                requests.stream().mapToInt(StateRequest::kind).max().orElse(FIRST));
     }
 }

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  * @param startedMillis when the latest attempt was claimed or started; 0 if there was none
  * @param endNumber its position among all ended items; 0 while it is unfinished
  * @param holdMillis how long after its end it waits to be acknowledged; 0 if it does not
- * @param restored whether its claim came from a backup, and its worker has not reported since
+ * @param restored whether its claim came from a backup or through a suspension, and its worker has not reported since
  * @param attempts oldest first. A completed attempt is not stored, because the item itself describes it.
  * @param submitter the name of the limited token that submitted it; empty for the cluster's credential
  * @param leaseMillis the lease of the limited token that made the latest claim; 0 for the cluster's credential

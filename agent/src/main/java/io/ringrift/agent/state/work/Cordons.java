@@ -141,6 +141,17 @@ public final class Cordons {
         }
     }
 
+    /** Their owners could not renew them since {@code since}, so each gets back what it had left, up to a limit. */
+    void prolong(long since, long now, long limitMillis) {
+        for (Cordon cordon : List.copyOf(byExpiry)) {
+            cordon.expiresMillis().ifPresent(end -> {
+                long later = Math.max(end, now + Math.min(end - since, limitMillis));
+                put(new Cordon(
+                        cordon.node(), cordon.owner(), cordon.reason(), cordon.sinceMillis(), OptionalLong.of(later)));
+            });
+        }
+    }
+
     public OptionalLong nextDeadline() {
         return byExpiry.isEmpty() ? OptionalLong.empty() : byExpiry.first().expiresMillis();
     }

@@ -104,10 +104,13 @@ final class EndedWork {
         if (!forgotten.mayContain(id)) {
             return new Refused(Answer.Code.NOT_FOUND, "There is no work " + id + ".");
         }
+        String stays = retention.isDeferred()
+                ? "finished work stays for a limited time"
+                : "completed work stays for " + text(retention.completedMillis()) + " and failed work for "
+                        + text(retention.failedMillis());
         return new Refused(
                 Answer.Code.NOT_FOUND,
-                "There is no work " + id + ". It may have finished and been forgotten: completed work stays for "
-                        + text(retention.completedMillis()) + " and failed work for " + text(retention.failedMillis())
+                "There is no work " + id + ". It may have finished and been forgotten: " + stays
                         + " (spec.work.keep), or less if the replicated state is full. To keep a result until you have"
                         + " read it, use map or hold_seconds.",
                 Map.of("reason", "forgotten", "work_id", id));

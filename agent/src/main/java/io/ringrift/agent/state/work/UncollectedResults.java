@@ -4,6 +4,7 @@ import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.WorkItem;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -70,6 +71,10 @@ final class UncollectedResults {
         }
         byExpiry.remove(item);
         budget.addUncollected(-item.size());
+    }
+
+    List<WorkItem> all() {
+        return List.copyOf(byExpiry);
     }
 
     Optional<WorkItem> nextToExpire() {

@@ -276,6 +276,13 @@ public final class WorkQueue {
         }
     }
 
+    /** The queue was off between these times. That is to cost no job an attempt, and no submitter a result. */
+    public void resume(long since, long now) {
+        if (table.isUpgraded()) {
+            Resumption.apply(table, cordons, since, now);
+        }
+    }
+
     /** Takes back what the nodes that are gone can no longer do. */
     public void release(Command.NodesGone gone, long now) {
         cordons.clear(gone.left());

@@ -1,0 +1,28 @@
+package io.ringrift.agent.state.work;
+
+import io.ringrift.agent.state.model.WorkItem;
+
+/** Moves the queue's deadlines past a time in which nobody could report or read anything. */
+final class Resumption {
+    /** No claim ends sooner after the return, because a worker's own agent may be switched on later than the leader. */
+    static final long GRACE_MILLIS = 60_000;
+
+    private Resumption() {}
+
+    /** The queue was off from {@code since} until {@code now}. */
+    static void apply(WorkTable table, Cordons cordons, long since, long now) {
+        for (WorkItem held : table.index.held()) {
+            long changed = Math.max(held.changedMillis(), now + GRACE_MILLIS - held.timeoutMillis());
+            long deadline = Math.max(held.deadlineMillis(), now + Math.max(GRACE_MILLIS, held.heartbeatMillis()));
+            // As after a restore, the claim ends at no cost if its worker is never heard again.
+            table.put(held.with(held.status(), changed, deadline)
+                    .with(held.timeline().withRestored(true)));
+        }
+        for (WorkItem result : table.ended.uncollected.all()) {
+            table.put(result.with(
+                    result.timeline().withHoldMillis(result.timeline().holdMillis() + now - since)));
+        }
+        table.ended.retention = table.ended.retention.deferred(since, now);
+        cordons.prolong(since, now, GRACE_MILLIS);
+    }
+}

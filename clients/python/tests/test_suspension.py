@@ -1,0 +1,84 @@
+"""Workers and submitters while the queue is switched off and on again, at three real agents."""
+
+from __future__ import annotations
+
+import time
+from concurrent import futures
+
+import pytest
+
+import ringrift
+
+from .agents import TOKEN, Cluster, until
+from .limited_tokens import Tokens, send
+from .programs import RINGRIFT, given_back
+
+STAGE_0 = {"RINGRIFT_MEMBERSHIP_MODE": "http", "RINGRIFT_CONSENSUS_MODE": "bully", "RINGRIFT_RAFT_ENABLED": "false"}
+SHADOW = {"RINGRIFT_CONSENSUS_MODE": "bully", "RINGRIFT_RAFT_ENABLED": "true"}
+TIMEOUT_SECONDS = 20
+
+JOB = """
+def job(work):
+    print("first words", flush=True)
+    while not os.path.exists("go"):
+        time.sleep(0.02)
+    print("last words", flush=True)
+    return "done"
+"""
+
+
+@pytest.fixture
+def cluster(tmp_path):
+    with Cluster(tmp_path, 3).running() as running:
+        yield running
+
+
+@pytest.mark.parametrize(
+    ("off", "awaits_lease"), [(STAGE_0, False), pytest.param(SHADOW, True, marks=pytest.mark.long)]
+)
+def test_a_suspension_costs_no_attempt_result_or_output(cluster, client, programs, work_type, off, awaits_lease):
+    tokens = Tokens(cluster)
+    workers = [
+        programs.worker(JOB, RINGRIFT_NODE_ID="inline"),
+        programs.worker(JOB, isolate=True, RINGRIFT_NODE_ID="isolated"),
+        programs.worker(JOB, RINGRIFT_CLUSTER_AUTH_TOKEN=tokens.create("outside", "worker", work_type)),
+    ]
+    stopped = programs.start(*RINGRIFT, "run", "endless", "--grace", "1", "--", "sleep", "600")
+    for worker in [*workers, stopped]:
+        worker.logged("Waits for work")
+    ids = ["a", "b", "c"]
+    for work_id in ids:
+        client.work.submit(work_type, work_id=work_id, max_attempts=1, timeout_seconds=TIMEOUT_SECONDS)
+    client.work.submit("endless", work_id="orphan", max_attempts=1, heartbeat_seconds=15)
+    client.work.submit("nobody", work_id="waiting")
+    command = programs.start(*RINGRIFT, "work", "wait", *ids)
+    with futures.ThreadPoolExecutor() as pool:
+        waiter = pool.submit(client.work.wait, "a", 300)
+        until("running jobs", lambda: all(client.work.get(one).status == "running" for one in [*ids, "orphan"]))
+        assert client.work.wait("waiting", 3).status == "pending"
+        assert send(cluster.agents[0].url, TOKEN, "GET /raft/suspended")[0] == 409
+
+        tokens.configure(**off)
+        (programs.directory / "go").touch()
+        with pytest.raises(ringrift.RaftDisabled, match=r"consensus\.mode"):
+            client.work.get("a")
+        stopped.terminate()
+        time.sleep(TIMEOUT_SECONDS)  # Every timeout passes.
+        stopped.wait(60)
+        answers = [send(agent.url, TOKEN, "GET /raft/suspended")[1] for agent in cluster.agents]
+        newest = max(answers, key=lambda answer: answer["applied_index"])
+        assert (newest["empty"], newest["pending"], len(newest["nodes"])) == (False, 1, 4)
+        assert all(node["held"] == 1 and node["held_seconds"] >= TIMEOUT_SECONDS for node in newest["nodes"])
+
+        tokens.configure()
+        assert waiter.result(120).status == "completed"
+    assert command.wait(60) == 0
+    assert "consensus.mode" in command.output()
+    for work_id in ids:
+        item = client.work.get(work_id)
+        assert (item.status, item.result, item.attempts, item.interruptions) == ("completed", "done", 1, 0)
+        until("the last output", lambda work_id=work_id: "last words" in client.work.logs(work_id))
+    assert client.work.get("orphan").status != "failed"
+    if awaits_lease:
+        until("the orphan's return", lambda: client.work.get("orphan").status != "running", 120)
+        given_back(client, "orphan")
