@@ -161,9 +161,10 @@ export class AgentSource {
 
   /** @param {{enabled: boolean, available: boolean, message?: string}} raft */
   async #askWork({ enabled, available, message }) {
-    if (!enabled || !available) {
+    const off = !enabled || this.#modes.consensus === "bully";
+    if (off || !available) {
       this.#cluster.work = null;
-      this.#cluster.workNote = enabled ? (message ?? "Raft is not available.") : "There is a queue from stage 3 on: Raft keeps it.";
+      this.#cluster.workNote = off ? await offNote() : (message ?? "Raft is not available.");
       return;
     }
     try {
@@ -270,4 +271,15 @@ function gates({ config, fallback, leader, swim_raft: modes }) {
     gate("one leader", leader.id !== null, leader.id ?? "nobody leads"),
     ...(enabled ? [gate("Raft available", available, available ? "" : message), gate("data intact", !lost, lost ? message : "")] : []),
   ];
+}
+
+/** Only a voter that has run Raft knows what a suspended queue holds. */
+async function offNote() {
+  const rule = "There is a queue from stage 3 on, unless consensus.mode is bully.";
+  const last = await ask("raft/suspended").catch(() => null);
+  if (!last || last.empty) {
+    return rule;
+  }
+  const held = last.nodes.reduce((/** @type {number} */ sum, /** @type {{held: number}} */ node) => sum + node.held, 0);
+  return `The queue is suspended. Waiting items: ${last.pending}, running: ${held}. ${rule}`;
 }

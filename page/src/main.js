@@ -56,7 +56,7 @@ function show(cluster) {
   write(find("more"), troubled.length > MOST_LISTED ? `and ${troubled.length - MOST_LISTED} more` : "");
   parts.ladder(cluster.ladder);
   parts.gates(cluster.gates);
-  parts.work({ work: cluster.work, pieces: cluster.pieces, workNote: cluster.workNote });
+  parts.work({ work: cluster.work, pieces: cluster.pieces, workNote: cluster.workNote, waits: cluster.waits ?? [] });
   parts.pools(cluster.pools ?? []);
   parts.events(cluster.events);
   find("quiet").hidden = cluster.events.length > 0;

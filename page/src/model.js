@@ -44,6 +44,7 @@
  * @property {Pool[]} [pools] only the operator knows them
  * @property {Work[]} pieces some of those that are held
  * @property {string} workNote why there is no queue, or where it is shown
+ * @property {string[]} [waits] sentences about a suspended queue and held drains; only the operator knows them
  * @property {Happening[]} events newest first
  */
 
@@ -77,6 +78,13 @@ export const inOrder = (a, b) => byName.compare(a, b) || (a < b ? -1 : a > b ? 1
 /** @param {string | null} membership @param {string | null} consensus @returns {number} -1: no stage has these modes */
 export const stageOf = (membership, consensus) =>
   STAGES.findIndex((stage) => stage.membership === membership && stage.consensus === consensus);
+
+/**
+ * The modes that run, if they are not those of the stage; otherwise "".
+ * @param {number} stage @param {string | undefined} membership @param {string | undefined} consensus
+ */
+export const otherModes = (stage, membership, consensus) =>
+  membership && consensus && stageOf(membership, consensus) !== stage ? `but runs membership ${membership}, consensus ${consensus}` : "";
 
 /** @param {(stage: number) => {note: string, current: boolean}} describe @returns {Rung[]} the highest first, as on a ladder */
 export const ladder = (describe) =>

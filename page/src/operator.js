@@ -1,7 +1,8 @@
 // The operator's page: all clusters in brief, and one of them as its resource's status has it.
 
-import { inOrder, ladder, newestFirst } from "./model.js";
+import { inOrder, ladder, newestFirst, otherModes } from "./model.js";
 import { ask, encoded, repeat } from "./net.js";
+import { drains, queueNote, suspension } from "./waits.js";
 
 /** @typedef {import("./model.js").Cluster} Cluster */
 /** @typedef {import("./model.js").Happening} Happening */
@@ -98,7 +99,8 @@ function detail({ namespace, name, stage: wanted, status, members = [], work = n
     work,
     pools,
     pieces: [],
-    workNote: "There is no queue below stage 3.",
+    workNote: queueNote(status),
+    waits: [...suspension(status), ...drains(status)],
     events: newestFirst([...conditions.map(condition), ...history.map(past)]),
   };
 }
@@ -125,10 +127,11 @@ const unnamed = (state, count = 0) =>
   Array.from({ length: count }, (_, i) => ({ id: `${state} ${i + 1}`, state, since: "", stage: -1, accusers: [] }));
 
 /** @param {number} stage @param {number} wanted @param {any} status */
-function noted(stage, wanted, { stage: actual, lastGoodStage, rollout = {} }) {
+function noted(stage, wanted, { stage: actual, lastGoodStage, rollout = {}, membership = {}, consensus = {} }) {
   const tried = rollout.direction && rollout.to === stage && stage !== actual;
   return [
     stage === actual ? "here" : "",
+    stage === actual && !rollout.direction ? otherModes(stage, membership.mode, consensus.mode) : "",
     tried ? `${rollout.direction === "Up" ? "being tried" : "on the way back"}${rollout.step ? `, step ${rollout.step}` : ""}` : "",
     stage === wanted && stage !== actual ? "wanted" : "",
     stage === lastGoodStage && stage !== actual ? "last good" : "",

@@ -37,10 +37,11 @@ export const gate = ({ name, verdict, evidence }) =>
     element("i", {}, evidence),
   );
 
-/** @param {Pick<Cluster, "work" | "pieces" | "workNote">} cluster */
-export function queue({ work, pieces, workNote }) {
+/** @param {Pick<Cluster, "work" | "pieces" | "workNote" | "waits">} cluster */
+export function queue({ work, pieces, workNote, waits = [] }) {
+  const notes = waits.map((sentence) => element("p", {}, sentence));
   if (work === null) {
-    return [element("p", {}, workNote)];
+    return [element("p", {}, workNote), ...notes];
   }
   const counts = Object.entries(work).filter(([status]) => status !== "total");
   return [
@@ -50,6 +51,7 @@ export function queue({ work, pieces, workNote }) {
       {},
       ...pieces.map(({ id, type, status, node }) => element("li", {}, element("b", {}, type), ` ${id}, ${status} by ${node ?? "nobody"}`)),
     ),
+    ...notes,
   ];
 }
 

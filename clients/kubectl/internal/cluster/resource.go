@@ -69,6 +69,8 @@ type Spec struct {
 	Outside *struct {
 		HostNames []string `json:"hostNames"`
 	} `json:"outside"`
+	// Backup is nil if no backups are scheduled.
+	Backup *struct{} `json:"backup"`
 	// AwaitReadiness is false where pods are unready on purpose; nil means true.
 	AwaitReadiness *bool `json:"awaitReadiness"`
 	// WorkloadRef is set where the members are the pods of somebody else's workload.
@@ -84,16 +86,25 @@ type Status struct {
 	Replicas           int     `json:"replicas"`
 	Rollout            Rollout `json:"rollout"`
 	Membership         struct {
-		Alive     int `json:"alive"`
-		Suspected int `json:"suspected"`
-		Failed    int `json:"failed"`
+		Mode      string `json:"mode"`
+		Alive     int    `json:"alive"`
+		Suspected int    `json:"suspected"`
+		Failed    int    `json:"failed"`
 	} `json:"membership"`
 	Consensus struct {
+		Mode   string   `json:"mode"`
 		Leader string   `json:"leader"`
 		Epoch  int64    `json:"epoch"`
 		Source string   `json:"source"`
 		Voters []string `json:"voters"`
 	} `json:"consensus"`
+	Work struct {
+		Draining []DrainingPod `json:"draining"`
+	} `json:"work"`
+	Summary struct {
+		Queue string `json:"queue"`
+	} `json:"summary"`
+	Suspension *Suspension `json:"suspension"`
 	Conditions []Condition `json:"conditions"`
 	History    []History   `json:"history"`
 	Drills     Drills      `json:"drills"`
@@ -128,15 +139,6 @@ type Condition struct {
 type History struct {
 	Stage    int         `json:"stage"`
 	Finished metav1.Time `json:"finished"`
-}
-
-// Stages says what decides at each stage: membership, then leadership.
-var Stages = [LastStage + 1][2]string{
-	{"polling", "Bully"},
-	{"SWIM, else polling", "Bully"},
-	{"SWIM", "Bully"},
-	{"SWIM", "Raft, else Bully"},
-	{"SWIM", "Raft"},
 }
 
 // Gates are the questions that a step must answer, as the status names them.

@@ -32,7 +32,7 @@ downwards it reaches every agent at once.`,
 		ValidArgsFunction: a.completeClusters,
 	}
 	format := addOutput(command)
-	dryRun := command.Flags().Bool("dry-run", false, "Change nothing, and say what is in the way of the stage; exit code 3 where something is")
+	dryRun := command.Flags().Bool("dry-run", false, "Change nothing, and say what would stop and what is in the way; exit code 3 if something is in the way")
 	wait := command.Flags().Bool("wait", false, "Wait until it is reached; exit code 8 where it was rolled back")
 	timeout := command.Flags().Duration("timeout", 0, "How long --wait waits, such as 30m; 0 for as long as it takes")
 	command.RunE = func(command *cobra.Command, words []string) error {
@@ -63,6 +63,7 @@ downwards it reaches every agent at once.`,
 				}
 			} else {
 				a.say("%s goes to stage %d; it was told %d before.", r.Name, stage, r.Spec.Stage)
+				fmt.Fprint(a.out, doctor.DrawEffects(r.Name, stage, stageEffects(ctx, server, r, stage), a.screen()))
 				if keeper := show.KeptBy(r, "spec", "stage"); keeper != "" {
 					a.note("spec.stage is also kept by %s, which may put the old one back: change it there, too.", keeper)
 				}
@@ -275,8 +276,8 @@ func withoutRaft(err error, r *cluster.Resource) error {
 		return err
 	}
 	if refused.Code == "RAFT_DISABLED" {
-		return problem.New(problem.Failed, "%s There is replicated state, and a leader to transfer, from stage 3 on. At this stage a leader hands over when its pod is deleted: kubectl delete pod %s",
-			refused.Words, r.Status.Consensus.Leader)
+		return problem.New(problem.Failed, "%s There is replicated state, and a leader to transfer, only while Raft decides: %s. Until then a leader hands over when its pod is deleted: kubectl delete pod %s",
+			refused.Words, r.QueueAdvice(), r.Status.Consensus.Leader)
 	}
 	return problem.New(problem.Failed, "The agent refuses it (%s): %s", refused.Code, refused.Words)
 }
@@ -288,12 +289,13 @@ func (a *app) examine(ctx context.Context, server *kube.Server, r *cluster.Resou
 		return err
 	}
 	findings := doctor.Examine(facts)
+	effects := stageEffects(ctx, server, r, stage)
 	if format != "" {
-		if err := a.json(findings); err != nil {
+		if err := a.json(append(findings, effects...)); err != nil {
 			return err
 		}
 	} else {
-		fmt.Fprint(a.out, doctor.Draw(r.Name, stage, findings, a.screen()))
+		fmt.Fprint(a.out, doctor.Draw(r.Name, stage, findings, a.screen()), doctor.DrawEffects(r.Name, stage, effects, a.screen()))
 	}
 	if !doctor.Fit(findings, stage) {
 		return attention

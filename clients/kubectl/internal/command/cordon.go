@@ -219,7 +219,7 @@ func explainCordon(err error) error {
 	case refused.Status == http.StatusNotFound || refused.Code == "UPGRADE_PENDING":
 		return problem.New(problem.Failed, "Cordons need agents of version 0.2 or later, and every voter running one. Upgrade them (spec.agent.image).")
 	case refused.Code == "RAFT_DISABLED":
-		return problem.New(problem.Failed, "Work and cordons need stage 3 or 4: kubectl ringrift stage 3")
+		return problem.New(problem.Failed, "Work and cordons need stage 3 or 4, and spec.consensus.mode must not be bully. kubectl ringrift status shows both.")
 	case refused.Code == "WRONG_STATE":
 		return problem.New(problem.Attention, "%s Nothing was changed.", refused.Words)
 	default:

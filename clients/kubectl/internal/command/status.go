@@ -129,14 +129,7 @@ func snapshot(ctx context.Context, server *kube.Server, r *cluster.Resource) (sh
 			seen.States = states(ctx, agent)
 		}
 		if r.HasQueue() {
-			var work struct{ Nodes []cluster.NodeWork }
-			err = agent.Read(ctx, "/members/work", &work)
-			seen.Work = work.Nodes
-			var outside struct{ Workers []cluster.OutsideWorker }
-			// Agents before 0.3.0 do not have this route.
-			if err == nil && agent.Read(ctx, "/members/outside", &outside) == nil {
-				seen.Outside = outside.Workers
-			}
+			err = readWork(ctx, agent, &seen)
 		}
 	}
 	if err != nil && r.HasQueue() {

@@ -4,9 +4,11 @@ package drill
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"ringrift.io/kubectl-ringrift/internal/cluster"
+	"ringrift.io/kubectl-ringrift/internal/doctor"
 	"ringrift.io/kubectl-ringrift/internal/show"
 )
 
@@ -33,10 +35,9 @@ func Describe(request cluster.DrillRequest, seen show.Snapshot) Preview {
 func rollbackEffects(to int, seen show.Snapshot) []string {
 	r := seen.Resource
 	effects := []string{fmt.Sprintf("All agents of %s go from stage %d to stage %d and back. No pod restarts, and the leader may change.", r.Name, r.Spec.Stage, to)}
-	if r.HasQueue() && r.Spec.Consensus.Mode == "" && !cluster.NeedsRaft(to) {
-		effects = append(effects, "Keys, work and locks are unavailable until stage 3 is back, and locks can expire.")
-		if held := heldBy(seen, ""); held > 0 {
-			effects = append(effects, fmt.Sprintf("Running work items cannot report meanwhile: %d.", held))
+	if r.SuspendsAt(to) {
+		for _, effect := range doctor.QueueEffects(seen) {
+			effects = append(effects, strings.ToUpper(effect.Subject[:1])+effect.Subject[1:]+": "+effect.Words)
 		}
 	}
 	return effects
@@ -54,11 +55,11 @@ func failoverEffects(seen show.Snapshot) []string {
 	return effects
 }
 
-// heldBy counts the work items of one node, or of all if node is empty.
+// heldBy counts the work items of one node.
 func heldBy(seen show.Snapshot, node string) int {
 	held := 0
 	for _, work := range seen.Work {
-		if node == "" || work.NodeID == node {
+		if work.NodeID == node {
 			held += work.Held
 		}
 	}

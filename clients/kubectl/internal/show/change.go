@@ -39,7 +39,11 @@ func ChangeTo(stage int, r *cluster.Resource) Outcome {
 		return Outcome{true, problem.RolledBack, text.Sentence(degraded.Message)}
 	}
 	if rollout.Direction == "" && status.Stage != nil && *status.Stage == stage {
-		return Outcome{Done: true, Words: fmt.Sprintf("%s runs stage %d.", r.Name, stage)}
+		words := fmt.Sprintf("%s runs stage %d.", r.Name, stage)
+		if modes := r.ModesAt(stage); modes != cluster.ModesOf(stage) {
+			words += fmt.Sprintf(" But the modes in its spec win: membership is %s, consensus is %s.", modes.Membership, modes.Consensus)
+		}
+		return Outcome{Done: true, Words: words}
 	}
 	return Outcome{Words: rollout.Message}
 }

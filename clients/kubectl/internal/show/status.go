@@ -23,7 +23,9 @@ type Snapshot struct {
 	Work        []cluster.NodeWork
 	Outside     []cluster.OutsideWorker
 	WorkUnknown string
-	Now         time.Time
+	// Pending counts the work items that wait.
+	Pending int
+	Now     time.Time
 }
 
 // Summary is a cluster in brief; its JSON is what -o json prints.
@@ -45,6 +47,10 @@ type Summary struct {
 	OutsideWorkers []OutsideWorker `json:"outsideWorkers,omitempty"`
 	// WorkUnknown says why the members show no work and no cordons, although they may have some.
 	WorkUnknown string `json:"workUnknown,omitempty"`
+	// Modes are those that really run.
+	Modes      cluster.Modes         `json:"modes"`
+	Suspension *cluster.Suspension   `json:"suspension,omitempty"`
+	Draining   []cluster.DrainingPod `json:"draining,omitempty"`
 }
 
 // Member is a member and its pod. Without a pod it is only wanted.
@@ -86,6 +92,9 @@ func Summarize(seen Snapshot) Summary {
 		Members:     members(seen),
 		Attention:   attention(r, seen.Now),
 		WorkUnknown: seen.WorkUnknown,
+		Modes:       r.RunningModes(),
+		Suspension:  r.Status.Suspension,
+		Draining:    r.Status.Work.Draining,
 	}
 	outside, inside := outsideWorkers(seen)
 	summary.OutsideWorkers = outside
@@ -123,14 +132,14 @@ func members(seen Snapshot) []Member {
 }
 
 // badWhileTrue are the conditions that tell of trouble by being true. What merely tells what goes on is in neither list.
-var badWhileTrue = []string{"Degraded", "DataLoss"}
+var badWhileTrue = []string{"Degraded", "DataLoss", "QueueSuspended"}
 
 // unwatched are conditions that say no in healthy clusters: Progressing at rest, DataDurable wherever no storage was asked for,
 // RolledOut during every change.
 var unwatched = []string{"Progressing", "RolledOut", "DataDurable"}
 
-// risks are conditions that say no of a cluster in which nothing is wrong.
-var risks = []string{"VotersSpread", "AgentsCurrent", "ReadsProtected", "CredentialCurrent"}
+// risks are conditions that warn of a cluster in which nothing is wrong.
+var risks = []string{"VotersSpread", "AgentsCurrent", "ReadsProtected", "CredentialCurrent", "QueueSuspended"}
 
 // Troubled says whether anything is wrong, risks apart.
 func (s Summary) Troubled() bool {
@@ -181,6 +190,9 @@ func worstFirst(a, b cluster.Condition) int {
 func Status(seen Snapshot, screen text.Screen) string {
 	summary := Summarize(seen)
 	rows := max(len(summary.Members), len(seen.Work), len(seen.Outside))
+	if summary.Suspension != nil {
+		rows = max(rows, len(summary.Suspension.Busy))
+	}
 	if screen.Height <= 0 {
 		return screen.Draw(tree(seen, summary, rows))
 	}
@@ -226,6 +238,7 @@ func tree(seen Snapshot, summary Summary, most int) text.Node {
 		}
 		root = root.With(node)
 	}
+	root = root.With(suspensionList(summary.Suspension, most, seen.Now)...).With(drainList(summary.Draining, most, seen.Now)...)
 	root = root.With(leadership(seen.Resource), memberList(seen, summary.Members, min(most, len(summary.Members))))
 	return root.With(poolList(summary.Pools, most, seen.Now)...).
 		With(outsideList(summary.OutsideWorkers, most, seen.Now)...).With(workNotes(summary, most, seen.Now)...)
@@ -238,6 +251,9 @@ func headline(s Summary) string {
 	where := fmt.Sprintf("stage %d", *s.Stage)
 	if *s.Stage != s.Wanted {
 		where += fmt.Sprintf(" -> %d", s.Wanted)
+	}
+	if s.Suspension != nil {
+		return where + ", " + s.Phase + ", queue suspended"
 	}
 	return where + ", " + s.Phase
 }
@@ -270,8 +286,12 @@ func ladder(seen Snapshot, summary Summary) text.Node {
 	var rows [][]text.Span
 	for stage := cluster.LastStage; stage >= 0; stage-- {
 		mark, word, style := "○", "", text.Dim
+		modes := r.ModesAt(stage)
 		switch {
 		case stage == now:
+			if r.Status.Rollout.Direction == "" {
+				modes = summary.Modes
+			}
 			mark, word, style = "●", runs(r, stage, seen.Now), text.Good
 		case stage == next:
 			mark, word, style = "◐", "next", text.Warn
@@ -280,8 +300,8 @@ func ladder(seen Snapshot, summary Summary) text.Node {
 		}
 		rows = append(rows, []text.Span{
 			{Style: style, Text: fmt.Sprintf("%s %d", mark, stage)},
-			{Style: style, Text: cluster.Stages[stage][0]},
-			{Style: style, Text: cluster.Stages[stage][1]},
+			{Style: style, Text: modes.MembershipWords()},
+			{Style: style, Text: modes.ConsensusWords()},
 			{Style: style, Text: word},
 		})
 	}
@@ -290,7 +310,7 @@ func ladder(seen Snapshot, summary Summary) text.Node {
 		rungs[at] = rungs[at].With(step(r, seen.Now)...)
 	}
 	node := text.Say("stages")
-	if r.Spec.Membership.Mode != "" || r.Spec.Consensus.Mode != "" {
+	if r.PinsModes() {
 		node = text.Say(fmt.Sprintf("stages, but the resource sets modes that win over them: membership %s, consensus %s",
 			cmp.Or(r.Spec.Membership.Mode, "as the stage"), cmp.Or(r.Spec.Consensus.Mode, "as the stage")))
 	}

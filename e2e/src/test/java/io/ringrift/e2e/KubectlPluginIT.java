@@ -117,7 +117,9 @@ class KubectlPluginIT {
                 .contains("nothing that is known keeps it from stage 1", "Raft's leader reaches every voter");
         assertThat(ring.column("STAGE")).isEqualTo("0");
 
-        assertThat(plugin("stage", "ring", "1", "--wait", "--timeout=60s").ok()).endsWith("ring runs stage 1.\n");
+        assertThat(plugin("stage", "ring", "1", "--wait", "--timeout=60s").ok())
+                .endsWith(
+                        "ring runs stage 1. But the modes in its spec win: membership is hybrid, consensus is raft.\n");
         assertThat(ring.column("STAGE")).isEqualTo("1");
     }
 
@@ -185,6 +187,35 @@ class KubectlPluginIT {
                 .allSatisfy(secret -> assertThat(content.contains(secret))
                         .as("a secret is in the report")
                         .isFalse());
+    }
+
+    @Test
+    @Order(9)
+    void saysWhatALowerStageStopsAndWhichModesRun() {
+        patch("{\"stage\": 4, \"consensus\": {\"mode\": null}}");
+        plugin("stage", "ring", "4", "--wait", "--timeout=5m").ok();
+        try (var worker = ring.worker("ring-1")) {
+            var work = worker.client().work();
+            work.submit(List.of(NewWork.of("stopped"), NewWork.of("stopped")));
+            work.claim(List.of("stopped"), 1, Duration.ZERO);
+        }
+
+        assertThat(plugin("stage", "ring", "0", "--dry-run").ok())
+                .containsPattern("Items that are running: \\d+ \\(ring-1")
+                .containsPattern("Items that wait: [1-9]")
+                .contains("narrower remedy");
+        assertThat(plugin("drill", "rollback", "ring", "--to=2", "--dry-run").out())
+                .contains("Keys and locks: ");
+
+        patch("{\"consensus\": {\"mode\": \"bully\"}}");
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(plugin("status", "ring").out()).containsPattern("● 4 +SWIM +Bully"));
+    }
+
+    private static void patch(String spec) {
+        kubernetes
+                .kubectl("patch", "rrc", "ring", "-n", NAMESPACE, "--type=merge", "-p", "{\"spec\": " + spec + "}")
+                .ok();
     }
 
     /** Every value of every Secret but certificates, which are public: as it stands there and as it is used. */
