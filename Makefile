@@ -1,9 +1,12 @@
 # Thin on purpose: what a target does stands in hack/, and each script can be run by itself.
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down check test test-all build images release e2e audit bench crd docs format lint setup clean
+.PHONY: help local demo demo-down check test test-all build images release e2e audit bench crd docs format lint setup clean
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+
+local: ## five agents as processes, with the live page and a prompt; needs no Kubernetes
+	@hack/local
 
 demo: ## a Kubernetes with the operator and the five-pod samples/demo.yaml on it
 	@hack/demo up

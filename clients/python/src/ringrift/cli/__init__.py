@@ -36,7 +36,7 @@ from ..output.fields import FieldFormatter
 from ..signals import die_of
 from ..terminal import escaped
 from ..transport import is_from_proxy
-from . import cluster, jobs, keys, page, queue
+from . import cluster, jobs, keys, local, page, queue
 from .commands import FORBIDDEN, NOT_NOW, REFUSED, UNAVAILABLE, USAGE, Arguments, Run, common_options
 from .guard import EndedByCtrlC
 from .tables import ExactNumber
@@ -60,6 +60,11 @@ environment:
 def main(arguments: Sequence[str] | None = None) -> None:
     """The console script. It ends the process with the command's status."""
     parsed = _parse(arguments)
+    if parsed.run is local.replace_process:  # It needs no client, so a bad RINGRIFT_URL must not stop it.
+        try:
+            local.replace_process(parsed)
+        except ConfigurationError as error:
+            sys.exit(_say(error, USAGE))
     if isinstance(sys.stdout, io.TextIOWrapper):
         sys.stdout.reconfigure(errors="backslashreplace")  # Stored text may hold what the terminal's encoding lacks.
     handler = logging.StreamHandler()
@@ -140,6 +145,6 @@ def _parser() -> argparse.ArgumentParser:
         "--version", action="version", version=f"ringrift {__version__}", help="print the version and exit"
     )
     commands = parser.add_subparsers(metavar="COMMAND", required=True)
-    for group in (cluster, keys, queue, jobs, page):
+    for group in (cluster, keys, queue, jobs, page, local):
         group.add_to(commands)
     return parser

@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** Follows the events of one agent: hands each on as it comes, and says when no more will. Lives on one event loop. */
-final class EventFollower {
+public final class EventFollower {
     /** No event of an agent's is nearly as long. */
     private static final int LONGEST_LINE = 64 * 1024;
 
@@ -28,13 +28,13 @@ final class EventFollower {
      * @param event takes the name of each event, which is leader, member, fallback, config or state, and its data
      * @param over is run once if the agent ended it, or could not be reached; not after {@link #close}
      */
-    EventFollower(AgentEndpoint endpoint, BiConsumer<String, String> event, Runnable over) {
+    public EventFollower(AgentEndpoint endpoint, BiConsumer<String, String> event, Runnable over) {
         this.endpoint = endpoint;
         this.event = event;
         this.over = over;
     }
 
-    void open(Supplier<Future<HttpClientResponse>> events) {
+    public void open(Supplier<Future<HttpClientResponse>> events) {
         events.get().onSuccess(this::read).onFailure(why -> end());
     }
 

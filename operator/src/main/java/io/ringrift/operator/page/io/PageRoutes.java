@@ -20,9 +20,6 @@ import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Singleton;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -35,9 +32,6 @@ import java.util.Optional;
  */
 @Singleton
 final class PageRoutes {
-    /** Agents serve the same file (page/README.md). */
-    private static final String PAGE = "/io/ringrift/page/ui.html";
-
     /** However many look, a list is made so often at most, and in a twentieth of the time: thousands of clusters are packed in the cache. */
     private static final Duration LIST_AGAIN = Duration.ofSeconds(1);
 
@@ -72,8 +66,8 @@ final class PageRoutes {
         if (access == PageAccess.NONE) {
             return;
         }
-        router.get("/ui").blockingHandler(guarded(PageRoutes::page), false);
-        router.get("/status").blockingHandler(guarded(context -> json(context, 200, list())), false);
+        router.get("/ui").blockingHandler(guarded(PageResponses::page), false);
+        router.get("/status").blockingHandler(guarded(context -> PageResponses.json(context, 200, list())), false);
         router.get("/status/:namespace/:name").blockingHandler(guarded(this::detail), false);
     }
 
@@ -93,20 +87,12 @@ final class PageRoutes {
         };
     }
 
-    private static void page(RoutingContext context) {
-        try (InputStream in = PageRoutes.class.getResourceAsStream(PAGE)) {
-            answer(context, 200, "text/html; charset=utf-8", new String(in.readAllBytes(), StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            context.fail(e);
-        }
-    }
-
     private void detail(RoutingContext context) {
         ResourceID id = new ResourceID(context.pathParam("name"), context.pathParam("namespace"));
         clusters()
                 .flatMap(known -> known.get(id))
                 .ifPresentOrElse(
-                        cluster -> json(
+                        cluster -> PageResponses.json(
                                 context,
                                 200,
                                 written(Detail.of(
@@ -158,19 +144,6 @@ final class PageRoutes {
     }
 
     private void refuse(RoutingContext context, int status, String words) {
-        json(context, status, written(Map.of("error", words)));
-    }
-
-    private static void json(RoutingContext context, int status, String body) {
-        answer(context, status, "application/json", body);
-    }
-
-    private static void answer(RoutingContext context, int status, String type, String body) {
-        context.response()
-                .setStatusCode(status)
-                .putHeader("Content-Type", type)
-                .putHeader("Cache-Control", "no-store")
-                .putHeader("X-Content-Type-Options", "nosniff")
-                .end(body);
+        PageResponses.json(context, status, written(Map.of("error", words)));
     }
 }

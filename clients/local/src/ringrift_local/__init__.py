@@ -1,0 +1,1 @@
+"""The jars and JVM flags that `ringrift local` runs."""

@@ -1,0 +1,85 @@
+package io.ringrift.operator.reconcile;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.ringrift.operator.api.Phase;
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.drill.ProbeResults;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Transition;
+import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.podupdate.RollProgress;
+import io.ringrift.operator.rollout.config.RuntimeDocuments;
+import io.ringrift.operator.rollout.io.RolloutAnnotation;
+import io.ringrift.operator.status.Facts;
+import io.ringrift.operator.status.StatusReport;
+import io.ringrift.operator.status.Transitions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The decide and report steps for the local mode, which has no API server.
+ *
+ * @param status to be recorded before the documents are handed out
+ * @param phase that of the roll-out alone
+ * @param news what the operator would publish as Events
+ */
+public record LocalReconciliation(
+        RingRiftClusterStatus status, Phase phase, RuntimeDocuments documents, List<Transition> news) {
+    private static final String NO_IMAGE = "local";
+
+    /**
+     * @param pods one for each agent that runs
+     * @param complete whether every agent has been asked once
+     * @param writtenGroup the Raft group that holds state, if the status does not name it yet
+     */
+    public static LocalReconciliation of(
+            RingRiftCluster cluster,
+            List<Pod> pods,
+            ClusterObservation seen,
+            boolean complete,
+            Optional<String> writtenGroup,
+            Instant now) {
+        var observed = new Observation(
+                cluster,
+                Optional.empty(),
+                NO_IMAGE,
+                ClusterModel.of(cluster, NO_IMAGE),
+                pods,
+                seen,
+                complete,
+                writtenGroup,
+                seen.highestGeneration(),
+                Optional.empty(),
+                ProbeResults.NONE,
+                Map::of,
+                now);
+        Plan plan = Plan.decide(observed);
+        RingRiftClusterStatus status = observed.complete() ? report(observed, plan) : plan.status();
+        List<Transition> news = new ArrayList<>(Transitions.of(plan.decision()));
+        news.addAll(Transitions.between(cluster.knownStatus(), status));
+        return new LocalReconciliation(status, plan.decision().phase(), plan.documents(), news);
+    }
+
+    private static RingRiftClusterStatus report(Observation observed, Plan plan) {
+        var recorded = new RingRiftCluster();
+        recorded.setMetadata(observed.cluster().getMetadata());
+        recorded.setSpec(observed.cluster().getSpec());
+        recorded.setStatus(plan.status());
+        return StatusReport.of(new Facts(
+                recorded,
+                observed.seen(),
+                plan.decision(),
+                plan.status().rollout(),
+                NO_IMAGE,
+                List.of(),
+                RolloutAnnotation.problem(recorded).stream().toList(),
+                RollProgress.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                observed.now()));
+    }
+}
