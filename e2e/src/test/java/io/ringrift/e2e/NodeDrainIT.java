@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** kubectl drain under jobs that cannot save, on three members that vote and on the three pods of a pool. */
-@Tag("long")
 @OnKubernetes
 @Order(4)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -65,28 +64,24 @@ class NodeDrainIT {
     }
 
     @Test
+    @Order(0)
+    void aDrainWaitsForTheJobsOnItsNode() {
+        occupyAllWorkers();
+
+        drainWhileJobsFinish(nodeOfAPoolPod());
+
+        List.copyOf(running).forEach(this::finish);
+        ShellWorker.assertEachRanOnce(fleet.cluster, "fleet-0", submitted, Duration.ofMinutes(2));
+        assertThat(fleet.events("WorkInterrupted")).isEmpty();
+    }
+
+    @Tag("long")
+    @Test
     @Order(1)
     void allNodesAreDrainedInTurnAndEveryJobRunsOnce() {
         for (String node : nodes) {
             occupyAllWorkers();
-            List<String> awaited = itemsOn(node);
-            CompletableFuture<Command.Result> drain = drain(node);
-            eventually("the work in the status")
-                    .untilAsserted(() -> assertThat(
-                                    draining().map(pod -> pod.path("work").asText()))
-                            .containsAll(awaited));
-            assertThat(draining().filter(pod -> pod.has("work"))).allMatch(pod -> pod.has("deadline"));
-            assertThat(drain.isDone() && !awaited.isEmpty()).isFalse();
-
-            // Work that is waiting must not go to the pods of this node when they become idle.
-            if (!awaited.isEmpty()) {
-                awaited.forEach(this::awaitCordonOfItsPod);
-                submit();
-            }
-            awaited.forEach(this::finish);
-            drain.join().ok();
-            kubernetes.kubectl("uncordon", node).ok();
-            fleet.cluster.awaitReadyWith(3);
+            drainWhileJobsFinish(node);
         }
         List.copyOf(running).forEach(this::finish);
         ShellWorker.assertEachRanOnce(fleet.cluster, "fleet-0", submitted, Duration.ofMinutes(2));
@@ -99,6 +94,7 @@ class NodeDrainIT {
                                         .get("cluster-autoscaler.kubernetes.io/safe-to-evict"))));
     }
 
+    @Tag("long")
     @Test
     @Order(2)
     void aNodeWithANoticeWaitsForNothing() {
@@ -111,6 +107,7 @@ class NodeDrainIT {
         awaitInterruptionOf(warned);
     }
 
+    @Tag("long")
     @Test
     @Order(3)
     void aDrainEndsAtTheDeadlineEvenUnderABudgetThatKubernetesCannotCompute() {
@@ -137,6 +134,7 @@ class NodeDrainIT {
         awaitInterruptionOf(overdue);
     }
 
+    @Tag("long")
     @Test
     @Order(4)
     void podsOfAPoolThatIsDeletedInTheForegroundKeepTheirController() {
@@ -164,6 +162,27 @@ class NodeDrainIT {
                                 .anyMatch(owner -> Boolean.TRUE.equals(owner.getController()))));
         List.copyOf(running).forEach(this::finish);
         eventually("no pods").until(fleet.cluster::poolPods, List::isEmpty);
+    }
+
+    private void drainWhileJobsFinish(String node) {
+        List<String> awaited = itemsOn(node);
+        CompletableFuture<Command.Result> drain = drain(node);
+        eventually("the work in the status")
+                .untilAsserted(() -> assertThat(
+                                draining().map(pod -> pod.path("work").asText()))
+                        .containsAll(awaited));
+        assertThat(draining().filter(pod -> pod.has("work"))).allMatch(pod -> pod.has("deadline"));
+        assertThat(drain.isDone() && !awaited.isEmpty()).isFalse();
+
+        // Work that is waiting must not go to the pods of this node when they become idle.
+        if (!awaited.isEmpty()) {
+            awaited.forEach(this::awaitCordonOfItsPod);
+            submit();
+        }
+        awaited.forEach(this::finish);
+        drain.join().ok();
+        kubernetes.kubectl("uncordon", node).ok();
+        fleet.cluster.awaitReadyWith(3);
     }
 
     private void submitForAllWorkers() {

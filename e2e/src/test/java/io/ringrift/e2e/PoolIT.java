@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A pool of GPU workers goes from 0 to 4 to 0 pods, and no fault costs one of its items, which have one attempt. */
-@Tag("long")
 @OnKubernetes
 @Order(4)
 class PoolIT {
@@ -79,6 +78,21 @@ class PoolIT {
     }
 
     @Test
+    void growsWhileWorkWaitsAndShrinksToZero() {
+        submitItems();
+        offerGpus(2);
+        awaitStatus("busy", "4");
+
+        for (String key : List.of("short", "medium", "long")) {
+            withClient(client -> client.keys().put(key, true));
+        }
+
+        ShellWorker.assertEachRanOnce(cluster, ASKED, ITEMS.size(), PATIENCE);
+        eventually("no pods").until(cluster::poolPods, List::isEmpty);
+    }
+
+    @Tag("long")
+    @Test
     void followsTheQueueWhileOperatorAndLeaderAreKilledAndTheStageGoesDownAndUp() {
         assertThat(cluster.poolPods()).isEmpty();
         scalesOutOnceThereAreGpus();
@@ -90,11 +104,15 @@ class PoolIT {
         eventually("no pods").until(cluster::poolPods, List::isEmpty);
     }
 
-    private void scalesOutOnceThereAreGpus() {
+    private void submitItems() {
         for (String id : ITEMS) {
             NewWork work = NewWork.of("train").id(id).maxAttempts(1).heartbeat(Duration.ofSeconds(60));
             withClient(client -> client.work().submit(work));
         }
+    }
+
+    private void scalesOutOnceThereAreGpus() {
+        submitItems();
         eventually("the first pod").until(() -> !cluster.poolPods().isEmpty());
         release.kill();
         awaitStatus("conditions[?(@.type==\"Degraded\")].reason", "Unschedulable");

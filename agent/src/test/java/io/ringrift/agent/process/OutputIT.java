@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Job output at three voters, written and read through a fourth agent that does not vote. */
-@Tag("long")
 class OutputIT {
     private static final List<String> IDS =
             IntStream.range(0, 9).mapToObj(i -> "job-" + i).toList();
@@ -58,6 +57,7 @@ class OutputIT {
         IDS.forEach(id -> awaitOutput(id, "one two three"));
     }
 
+    @Tag("long")
     @Test
     void aVoterThatHangsHoldsUpNoWriter() {
         cluster = new AgentCluster(root, 4, AgentCluster.THREE_VOTERS);
@@ -72,6 +72,8 @@ class OutputIT {
         IDS.forEach(id -> awaitOutput(id, "one", follower));
     }
 
+    @Tag("long")
+    @Tag("releases")
     @Test
     void olderVotersAreLeftOut() {
         cluster = new AgentCluster(root, 4, AgentCluster.THREE_VOTERS);
@@ -84,6 +86,7 @@ class OutputIT {
         IDS.forEach(id -> awaitOutput(id, "one"));
     }
 
+    @Tag("long")
     @Test
     void switchingItOffDeletesTheFilesWithoutARestart() {
         cluster = new AgentCluster(root, 4, AgentCluster.THREE_VOTERS);
