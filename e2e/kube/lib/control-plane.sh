@@ -30,7 +30,7 @@ credentials() {
   certificate kcm /CN=system:kube-controller-manager
   certificate scheduler /CN=system:kube-scheduler
   certificate proxy /CN=system:kube-proxy
-  for i in $(seq "$COUNT"); do certificate "node$i" "/O=system:nodes/CN=system:node:$NAME-$i"; done
+  for i in $(seq "$COUNT"); do certificate "node$i" "/O=system:nodes/CN=system:node:$(node_name "$i")"; done
   for i in admin kcm scheduler proxy $(seq -f 'node%g' "$COUNT"); do kubeconfig "$DIR/$i.conf" "https://$(in_url "$(main node_ip 1)"):6443" "$i"; done
 }
 

@@ -26,6 +26,8 @@ node_net_up() {                                                 # node_net_up N:
   ip netns exec "$ns" sysctl -qw net.bridge.bridge-nf-call-iptables=1 2>/dev/null || true   # kernels without it need none
 }
 
+node_name() { echo "$NAME-node-$1"; }                           # not NAME-N, which is how pods are named
+
 netns_of() { ip netns list | sed -n "s/^\($1-\([1-9]\|sw\)\)\b.*/\1/p"; }
 
 # ---------------------------------------------------------------- namespaces and control groups
@@ -119,13 +121,16 @@ TEXT
 # cgroup v2: a group shares its controllers out to groups below it only while no process is in it itself, so the node's own
 # processes move one level down, and the kubelet finds the controllers at what is the root of the node's cgroup namespace.
 share_out_v2() {
-  local dir=$1 group p c
+  local dir=$1 group members p c
   group=$(cat "$dir/cgroups")
   mkdir -p "$group/node"
-  while read -r p; do echo "$p" >"$group/node/cgroup.procs"; done <"$group/cgroup.procs"
+  members=$(cat "$group/cgroup.procs")                          # whole, because each move shortens it
+  for p in $members; do echo "$p" >"$group/node/cgroup.procs"; done
   for c in cpu cpuset io memory pids hugetlb; do
     echo "+$c" >"${group%/*}/cgroup.subtree_control" && echo "+$c" >"$group/cgroup.subtree_control" || true
   done 2>/dev/null
+  grep -qw memory "$group/cgroup.subtree_control" ||
+    die "cannot enable the memory controller in $group. In a container, first move its processes out of the root control group"
   echo "$group/node" >"$dir/cgroups.join"
 }
 
@@ -223,12 +228,12 @@ kind: KubeProxyConfiguration
 mode: $proxy_mode
 clientConnection: {kubeconfig: $DIR/proxy.conf}
 clusterCIDR: "$(each %s all_pods)"
-hostnameOverride: $NAME-$i
+hostnameOverride: $(node_name "$i")
 healthzBindAddress: 127.0.0.1:10256
 metricsBindAddress: 127.0.0.1:10249
 oomScoreAdj: 0
 conntrack: {maxPerCore: 0, min: 0}
 TEXT
-  service "$i" kubelet kubelet --config="$dir/kubelet.yaml" --kubeconfig="$DIR/node$i.conf" --hostname-override="$NAME-$i" --node-ip="$(each %s node_ip "$i")" --cert-dir=/run/kubelet-pki
+  service "$i" kubelet kubelet --config="$dir/kubelet.yaml" --kubeconfig="$DIR/node$i.conf" --hostname-override="$(node_name "$i")" --node-ip="$(each %s node_ip "$i")" --cert-dir=/run/kubelet-pki
   service "$i" proxy kube-proxy --config="$dir/proxy.yaml"
 }

@@ -22,8 +22,7 @@ install() {
 }
 
 can_run_here() {
-  [ "$(uname -s)" = Linux ] || die "runs on Linux only; elsewhere use Docker and kind"
-  [ "$(id -u)" = 0 ] || die "needs root: it makes network namespaces and mounts of its own"
+  can_isolate
   local c missing=()
   for c in $NEEDED; do command -v "$c" >/dev/null || missing+=("$c"); done
   [ ${#missing[@]} = 0 ] || die "missing: ${missing[*]}; run: $0 install"

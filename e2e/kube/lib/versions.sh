@@ -15,17 +15,18 @@ use_version() {                                                 # use_version 1.
 
 is_pinned() { [ "v$RELEASE" = "$VERSION" ]; }
 
+use_released() { use_version "$NEWEST_ON_CONDA"; conda_release || use_version "$VERSION"; }
+
 choose_version() {
   local wanted=${RINGRIFT_KUBE_VERSION:-newest} numbers='^v?1\.([1-9][0-9])(\.[0-9]+)?$'
   case $wanted in
     newest) use_version "$VERSION" ;;
     oldest) use_version "1.$OLDEST_MINOR" ;;
-    any)
-      use_version "$VERSION"
-      is_current || { use_version "$NEWEST_ON_CONDA"; conda_release; } || use_version "$VERSION" ;;
+    released) use_released ;;
+    any) use_version "$VERSION"; is_current || use_released ;;
     *)
       [[ $wanted =~ $numbers ]] && [ "${BASH_REMATCH[1]}" -ge "$OLDEST_MINOR" ] ||
-        die "RINGRIFT_KUBE_VERSION is '$wanted'; allowed are versions from 1.$OLDEST_MINOR on, oldest, newest and any"
+        die "RINGRIFT_KUBE_VERSION is '$wanted'; allowed are versions from 1.$OLDEST_MINOR on, oldest, newest, released and any"
       use_version "$wanted" ;;
   esac
 }

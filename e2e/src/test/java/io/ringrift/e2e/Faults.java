@@ -100,7 +100,8 @@ final class Faults {
 
     /** Nodes are named by the cluster and their number. */
     private String number(Pod pod) {
-        return pod.getSpec().getNodeName().substring(cluster.length() + 1);
+        String node = pod.getSpec().getNodeName();
+        return node.substring(node.lastIndexOf('-') + 1);
     }
 
     private static void kube(String... arguments) {

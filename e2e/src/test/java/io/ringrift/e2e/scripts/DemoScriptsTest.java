@@ -73,6 +73,10 @@ class DemoScriptsTest {
                             clone.resolve(path).toString())
                     .ok();
         }
+        // An absolute name replaces the directory of programs.
+        for (String script : List.of("local", "tour")) {
+            writeProgram(clone.resolve("hack/" + script).toString(), "#!/bin/sh\necho " + script + " \"$@\"\n");
+        }
     }
 
     @Test
@@ -82,6 +86,7 @@ class DemoScriptsTest {
         Command.Result demo = run("hack/demo", "up");
 
         assertThat(demo.ok()).contains("export KUBECONFIG=" + clone.toRealPath() + "/target/cluster/demo.kubeconfig");
+        assertThat(demo.out()).endsWith("tour\n");
         assertThat(demo.err()).doesNotContain("not found", "unbound");
         assertThat(calls("go install")).singleElement().asString().contains("sigs.k8s.io/kind@");
         assertThat(calls("go build")).singleElement().asString().contains("kubectl-ringrift");
@@ -161,12 +166,15 @@ class DemoScriptsTest {
     }
 
     @Test
-    void namesWhatIsMissingBeforeItBuildsAnything() throws IOException {
-        install("mvn");
-        assertThat(failure("hack/demo", "up")).contains("start Docker");
+    void saysWhyAndShowsTheLocalModeWhereNoKubernetesCanStart() throws IOException {
+        Command.Result withoutDocker = run("hack/demo", "up");
+        assertThat(withoutDocker.ok()).contains("local tour");
+        assertThat(withoutDocker.err()).contains("No Kubernetes can start here", "needs Linux");
+
         install("docker");
-        assertThat(failure("hack/demo", "up")).contains("Install kind");
-        assertThat(calls("mvn")).noneMatch(call -> call.contains("package"));
+        Command.Result withoutKind = run("hack/demo", "up");
+        assertThat(withoutKind.ok()).contains("local tour");
+        assertThat(withoutKind.err()).contains("Install kind");
     }
 
     @Test

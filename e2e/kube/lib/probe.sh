@@ -1,0 +1,36 @@
+# shellcheck shell=bash
+# Finds out within a second whether a cluster can start here, by trying what a node does. Sourced by ../kube.
+
+# Root in an ordinary container has the right uid, and fails at each of these.
+can_isolate() {
+  [ "$(uname -s)" = Linux ] || die "a cluster without Docker needs Linux"
+  unshare --net --mount --uts --ipc --pid --cgroup --fork --mount-proc true 2>/dev/null && [ -w /run ] && [ -w /var/lib ] ||
+    die "a cluster without Docker needs namespaces and mounts, which this user may not create (needs root, and in a container --privileged)"
+  can_make_cgroups || die "a cluster without Docker needs control groups, and /sys/fs/cgroup cannot be changed here"
+  [[ $HOME_DIR != *[[:space:]]* ]] || die "the path '$HOME_DIR' has a space; set RINGRIFT_KUBE_HOME to one without"
+  can_mount_overlays || die "containers need overlayfs, which cannot be mounted in $HOME_DIR; set RINGRIFT_KUBE_HOME to a directory on ext4 or XFS"
+}
+
+can_make_cgroups() {
+  if [ -f /sys/fs/cgroup/cgroup.controllers ]; then
+    [ -w /sys/fs/cgroup/cgroup.subtree_control ] && grep -qw memory /sys/fs/cgroup/cgroup.controllers
+  else
+    [ -w /sys/fs/cgroup/memory/cgroup.procs ]
+  fi
+}
+
+can_mount_overlays() {
+  local directory status=0
+  mkdir -p "$HOME_DIR" && directory=$(mktemp -d "$HOME_DIR/probe.XXXXXX") || return 1
+  mkdir "$directory"/{lower,upper,work,merged}
+  unshare --mount mount -t overlay overlay -o "lowerdir=$directory/lower,upperdir=$directory/upper,workdir=$directory/work" "$directory/merged" 2>/dev/null || status=1
+  rm -rf "$directory"
+  return "$status"
+}
+
+probe() {
+  can_isolate
+  command -v apt-get >/dev/null || can_run_here
+  # Go builds the small programs beside Kubernetes, once.
+  compgen -G "$HOME_DIR/versions/*/bin/storage" >/dev/null || [ -x "$BIN/storage" ] || find_go
+}
