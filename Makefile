@@ -1,6 +1,6 @@
 # Thin on purpose: what a target does stands in hack/, and each script can be run by itself.
 .DEFAULT_GOAL := help
-.PHONY: help local demo demo-down check test test-all build images release e2e audit bench crd docs format lint setup clean
+.PHONY: help local demo demo-down check test test-all build images push release e2e audit bench crd docs format lint setup clean
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -8,20 +8,20 @@ help: ## this list
 local: ## five agents as processes, with the live page and a prompt; needs no Kubernetes
 	@hack/local
 
-demo: ## a Kubernetes with the operator and the five-pod samples/demo.yaml on it
+demo: ## starts a Kubernetes with five pods, and shows a roll-out and a rollback; TOUR=no skips that
 	@hack/demo up
 
 demo-down: ## ends what `make demo` started
 	@hack/demo down
 
-check: ## format, lint and unit tests; needs neither root nor Kubernetes
+check: ## the linters and unit tests; for anybody
 	@hack/test check
 
-test: ## what CI runs: also integration and end-to-end tests, with fixed seeds
-	@hack/test ci
+test: ## every lane of tests that this machine allows, with fixed seeds; or LANES="unit chart"
+	@hack/test $(if $(STRICT),--strict) $(LANES)
 
-test-all: ## every test, also those tagged long, with random seeds
-	@hack/test all
+test-all: ## the same with the tests tagged long, random seeds and the newest Kubernetes
+	@hack/test --long $(if $(STRICT),--strict) $(LANES)
 
 e2e: ## the end-to-end tests alone
 	@hack/test e2e
@@ -31,6 +31,9 @@ build: ## the jars and the kubectl plugin, without tests
 
 images: build ## target/images/*.tar, with docker where it runs, else with buildah
 	@hack/images
+
+push: ## builds the images, and pushes them to RINGRIFT_REGISTRY
+	@hack/push
 
 release: ## all that a version consists of, into dist/
 	@hack/release
@@ -50,7 +53,7 @@ format: ## formats the Java sources
 audit: ## libraries with newer versions or known faults
 	@hack/audit
 
-lint: ## Error Prone on the Java files that came after the released version
+lint: ## format, Error Prone and ShellCheck; make check runs the other linters too
 	@hack/lint
 
 setup: ## installs or builds what the tests need on this machine

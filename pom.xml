@@ -51,6 +51,8 @@
     <!-- For the agent's tests. -->
     <bouncycastle.version>1.82</bouncycastle.version>
 
+    <!-- What needs more than a JDK, or minutes, runs in a lane of hack/test, or when it is named by -Dtest or -Dit.test. -->
+    <excludedGroups>long,simulation,releases,root</excludedGroups>
     <!-- Test classes that run at the same time: much of them is waiting. -->
     <test.forks>3</test.forks>
     <!-- They end before the better compiler has paid for itself; simulations do not (hack/test). -->
@@ -202,4 +204,29 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-integration-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2034
 # Three agents in stage 4 as processes, for benches that source this after hack/lib.sh. DIR is where their logs go, and their disks where DISKS names no other place.
 # PORT is the first of the ports that they take, up to 22 above it: a second cluster beside them needs others, and a DIR of its own.
 

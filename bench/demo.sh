@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # The five pods of samples/demo.yaml on a Kubernetes of three nodes, for benches that source this after hack/lib.sh.
 
 NAMESPACE=ringrift-system

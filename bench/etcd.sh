@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2034
 # Three members of etcd with its defaults, for benches that source this after bench/agents.sh.
 
 etcd_member() {                                                 # etcd_member N: starts or restarts one

@@ -16,8 +16,9 @@ measure_operator() {                                            # measure_operat
 $(conditions ", agents speak TLS")
 kernel   $(uname -r), JDK $(java -version 2>&1 | sed -n 2p)
 TEXT
-  cd "$operator"
+  cd "$operator" || exit
   ulimit -n "$(ulimit -Hn)"
+  # shellcheck disable=SC2086,SC2153
   exec java ${RINGRIFT_BENCH_JAVA_OPTS:-} -Xmx3g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Djava.util.logging.manager=org.jboss.logmanager.LogManager "${OPERATOR[@]}" \
     -cp "target/test-classes:target/classes:$(cat "$paths")" "io.ringrift.operator.$1" "${@:2}"
 }

@@ -78,6 +78,11 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <skipTests>${surefire.skip}</skipTests>
+          <!-- They need Helm and Prometheus: hack/test chart. -->
+          <excludes>
+            <exclude>**/chart/*</exclude>
+            <exclude>**/*$*</exclude>
+          </excludes>
           <argLine>${test.compiler} --enable-native-access=ALL-UNNAMED</argLine>
         </configuration>
       </plugin>

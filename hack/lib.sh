@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2034
 # What the scripts beside this file share. Sourced; every function says on stderr what it does, stdout is for results.
 # What `make demo` runs on kind must work with bash 3.2 and the BSD tools of macOS: see DemoScriptsTest.
 set -euo pipefail
@@ -16,6 +16,7 @@ step() { printf '\n==> %s  (%d s since the start)\n' "$*" "$SECONDS" >&2; }
 die() { printf '%s: %s\n' "$(basename "$0")" "$*" >&2; exit 1; }
 have() { type -P "$1" >/dev/null; }                             # A function of that name does not count.
 sha256() { if have sha256sum; then sha256sum; else shasum -a 256; fi; }
+take_lock() { ! have flock || { exec 9>"$1"; flock 9; }; }      # take_lock FILE: until descriptor 9 is closed; macOS has no flock
 is_root() { [ "$(id -u)" = 0 ]; }
 
 # ---------------------------------------------------------------- what has to be on the machine
@@ -103,7 +104,7 @@ buildah_store() { command buildah "${BUILDAH_STORE[@]}" "$@"; }
 
 # packed FILE DIRECTORY NAME: NAME in DIRECTORY as a .tar.gz that has the commit's time, and is the same from the same files
 packed() {
-  local time=${SOURCE_DATE_EPOCH:-$(git -C "$ROOT" log -1 --format=%ct)}
+  local time=${SOURCE_DATE_EPOCH:-$(git -C "$ROOT" log -1 --format=%ct 2>/dev/null || date +%s)}
   tar --sort=name --mtime="@$time" --owner=0 --group=0 --numeric-owner --mode=u+rw,go+r,go-w -C "$2" -cf - "$3" | gzip -n9 >"$1"
 }
 

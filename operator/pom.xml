@@ -10,6 +10,12 @@
   <name>RingRift operator</name>
   <description>Reconciles RingRiftCluster resources: the workload, its agents and the stage they run in.</description>
 
+  <properties>
+    <skipITs>true</skipITs>
+    <!-- Quarkus builds no image here, but takes the user's name for this, and fails if that is no valid part of an image's name. -->
+    <quarkus.container-image.group>ringrift</quarkus.container-image.group>
+  </properties>
+
   <dependencyManagement>
     <dependencies>
       <!-- The order matters, the first import wins: JUnit as in the agent, then our Quarkus, then the operator SDK, whose parent imports another Quarkus. -->
@@ -236,4 +242,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The integration tests start API servers, which e2e/kube downloads. -->
+    <profile>
+      <id>api-server</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <skipITs>false</skipITs>
+      </properties>
+    </profile>
+  </profiles>
 </project>

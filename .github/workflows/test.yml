@@ -29,7 +29,10 @@ jobs:
         with:
           go-version: stable
           cache: false
-      - uses: actions/cache@v5
+      # With it, Kubernetes is downloaded instead of compiled.
+      - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/cache/restore@v5
+        id: tools
         with:
           path: |
             ~/.cache/ringrift
@@ -42,5 +45,39 @@ jobs:
       - run: sudo env "HOME=$HOME" "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Duser.home=$HOME" .ci/run "$TARGET"
         env:
           TARGET: ${{ inputs.target || 'test' }}
-      # This user saves the caches, and may not read all that root has written.
-      - run: sudo chown -R "$(id -u)" ~/.cache ~/.m2
+      # This user saves the caches and logs, and may not read all that root has written.
+      - if: always()
+        run: sudo chown -R "$(id -u)" ~/.cache ~/.m2 .
+      - if: always() && steps.tools.outputs.cache-hit != 'true'
+        uses: actions/cache/save@v5
+        with:
+          path: |
+            ~/.cache/ringrift
+            ~/.cache/ringrift-kube/bin
+            ~/.cache/ringrift-kube/k8s
+            ~/.cache/ringrift-kube/versions
+          key: ${{ steps.tools.outputs.cache-primary-key }}
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: logs
+          path: |
+            target/test/*.log
+            e2e/target/e2e/
+  # As a newcomer runs them: without root, on kind where Docker runs, and in the local mode on macOS.
+  newcomer:
+    if: ${{ !inputs.target }}
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, macos-15]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: 25, cache: maven}
+      - uses: actions/setup-go@v6
+        with: {go-version: stable, cache: false}
+      - run: make demo && make demo-down
+      - run: make check

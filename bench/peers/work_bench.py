@@ -13,9 +13,9 @@ import time
 from pathlib import Path
 
 import redis
-from tests.agents import TOKEN, Cluster, free_ports, until
 
 import ringrift
+from tests.agents import TOKEN, Cluster, free_ports, until
 
 BATCH = 1000
 
@@ -148,7 +148,11 @@ def main():
     for system, results in found.items():
         ratios = [own[49] / other[49] for own, other in zip(results, found["Redis streams"], strict=True)]
         cells = [[of[49] for of in results], [of[98] for of in results], ratios]
-        print(f"| {system} | " + " | ".join(f"{statistics.median(c):.2f} ({min(c):.2f}-{max(c):.2f})" for c in cells) + " |")
+        print(
+            f"| {system} | "
+            + " | ".join(f"{statistics.median(c):.2f} ({min(c):.2f}-{max(c):.2f})" for c in cells)
+            + " |"
+        )
 
 
 main()

@@ -22,10 +22,13 @@ JAR = Path(os.environ.get("RINGRIFT_AGENT_JAR", ROOT / "agent/target/ringrift-ag
 RELEASED_JAR = os.environ.get("RINGRIFT_RELEASED_AGENT_JAR")
 SECOND_RELEASED_JAR = os.environ.get("RINGRIFT_SECOND_RELEASED_AGENT_JAR")
 LAST_RELEASED_JAR = os.environ.get("RINGRIFT_LAST_RELEASED_AGENT_JAR")
+SEED = int(os.environ.get("RINGRIFT_SEED", "0"))
 TOKEN = "a-credential-for-tests"
 
 # Below those that Linux gives to outgoing connections, so that an agent that is started again finds its ports free.
-_PORTS = range(30_000, 32_700)
+# Each of pytest's processes has ports of its own, because a port is free only until the agent binds it.
+_PROCESS = int(os.environ.get("PYTEST_XDIST_WORKER", "gw0").removeprefix("gw"))
+_PORTS = range(30_000 + _PROCESS, 32_700, int(os.environ.get("PYTEST_XDIST_WORKER_COUNT", "1")))
 _next_port = random.SystemRandom().randrange(len(_PORTS))
 
 

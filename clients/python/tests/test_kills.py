@@ -16,7 +16,7 @@ import pytest
 
 import ringrift
 
-from .agents import TOKEN, Cluster, until
+from .agents import SEED, TOKEN, Cluster, until
 
 WORKER = """
 import json, os, sys, time
@@ -109,7 +109,7 @@ class Crew:
 def test_each_piece_is_completed_once_whoever_dies(tmp_path: Path, request: pytest.FixtureRequest) -> None:
     long = request.config.getoption("--long")
     pieces, workers, kill_every = (1000, 20, 3.0) if long else (150, 4, 2.0)
-    chance = random.Random()
+    chance = random.Random(SEED)
     accepted, locks, leading = tmp_path / "accepted", tmp_path / "locks", tmp_path / "leading"
     accepted.touch()
 

@@ -1,5 +1,7 @@
 package io.ringrift.e2e;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +47,8 @@ public record Released(String name, String version) {
 
     /** Returns the path of its "sources" or "images", which the first call on a machine makes. */
     public Path make(String what) {
+        Command.Result history = Command.run(Tools.project("hack/probe").toString(), "history");
+        assumeTrue(history.exit() == 0, history.err());
         return Path.of(Command.run(Tools.project("hack/released").toString(), what, name)
                 .ok()
                 .strip());

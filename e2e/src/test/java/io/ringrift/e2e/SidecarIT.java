@@ -75,15 +75,16 @@ class SidecarIT {
     @Test
     @Order(2)
     void startsTheAgentFirstAndStopsItLast(Kubernetes kubernetes) {
-        await().untilAsserted(() -> assertThat(
-                        trainer.kubectl("logs", "trainer-0", "-c", "trainer").ok())
-                .contains("started"));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(trainer.kubectl("logs", "trainer-0", "-c", "trainer")
+                                .ok())
+                        .contains("started"));
 
         var seen = new CopyOnWriteArrayList<Pod>();
         String uid = trainer.pods().getFirst().getMetadata().getUid();
         try (var watch = kubernetes.client().pods().inNamespace("trainer").watch(new Recorder(uid, seen))) {
             trainer.kubectl("delete", "pod", "trainer-0", "--timeout=40s").ok();
-            await().atMost(Duration.ofSeconds(10))
+            await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> assertThat(seen)
                             .anyMatch(pod -> workload(pod).getState().getTerminated() != null));
         }
@@ -122,7 +123,7 @@ class SidecarIT {
 
         slow.kubectl("delete", "pod", before, "--wait=false").ok();
 
-        await().atMost(Duration.ofSeconds(10)).untilAsserted(() -> {
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
             assertThat(slow.leader()).isNotEmpty().isNotEqualTo(before);
             assertThat(slow.epoch()).isGreaterThan(epoch);
         });

@@ -19,10 +19,6 @@ class StartIT {
     private static final List<String> PODS = List.of("new-0", "new-1", "new-2", "new-3", "new-4");
     private static final Duration PROMISED = Duration.ofSeconds(60);
 
-    /** In {@code make test}, lint and the clients' tests may still take CPU from the starting pods. */
-    private static final Duration ALLOWED =
-            "short".equals(System.getenv("RINGRIFT_TIER")) ? PROMISED.multipliedBy(2) : PROMISED;
-
     private static RingRift ring;
 
     @AfterAll
@@ -38,7 +34,7 @@ class StartIT {
         ring = RingRift.of(kubernetes, "start", "new", SPEC);
 
         await("a write through each pod")
-                .atMost(ALLOWED)
+                .atMost(PROMISED)
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptions()
                 .untilAsserted(() -> PODS.forEach(StartIT::writeThrough));

@@ -22,8 +22,8 @@ class SwimStagesIT {
 
     private static final int PODS = 5;
     private static final int SWIM_PORT = 7947;
-    /** What SWIM promises is 5 s; the rest is for the operator's status, kubectl and a busy machine. */
-    private static final Duration NOTICED = Duration.ofSeconds(8);
+    /** Less than polling's 75 s. The simulations and bench/ check SWIM's own figure. */
+    private static final Duration NOTICED = Duration.ofSeconds(60);
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

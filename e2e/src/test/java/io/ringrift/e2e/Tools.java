@@ -53,7 +53,7 @@ public final class Tools {
         }
         return onPath(name)
                 .orElseThrow(() -> new AssertionError(name + " is neither at " + built
-                        + " nor on the PATH: e2e/kube/kube build makes it, make test does so by itself"))
+                        + " nor on the PATH: e2e/kube/kube clients gets it, and hack/test puts it there"))
                 .toString();
     }
 

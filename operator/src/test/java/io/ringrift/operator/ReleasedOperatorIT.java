@@ -2,6 +2,7 @@ package io.ringrift.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -118,6 +119,7 @@ class ReleasedOperatorIT {
     }
 
     private static Path released(String release) throws IOException, InterruptedException {
+        assumeTrue(new ProcessBuilder("../hack/probe", "history").start().waitFor() == 0, "needs the released commits");
         Process script = new ProcessBuilder("../hack/released", "operator", release)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

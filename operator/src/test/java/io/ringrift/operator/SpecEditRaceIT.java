@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedKubeApi.class)
 class SpecEditRaceIT {
     private static final int EDITS = Integer.getInteger("ringrift.race.edits", 1_000);
-    private static final long SEED = Long.getLong("ringrift.seed", System.nanoTime());
+    private static final long SEED = Long.getLong("ringrift.seed", 0);
     private static final Duration SEEN_WITHIN = Duration.ofSeconds(30);
 
     @Test

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Half a minute of what {@code bench/run history} does for hours, and an upgrade under the same clients. Needs root, for networks of its own. */
+@Tag("root")
 class HistoryIT {
     private static final String SECONDS = System.getProperty("ringrift.history.seconds", "30");
     private static final String SEED =

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One voter whose data lie on a volume of 64 MiB, as a process. */
+@Tag("root")
 class DiskIT {
     private static final String HALF_A_MEGABYTE = "{\"value\": \"" + "x".repeat(500_000) + "\"}";
 

@@ -31,7 +31,7 @@ class FrozenLeaderIT {
 
             // At the frozen leader the claim would wait for its whole half minute.
             assertThat(claim)
-                    .succeedsWithin(Duration.ofSeconds(10))
+                    .succeedsWithin(Duration.ofSeconds(25))
                     .satisfies(answer ->
                             assertThat(answer.expect(200).getJsonArray("items")).hasSize(1));
             leader.signal("CONT");

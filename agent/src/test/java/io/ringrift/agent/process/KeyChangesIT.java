@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,6 +79,7 @@ class KeyChangesIT {
         }
     }
 
+    @Tag("releases")
     @Test
     void theClientPollsIfTheAgentOrTheLeaderIsOlder() {
         Map<String, String> oneVoter = new HashMap<>(AgentCluster.THREE_VOTERS);

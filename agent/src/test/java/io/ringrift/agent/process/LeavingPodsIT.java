@@ -7,6 +7,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Pods without volumes that are deleted one after the other. */
 @Tag("long")
+@Tag("root")
 class LeavingPodsIT {
     @TempDir
     private Path directory;

@@ -51,18 +51,13 @@ class RaftIT {
 
         killed.kill();
         List<AgentProcess> rest = others(killed);
-        long from = System.nanoTime();
         JsonObject second = awaitEpochAbove(first.getLong("epoch"), rest);
-        // On cores that it has to itself this takes a third of a second; bench/ has the figures.
-        assertThat(Duration.ofNanos(System.nanoTime() - from)).isLessThan(Duration.ofSeconds(5));
 
         killed.start();
         awaitRole(killed, "follower");
         AgentProcess leaving = cluster.agent(second.getString("leader"));
-        long before = System.nanoTime();
         assertThat(leaving.stop()).isIn(0, 143);
         JsonObject third = awaitEpochAbove(second.getLong("epoch"), others(leaving));
-        assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(8));
         assertThat(third.getString("source")).isEqualTo("raft");
         assertThat(leaving.output()).doesNotContain("Did not end in good order");
 

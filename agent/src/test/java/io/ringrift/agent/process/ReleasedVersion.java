@@ -1,5 +1,7 @@
 package io.ringrift.agent.process;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -25,7 +27,17 @@ public final class ReleasedVersion {
      * @param release "first", "last" or one of {@link #names}
      */
     public static Path agentJar(String release) {
+        assumeTrue(hasHistory(), "needs the released commits");
         return Path.of(script("agent " + release));
+    }
+
+    private static boolean hasHistory() {
+        try {
+            Process probe = new ProcessBuilder("../hack/probe", "history").start();
+            return probe.onExit().join().exitValue() == 0;
+        } catch (IOException e) {
+            throw new IllegalStateException("hack/probe cannot be run", e);
+        }
     }
 
     private static String script(String arguments) {

@@ -43,6 +43,7 @@ class ReplacedVotersIT {
 
     /** The first version does not say whether its peer has a leader. */
     @Tag("long")
+    @Tag("releases")
     @Test
     void theOthersGoOnFromTheirLogBesideTheFirstVersion() {
         with("n-0,n-1,n-2", cluster -> {

@@ -5,10 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Cordons and interruptions beside agents of the last version that does not know them. */
+@Tag("releases")
 class SafeWorkUpgradeIT {
     @TempDir
     private Path root;

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A voter whose process stands still takes connections, and what is sent to it until its buffers are full. */
 @Tag("long")
+@Tag("root")
 class StoppedVoterIT {
     @TempDir
     private Path directory;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three voters of a release are replaced by this version one by one, and then by the release again. */
+@Tag("releases")
 class UpgradeIT {
     private static final int ROUNDS = 10;
     private static final int KEYS_A_ROUND = 10;

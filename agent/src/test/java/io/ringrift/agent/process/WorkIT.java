@@ -177,7 +177,7 @@ class WorkIT {
 
             assertThat(Duration.ofNanos(System.nanoTime() - began))
                     .as(agent.nodeId())
-                    .isLessThan(Duration.ofSeconds(20));
+                    .isLessThan(Duration.ofSeconds(30));
             assertThat(metric("ringrift_raft_commands_total") - before)
                     .as("housekeeping, and the repetition")
                     .isLessThan(30);

@@ -11,6 +11,7 @@ import io.ringrift.agent.state.model.StateRequest;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * same state, byte for byte, because voters of both versions share one log. A failure means that a change needs a
  * higher kind ({@link EntryKinds}).
  */
+@Tag("releases")
 class FrozenKindsIT {
     private static final int SEEDS = Integer.getInteger("ringrift.frozen.seeds", 50);
 

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clusters do not get in each other's way. */
@@ -45,6 +46,7 @@ class ManyClustersTest {
         vertx.close().toCompletionStage().toCompletableFuture().join();
     }
 
+    @Tag("long")
     @Test
     void agentsThatHangHoldUpNobodyElse() throws IOException {
         follow(ANSWERS, farm.endpoints(), "token", 1);
@@ -84,7 +86,7 @@ class ManyClustersTest {
                 .withMessageNotContaining("secret");
 
         follow(ANSWERS, farm.endpoints(), "token", 100);
-        await("all places are free").atMost(Duration.ofSeconds(5)).until(() -> running(100) == 5);
+        await("all places are free").until(() -> running(100) == 5);
     }
 
     private void follow(ResourceID cluster, List<AgentEndpoint> endpoints, String token, long generation) {

@@ -29,6 +29,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What Prometheus gets of the clusters, through the registry that Quarkus exports. */
@@ -171,6 +172,7 @@ class ClusterMetricsTest {
     }
 
     /** What a scrape costs stands in docs/reference/metrics.md; a JVM that has just begun takes several times that. */
+    @Tag("long")
     @Test
     void aThousandClustersAreScrapedInAMoment() {
         for (int number = 0; number < 1_000; number++) {

@@ -63,7 +63,7 @@ public final class KubeApi implements AutoCloseable {
      * @throws IllegalStateException if the programs are not there, saying how to get them
      */
     public static KubeApi start() {
-        return start(System.getenv().getOrDefault("RINGRIFT_KUBE_VERSION", "newest"));
+        return start(System.getenv().getOrDefault("RINGRIFT_KUBE_VERSION", "released"));
     }
 
     /** Starts a version of Kubernetes, such as "1.29", "oldest" or "newest". */
@@ -129,8 +129,7 @@ public final class KubeApi implements AutoCloseable {
 
     /** Runs helm or kubectl as a user who may do everything; returns what it printed, errors included. */
     public Said run(String program, String... arguments) {
-        List<String> command =
-                new ArrayList<>(List.of(home().resolve("bin").resolve(program).toString()));
+        List<String> command = new ArrayList<>(List.of(clientProgram(program)));
         command.addAll(List.of(arguments));
         try {
             Path kubeconfig = Files.writeString(directory.resolve("kubeconfig"), """
@@ -238,7 +237,7 @@ public final class KubeApi implements AutoCloseable {
      */
     public void grantChartRights(String home, List<String> watched) {
         List<String> command = new ArrayList<>(List.of(
-                home().resolve("bin/helm").toString(),
+                clientProgram("helm"),
                 "template",
                 "ringrift",
                 PROJECT.resolve("helm/ringrift").toString(),
@@ -425,6 +424,10 @@ public final class KubeApi implements AutoCloseable {
 
     private static ByteArrayInputStream stream(String text) {
         return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String clientProgram(String program) {
+        return output(List.of(PROJECT + "/e2e/kube/kube", "clients")).strip() + "/" + program;
     }
 
     private static Path home() {

@@ -11,8 +11,8 @@ public final class PropertySeed implements AroundPropertyHook {
     @Override
     public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property)
             throws Throwable {
-        Long seed = Long.getLong("ringrift.seed");
-        if (seed != null && context.attributes().seed().isEmpty()) {
+        long seed = Long.getLong("ringrift.seed", 0);
+        if (context.attributes().seed().isEmpty()) {
             // jqwik refuses a seed of 0.
             context.attributes().setSeed(Long.toString(seed + 1));
         }

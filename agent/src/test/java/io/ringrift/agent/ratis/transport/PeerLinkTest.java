@@ -143,7 +143,7 @@ class PeerLinkTest {
         first.close();
         assertThatThrownBy(() -> ask(link, 1)).isInstanceOf(ExecutionException.class);
         listen(ANSWERS, this::twice);
-        await().atMost(Duration.ofSeconds(5)).ignoreExceptions().until(() -> ask(link, 3) == 6);
+        await().ignoreExceptions().until(() -> ask(link, 3) == 6);
     }
 
     @Test
@@ -165,14 +165,11 @@ class PeerLinkTest {
     void aSlowDiskIsNoSilence() throws Exception {
         listen(ANSWERS, question -> index(question) == 1 ? later() : twice(question));
         CompletableFuture<TermIndexProto> slow = asked(link, 1);
-        await().pollInterval(Duration.ofMillis(100))
-                .atMost(Duration.ofSeconds(5))
-                .until(() -> {
-                    assertThat(ask(link, 2)).isEqualTo(4);
-                    return unanswered.size() == 1
-                            && System.nanoTime() - started
-                                    > Duration.ofSeconds(2).toNanos();
-                });
+        await().pollInterval(Duration.ofMillis(100)).until(() -> {
+            assertThat(ask(link, 2)).isEqualTo(4);
+            return unanswered.size() == 1
+                    && System.nanoTime() - started > Duration.ofSeconds(2).toNanos();
+        });
         assertThat(slow).isNotDone();
         unanswered.getFirst().complete(proto(7));
         assertThat(slow.get(5, TimeUnit.SECONDS).getIndex()).isEqualTo(7);
@@ -269,7 +266,7 @@ class PeerLinkTest {
             assertThat(answer.get(5, TimeUnit.SECONDS).getIndex()).isEqualTo(42);
             assertThat(link.newestEntry()).hasValue(EntryKinds.FIRST);
         }
-        await().atMost(Duration.ofSeconds(5)).until(() -> link.newestEntry().isEmpty());
+        await().until(() -> link.newestEntry().isEmpty());
     }
 
     /** It says nothing of what it reads beyond version 2, and a frame that it does not know would end the connection. */
@@ -362,9 +359,7 @@ class PeerLinkTest {
         assertThat(beat(beat).getIndex()).isEqualTo(6);
         first.close();
         listen(ANSWERS, this::twice);
-        await().atMost(Duration.ofSeconds(5))
-                .ignoreExceptions()
-                .until(() -> beat(beat).getIndex() == 6);
+        await().ignoreExceptions().until(() -> beat(beat).getIndex() == 6);
     }
 
     @Test

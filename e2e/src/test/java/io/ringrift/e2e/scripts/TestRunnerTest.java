@@ -1,0 +1,88 @@
+package io.ringrift.e2e.scripts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringrift.e2e.Command;
+import io.ringrift.e2e.Tools;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code hack/test} with stand-in lanes, in a directory without history whose path has a space. */
+class TestRunnerTest {
+    private static final String LANES = """
+            LANE_TABLE='
+            linter    idle
+            red       any
+            green     quiet
+            compiled  quiet  classes
+            old       quiet  history
+            last      alone
+            '
+            CHECK_LANES='linter green' LONG_LANES=
+            lane_build() { false; }
+            lane_linter() { touch "$ROOT/linted"; }
+            lane_red() { echo '[ERROR] Tests run: 5, Failures: 1, Errors: 1, Skipped: 0'; false; echo 'went on'; }
+            lane_green() { echo '7 passed, 2 skipped in 0.1s'; [ -z "${KUBECONFIG:-}" ]; }
+            lane_last() { [ -f "$ROOT/linted" ]; echo '# pass 1'; }
+            """;
+
+    private Path root;
+
+    @BeforeEach
+    void copyTheRunner(@TempDir Path directory) throws IOException {
+        root = directory.resolve("an archive");
+        for (String file : List.of(
+                "pom.xml", "hack/test", "hack/lib.sh", "hack/probe", "e2e/src/test/resources/released/releases.txt")) {
+            Files.createDirectories(root.resolve(file).getParent());
+            Files.copy(Tools.project(file), root.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        Files.writeString(root.resolve("hack/lanes.sh"), LANES);
+    }
+
+    @Test
+    void goesOnAfterAFailureAndReportsEveryLane() {
+        Command.Result result = run();
+
+        assertThat(result.exit()).isOne();
+        assertThat(result.out())
+                .containsPattern("build +FAILED +0 +1 +0")
+                .containsPattern("red +FAILED +3 +2 +0")
+                .containsPattern("green +passed +7 +0 +2")
+                .containsPattern("compiled +could not run .* the build failed")
+                .containsPattern("old +could not run .* needs the released commit")
+                .containsPattern("last +passed +1")
+                .doesNotContain("went on")
+                .endsWith("\n11 passed, 3 failed, 2 skipped\n");
+    }
+
+    @Test
+    void aLaneThatCannotRunFailsOnlyAStrictRunOrOneWithoutOtherLanes() {
+        assertThat(run("check", "old").ok()).endsWith("\n7 passed, 0 failed, 2 skipped\n");
+        assertThat(run("--strict", "check", "old").exit()).isOne();
+        assertThat(run("old").exit()).isOne();
+    }
+
+    @Test
+    void namesTheLanesIfOneIsUnknown() {
+        Command.Result result = run("gren");
+
+        assertThat(result.exit()).isEqualTo(2);
+        assertThat(result.err()).contains("'gren'", "red green");
+    }
+
+    private Command.Result run(String... arguments) {
+        Stream<String> command = Stream.of(
+                "env",
+                "KUBECONFIG=production",
+                "JAVA_HOME=" + System.getProperty("java.home"),
+                root.resolve("hack/test").toString());
+        return Command.run(Stream.concat(command, Stream.of(arguments)).toArray(String[]::new));
+    }
+}

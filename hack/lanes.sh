@@ -1,0 +1,124 @@
+# shellcheck shell=bash disable=SC2034
+# The lanes of hack/test, which sources this. A lane is a line of the table and a function.
+
+# The lanes run in this order. Their schedule says what may run beside them:
+#   idle    it runs in the background, on the CPU that other lanes leave; no result may depend on its speed
+#   any     images may be built beside it
+#   quiet   only idle lanes, because some agents elect within 75 to 150 ms
+#   alone   nothing, because a starved member is declared dead
+# hack/probe knows the needs, except for classes and jars, which are built.
+LANE_TABLE='
+lint-java        idle   classes
+lint-shell       idle   shellcheck
+lint-python      idle   python
+lint-page        idle   node
+lint-go          idle   go
+simulations      idle   classes
+unit             any    classes
+plugin           any    go
+chart            any    classes helm prometheus
+agents           quiet  jars linux
+python           quiet  jars linux python
+page             quiet  jars node chromium
+releases         quiet  jars linux history
+operator         quiet  jars api-server helm
+operator-oldest  quiet  jars api-server helm
+faults           alone  jars namespaces
+pods             alone  jars kubernetes helm prometheus
+pods-oldest      alone  jars kube helm prometheus
+'
+CHECK_LANES='lint-java lint-shell lint-python lint-page lint-go unit plugin'
+LONG_LANES='pods-oldest'
+
+# Kubernetes' programs, which live for minutes here, collect their garbage less often: a fifth of the API server's processor time.
+export GOGC=${GOGC:-400}
+
+is_long() { [ "$RINGRIFT_TIER" = full ]; }
+kubernetes_version() { if is_long; then echo "${RINGRIFT_KUBE_VERSION:-newest}"; else echo "${RINGRIFT_KUBE_VERSION:-released}"; fi; }
+can_build_images() { "$ROOT/hack/probe" kubernetes 2>/dev/null; }
+
+# Helm 4, whichever Helm the machine has.
+use_clients() { local directory; directory=$("$KUBE" clients); export PATH=$directory:$PATH; }
+
+junit() {                                                       # junit EXCLUDED_TAGS ARGUMENT...
+  local options=("-DexcludedGroups=$1" -Dringrift.upgrades.seconds=120)
+  is_long || options=("-DexcludedGroups=$1,long" -Dringrift.race.edits=50 -Dringrift.sim.hybrid.seeds=1000 -Dringrift.sim.seeds=50 -Dringrift.sim.recovery.seeds=4)
+  mvn --fail-at-end -DfailIfNoTests=true "-Dringrift.seed=$RINGRIFT_SEED" "${options[@]}" "${@:2}"
+}
+
+integration() {                                                 # integration MODULE EXCLUDED_TAGS [OPTION...]: of its packaged jar
+  junit "$2" failsafe:integration-test@default failsafe:verify@default -pl "$1" "${@:3}"
+}
+
+# The operator runs as its image starts it, with its Java, flags and AOT cache. Where no image can be built, its jar runs.
+against_api_server() {                                          # against_api_server KUBERNETES [OPTION...]
+  local OPERATOR=()
+  use_clients
+  if can_build_images; then "$ROOT/hack/images" operator; unpack_operator "$ROOT/target/test/operator"; fi
+  export RINGRIFT_KUBE_VERSION=$1
+  "$KUBE" server >/dev/null
+  integration operator simulation -Papi-server ${OPERATOR[@]+"${OPERATOR[@]}"} "${@:2}"
+}
+
+choose_cluster() {                                              # Faults below Kubernetes need e2e/kube. Naming a version chooses that over kind.
+  if "$KUBE" probe 2>/dev/null; then RINGRIFT_KUBE_VERSION=$(kubernetes_version); export RINGRIFT_KUBE_VERSION; fi
+}
+
+# What the later lanes need and can be made beside the first ones. Each step does nothing when it is repeated.
+prepare_images() {
+  choose_cluster
+  "$ROOT/hack/images"
+  "$ROOT/hack/release" archives
+  [ "$("$ROOT/hack/cluster" whose e2e)" != kube ] || "$KUBE" build
+  "$ROOT/hack/probe" history || return 0
+  if is_long; then "$ROOT/hack/released" jars; "$ROOT/hack/released" images first; else "$ROOT/hack/released" agents; fi
+  "$ROOT/hack/released" images last
+}
+
+lane_build() {
+  if [ "$BUILD" = jars ]; then "$ROOT/hack/build"; "$ROOT/hack/build" classes e2e; else "$ROOT/hack/build" classes; fi
+}
+
+lane_lint_java() { "$ROOT/hack/lint" java; }
+lane_lint_shell() { "$ROOT/hack/lint" shell; }
+lane_lint_python() { "$ROOT/hack/python" lint; }
+lane_lint_page() { "$ROOT/hack/page" lint; }
+lane_lint_go() { "$ROOT/hack/plugin" lint; }
+
+# In one JVM: what it compiles as far as it goes serves all of them, and would cost each further JVM half a minute of a processor.
+lane_simulations() {
+  junit root surefire:test -pl agent -Dgroups=simulation -Dtest.forks=1 -Dtest.compiler=-XX:TieredStopAtLevel=4 -DtempDir=simulations
+}
+
+lane_unit() { junit simulation surefire:test -pl clients/java,agent,operator,e2e; }
+lane_plugin() { "$ROOT/hack/plugin" test; }
+lane_chart() { use_clients; junit simulation surefire:test -pl e2e '-Dtest=**/chart/*Test'; }
+lane_agents() { integration agent releases,root; }
+lane_python() { if is_long; then "$ROOT/hack/python" test --long; else "$ROOT/hack/python" test; fi; }
+lane_page() { "$ROOT/hack/page" test; }
+lane_releases() { "$ROOT/hack/released" agents; integration agent root -Dgroups=releases; }
+lane_operator() { against_api_server "$(kubernetes_version)"; }
+
+lane_operator_oldest() {
+  if is_long; then RINGRIFT_TIER=short against_api_server oldest; else against_api_server oldest -Dit.test=ApiServerRulesIT,DesiredObjectsIT; fi
+}
+
+lane_faults() {
+  compgen -G '/usr/lib/*-linux-gnu*/faketime/libfaketimeMT.so.1' >/dev/null || apt_install libfaketime ||
+    say "libfaketime is missing (apt-get install libfaketime), so in histories all clocks stay right"
+  integration agent simulation -Dgroups=root -Delection.forks=1
+}
+
+lane_pods() {
+  use_clients
+  prepare_images
+  trap '[ -n "${RINGRIFT_E2E_KEEP:-}" ] || "$ROOT/hack/cluster" down e2e' EXIT
+  # The tests make a cluster by hack/cluster themselves; one that is given gets the images here.
+  [ "$("$ROOT/hack/cluster" whose e2e)" != given ] || "$ROOT/hack/cluster" load e2e "$ROOT"/target/images/{agent,operator,helper}.tar
+  junit simulation verify -pl e2e -Pe2e -Dsurefire.skip=true -Dspotless.check.skip=true
+}
+
+lane_pods_oldest() {
+  "$ROOT/hack/cluster" down e2e                                 # RINGRIFT_E2E_KEEP may have kept one of another version.
+  RINGRIFT_TIER=short RINGRIFT_KUBE_VERSION=oldest lane_pods
+}
