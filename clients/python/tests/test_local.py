@@ -101,7 +101,7 @@ def test_the_readmes_worker_and_sweep_run_as_written(start, programs: Programs, 
 
 @pytest.mark.agents
 def test_it_rolls_back_and_walks_without_restarts_and_nothing_outlives_it(start) -> None:
-    local = start("--stage", "0")
+    local = start("--stage", "0", "--replicas", "3")
     pids = local.pids()
     assert len(pids) == 3
 
@@ -132,7 +132,7 @@ def test_it_rolls_back_and_walks_without_restarts_and_nothing_outlives_it(start)
 @pytest.mark.long
 @pytest.mark.agents
 def test_a_data_directory_keeps_the_state_over_faults_and_restarts(start, tmp_path: Path) -> None:
-    first = start("--data", str(tmp_path / "my data"))
+    first = start("--replicas", "3", "--data", str(tmp_path / "my data"))
     with ringrift.Client(first.printed(r"RINGRIFT_URL=(\S+)")) as client:
         client.kv.put("kept", 7)
     for fault in ("kill leader", "freeze leader"):

@@ -19,7 +19,8 @@ from .commands import Arguments
 _JAVA = 25
 _OPTIONS = {
     "--stage": ("N", "the stage to start at; by default the file's, which is 4 without --file"),
-    "--file": ("FILE", "a RingRiftCluster, which is watched; by default one with three members"),
+    "--replicas": ("N", "the number of members, up to 9; by default the file's, which is 1 without --file"),
+    "--file": ("FILE", "a RingRiftCluster, which is watched"),
     "--data": ("DIR", "keep keys, work and logs there; by default they are removed at the end"),
     "--port": ("N", "the first of up to 29 ports on 127.0.0.1 (8770); 0 finds free ones"),
 }

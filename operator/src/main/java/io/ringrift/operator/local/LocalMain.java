@@ -54,7 +54,8 @@ public final class LocalMain {
 
         ManifestFile file = ManifestFile.of(options, state);
         Manifest written = file.read();
-        Manifest manifest = options.stage().map(written::withStage).orElse(written);
+        Manifest sized = options.replicas().map(written::withReplicas).orElse(written);
+        Manifest manifest = options.stage().map(sized::withStage).orElse(sized);
         Ports ports = Ports.free(options.port(), manifest.resource(1).getSpec().replicas());
         terminal.print(introduction(manifest, file, state, ports));
         var cluster =

@@ -101,6 +101,10 @@ record Manifest(String name, Map<String, String> annotations, ObjectNode spec, L
         return new Manifest(name, annotations, spec.deepCopy().put("stage", stage), ignored).checked();
     }
 
+    Manifest withReplicas(int replicas) {
+        return new Manifest(name, annotations, spec.deepCopy().put("replicas", replicas), ignored).checked();
+    }
+
     Manifest withAnnotation(String key, String value) {
         Map<String, String> more = new HashMap<>(annotations);
         more.put(key, value);

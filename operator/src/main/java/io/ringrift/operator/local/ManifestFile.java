@@ -12,17 +12,6 @@ import java.util.Optional;
 final class ManifestFile {
     private static final int MAX_BYTES = 1 << 20;
 
-    private static final String DEFAULT = """
-            # Save this file to change the running cluster.
-            apiVersion: ringrift.io/v1alpha1
-            kind: RingRiftCluster
-            metadata:
-              name: local
-            spec:
-              stage: %d
-              replicas: 3
-            """;
-
     private final Path path;
     private Optional<FileTime> seen;
     private Optional<FileTime> taken;
@@ -33,11 +22,21 @@ final class ManifestFile {
         this.taken = seen;
     }
 
-    /** The user's file, or else one in the state directory, which by default has a queue. */
+    /** The user's file, or else one in the state directory, which by default gives a queue as soon as possible. */
     static ManifestFile of(Options options, StateDirectory state) throws IOException {
         Path path = options.file().orElse(state.path().resolve("cluster.yaml"));
         if (options.file().isEmpty() && !Files.exists(path)) {
-            Files.writeString(path, DEFAULT.formatted(options.stage().orElse(Modes.LAST_STAGE)));
+            Files.writeString(path, """
+                    # Save this file to change the running cluster.
+                    apiVersion: ringrift.io/v1alpha1
+                    kind: RingRiftCluster
+                    metadata:
+                      name: local
+                    spec:
+                      stage: %d
+                      replicas: %d
+                    """.formatted(
+                    options.stage().orElse(Modes.LAST_STAGE), options.replicas().orElse(1)));
         }
         return new ManifestFile(path);
     }

@@ -87,7 +87,7 @@ final class Prompt {
         String argument = words.getLast();
         switch (words.size() == 2 ? words.getFirst() + " _" : words.size() == 1 ? argument : "") {
             case "stage _" -> {
-                return actions.stage(Options.number("stage", argument, Modes.LAST_STAGE));
+                return actions.stage(Options.number("stage", argument, 0, Modes.LAST_STAGE));
             }
             case "kill _" -> {
                 return actions.inject(Fault.KILL, actions.member(argument))::join;
