@@ -140,7 +140,7 @@ class DrillsIT {
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(ring.pods())
                         .filteredOn(pod -> pod.getStatus()
-                                        .getInitContainerStatuses()
+                                        .getContainerStatuses()
                                         .getFirst()
                                         .getRestartCount()
                                 > 0)

@@ -12,13 +12,10 @@ import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.rollout.HookVerdict;
 import io.ringrift.operator.status.StatusReport;
-import io.ringrift.operator.workload.AgentContainer;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -62,18 +59,6 @@ record Observation(
 
     HooksSpec hooks() {
         return model.spec().rollout().knownHooks();
-    }
-
-    /** How often the agent in each pod has restarted. */
-    Map<String, Integer> agentRestarts() {
-        Map<String, Integer> restarts = new HashMap<>();
-        pods.stream()
-                .filter(pod -> pod.getStatus() != null)
-                .forEach(pod -> pod.getStatus().getInitContainerStatuses().stream()
-                        .filter(container -> AgentContainer.NAME.equals(container.getName()))
-                        .forEach(agent -> restarts.put(
-                                pod.getMetadata().getName(), Objects.requireNonNullElse(agent.getRestartCount(), 0))));
-        return restarts;
     }
 
     /** How long the status has said that nobody leads. */

@@ -10,6 +10,7 @@ import io.ringrift.operator.drill.DrillPlan;
 import io.ringrift.operator.drill.DrillPlanner;
 import io.ringrift.operator.drill.DrillView;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.observation.AgentRestarts;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.podupdate.RollView;
 import io.ringrift.operator.podupdate.io.PodRolls;
@@ -60,7 +61,7 @@ record Plan(
                 observed.complete(),
                 observed.verdict(),
                 observed.probes(),
-                observed.agentRestarts(),
+                AgentRestarts.of(observed.pods()),
                 model.agentImage(),
                 now));
         Decision next = drill.decision();
