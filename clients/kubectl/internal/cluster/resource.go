@@ -61,6 +61,7 @@ type Spec struct {
 		Soak             string `json:"soak"`
 		Verify           string `json:"verify"`
 		ProgressDeadline string `json:"progressDeadline"`
+		ReturnWithin     string `json:"returnWithin"`
 	} `json:"rollout"`
 	Storage *struct {
 		Size string `json:"size"`
@@ -125,6 +126,8 @@ type Rollout struct {
 	Directive        string       `json:"directive"`
 	// WaitingFor has the gates that do not hold; Message says why. Empty where all do, and where the operator is of a version that does not tell.
 	WaitingFor []string `json:"waitingFor"`
+	// FormerStages are the higher stages that the cluster may return to without soaks.
+	FormerStages []FormerStage `json:"formerStages"`
 }
 
 // Condition is one of the resource's conditions.

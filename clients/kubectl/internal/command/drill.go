@@ -99,11 +99,10 @@ func (d *drillRun) run(ctx context.Context, server *kube.Server, r *cluster.Reso
 	if len(preview.Obstacles) > 0 {
 		return problem.New(problem.Attention, "No drill was started. %s", strings.Join(preview.Obstacles, " "))
 	}
-	effects := strings.Join(preview.Effects, " ")
-	if d.yes {
-		d.progress(effects)
-	} else if err := d.confirmByName(r, effects, true); err != nil {
-		return err
+	if !d.yes {
+		if err := d.confirmByName(r, strings.Join(preview.Effects, "\n"), true); err != nil {
+			return err
+		}
 	}
 	d.request.At = time.Now()
 	if err := annotateDrill(ctx, server, r, d.request.Annotation(r)); err != nil {
@@ -111,6 +110,11 @@ func (d *drillRun) run(ctx context.Context, server *kube.Server, r *cluster.Reso
 	}
 	if err := d.awaitAnswer(ctx, server, r); err != nil {
 		return err
+	}
+	if d.yes {
+		for _, effect := range preview.Effects {
+			d.progress(effect)
+		}
 	}
 	result, err := d.awaitEnd(ctx, server, r)
 	if err != nil {

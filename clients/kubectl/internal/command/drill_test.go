@@ -28,7 +28,7 @@ func drillOperator(conditions, answer string, request *string) http.HandlerFunc 
 			drills = strings.NewReplacer("REQUEST", *request, "AT", at).Replace(answer)
 		}
 		fmt.Fprintf(w, `{"apiVersion": "ringrift.io/v1alpha1", "kind": "RingRiftCluster", "metadata": {"name": "demo", "namespace": "prod", "uid": "u1"},
-			"spec": {"stage": 2}, "status": {"stage": 2, "conditions": [%s], "drills": %s}}`, conditions, drills)
+			"spec": {"stage": 2}, "status": {"stage": 2, "phase": "Stable", "conditions": [%s], "drills": %s}}`, conditions, drills)
 	}
 }
 

@@ -132,14 +132,7 @@ func (e *examination) rollout() {
 		e.find(1, Warning, "modes", fmt.Sprintf("The resource sets membership.mode %q and consensus.mode %q, which win over the stage: a stage is walked and may change nothing",
 			r.Spec.Membership.Mode, r.Spec.Consensus.Mode), "Remove them from the spec.")
 	}
-	if soak := cluster.Time(r.Spec.Rollout.Soak); r.Status.Stage != nil && *r.Status.Stage < e.Stage && soak > 0 {
-		healthy := time.Duration(0)
-		if since := r.Status.Rollout.HealthySince; since != nil {
-			healthy = min(e.Snapshot.Now.Sub(since.Time), soak)
-		}
-		e.find(1, Good, "soak", fmt.Sprintf("The next stage begins when this one has been healthy for %s, which it has for %s; each stage on the way soaks as long, unless the cluster has left it within rollout.returnWithin",
-			text.Duration(soak), text.Duration(healthy)), "kubectl ringrift promote skips the rest of one soak.")
-	}
+	e.soak()
 }
 
 func (e *examination) silent() {

@@ -2,6 +2,7 @@
 package drill
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -81,6 +82,9 @@ func obstacles(r *cluster.Resource) []string {
 		if bad && !slices.Contains(found, c.Message) {
 			found = append(found, c.Message)
 		}
+	}
+	if rollout := r.Status.Rollout; len(found) == 0 && (r.Status.Phase != "Stable" || len(rollout.WaitingFor) > 0) {
+		found = append(found, fmt.Sprintf("The cluster is not healthy and at rest: %s.", cmp.Or(rollout.Message, "no operator has looked at it")))
 	}
 	return found
 }

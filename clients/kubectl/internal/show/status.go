@@ -364,9 +364,9 @@ func clocks(r *cluster.Resource, now time.Time) []string {
 	case rollout.Direction == "Up" && (r.Status.Phase == "Pending" || r.Status.Phase == "Soaking"):
 		// A new cluster waits for its pods without a deadline.
 	case rollout.Direction == "" && rollout.HealthySince != nil:
-		clocks = append(clocks, bar("healthy", now.Sub(rollout.HealthySince.Time), cluster.Time(r.Spec.Rollout.Soak)))
+		clocks = append(clocks, bar("healthy", now.Sub(rollout.HealthySince.Time), r.Soak(now)))
 	case rollout.Direction == "Up" && rollout.PassingSince != nil:
-		clocks = append(clocks, bar("every gate holds", now.Sub(rollout.PassingSince.Time), cluster.Time(r.Spec.Rollout.Verify)))
+		clocks = append(clocks, bar("every gate holds", now.Sub(rollout.PassingSince.Time), r.Verify(now)))
 	case rollout.Direction == "Up" && rollout.StepSince != nil:
 		clocks = append(clocks, bar("this step", now.Sub(rollout.StepSince.Time), cluster.Time(r.Spec.Rollout.ProgressDeadline)))
 		if rollout.FailingSince != nil {

@@ -1,0 +1,33 @@
+package doctor
+
+import (
+	"fmt"
+	"time"
+
+	"ringrift.io/kubectl-ringrift/internal/cluster"
+	"ringrift.io/kubectl-ringrift/internal/text"
+)
+
+// soak says how long the way up waits between stages.
+func (e *examination) soak() {
+	r, now := e.resource, e.Snapshot.Now
+	soak := cluster.Time(r.Spec.Rollout.Soak)
+	if r.Status.Stage == nil || *r.Status.Stage >= e.Stage || soak <= 0 {
+		return
+	}
+	const promote = "kubectl ringrift promote skips the rest of one soak."
+	if former := r.ReturnsTo(now); former > *r.Status.Stage {
+		words := fmt.Sprintf("The cluster has left stage %d recently, so it returns through the gates without soaks", former)
+		if former < e.Stage {
+			words += "; each stage above that waits for a soak of " + text.Duration(soak)
+		}
+		e.find(1, Good, "soak", words, promote)
+		return
+	}
+	healthy := time.Duration(0)
+	if since := r.Status.Rollout.HealthySince; since != nil {
+		healthy = min(now.Sub(since.Time), soak)
+	}
+	e.find(1, Good, "soak", fmt.Sprintf("The next stage begins when this one has been healthy for %s, which it has for %s; each stage on the way soaks as long",
+		text.Duration(soak), text.Duration(healthy)), promote)
+}

@@ -1,0 +1,39 @@
+package doctor
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"ringrift.io/kubectl-ringrift/internal/cluster"
+	"ringrift.io/kubectl-ringrift/internal/text"
+)
+
+func TestAReturnHasNoSoakAndABriefVerification(t *testing.T) {
+	const day = 24 * time.Hour
+	for _, c := range []struct {
+		within       string
+		former       int
+		ago          time.Duration
+		soak, verify time.Duration
+		words        string
+	}{
+		{"", 4, day, 0, 10 * time.Second, "has left stage 4 recently, so it returns through the gates without soaks."},
+		{"", 2, day, 0, 10 * time.Second, "each stage above that waits for a soak of 1 d"},
+		{"", 4, 8 * day, day, 30 * time.Second, "each stage on the way soaks as long"},
+		{"0s", 4, 0, day, 30 * time.Second, "each stage on the way soaks as long"},
+	} {
+		facts := healthy(t, 0)
+		facts.Stage = 4
+		r := facts.Snapshot.Resource
+		r.Spec.Rollout.Soak, r.Spec.Rollout.Verify, r.Spec.Rollout.ReturnWithin = "24h", "30s", c.within
+		r.Status.Rollout.To = 1
+		r.Status.Rollout.FormerStages = []cluster.FormerStage{{Stage: c.former, Left: now.Add(-c.ago)}}
+		if r.Soak(now) != c.soak || r.Verify(now) != c.verify {
+			t.Errorf("%+v: soak %s, verify %s", c, r.Soak(now), r.Verify(now))
+		}
+		if got := Draw("demo", 4, Examine(facts), text.Screen{}); !strings.Contains(got, c.words) {
+			t.Errorf("no %q in:\n%s", c.words, got)
+		}
+	}
+}
