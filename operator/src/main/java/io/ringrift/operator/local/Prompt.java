@@ -5,6 +5,7 @@ import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.local.Actions.Effect;
 import io.ringrift.operator.local.Actions.Fault;
 import java.io.BufferedReader;
+import java.io.Console;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,8 @@ final class Prompt {
     private final LocalCluster cluster;
     private final Actions actions;
     private final Terminal terminal;
-    private final boolean typed = System.console() != null;
+    private final boolean typed =
+            Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
 
     Prompt(LocalCluster cluster, Actions actions, Terminal terminal) {
         this.cluster = cluster;
