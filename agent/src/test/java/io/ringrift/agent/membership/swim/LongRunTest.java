@@ -12,7 +12,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Too long for every build: {@code -Dringrift.swim.long=true}, for the ten thousand with {@code -DargLine=-Xmx1500m}. What it printed, and under
- * which conditions, stands in docs/reference/figures.md.
+ * which conditions, stands in docs/internals/swim.md.
  */
 @EnabledIfSystemProperty(named = "ringrift.swim.long", matches = "true")
 class LongRunTest {
