@@ -21,7 +21,7 @@ ROOT = Path(__file__).resolve().parents[3]
 JAR = Path(os.environ.get("RINGRIFT_AGENT_JAR", ROOT / "agent/target/ringrift-agent.jar"))
 RELEASED_JAR = os.environ.get("RINGRIFT_RELEASED_AGENT_JAR")
 SECOND_RELEASED_JAR = os.environ.get("RINGRIFT_SECOND_RELEASED_AGENT_JAR")
-LAST_RELEASED_JAR = os.environ.get("RINGRIFT_LAST_RELEASED_AGENT_JAR")
+THIRD_RELEASED_JAR = os.environ.get("RINGRIFT_THIRD_RELEASED_AGENT_JAR")
 SEED = int(os.environ.get("RINGRIFT_SEED", "0"))
 TOKEN = "a-credential-for-tests"
 

@@ -7,7 +7,7 @@ import pytest
 
 import ringrift
 
-from .agents import LAST_RELEASED_JAR, RELEASED_JAR, SECOND_RELEASED_JAR, TOKEN, Cluster, until
+from .agents import RELEASED_JAR, SECOND_RELEASED_JAR, THIRD_RELEASED_JAR, TOKEN, Cluster, until
 from .programs import working
 
 pytestmark = pytest.mark.agents
@@ -17,8 +17,8 @@ RELEASES = [
     pytest.param(RELEASED_JAR, 2, id="first-beside-this", marks=pytest.mark.long),
     pytest.param(SECOND_RELEASED_JAR, 1, id="second", marks=pytest.mark.long),
     pytest.param(SECOND_RELEASED_JAR, 2, id="second-beside-this", marks=pytest.mark.long),
-    pytest.param(LAST_RELEASED_JAR, 1, id="last", marks=pytest.mark.long),
-    pytest.param(LAST_RELEASED_JAR, 2, id="last-beside-this"),
+    pytest.param(THIRD_RELEASED_JAR, 1, id="third", marks=pytest.mark.long),
+    pytest.param(THIRD_RELEASED_JAR, 2, id="third-beside-this"),
 ]
 
 
@@ -69,7 +69,7 @@ def test_released_agents_do_what_they_can(
         assert next(changes).version is None
 
         after = client.work.get(interrupted.work_id)
-        if jar == LAST_RELEASED_JAR:
+        if jar == THIRD_RELEASED_JAR:
             assert (after.status, after.interruptions) == ("pending", 1)
         else:
             assert (after.status, after.error) == ("pending", "its worker was ended")

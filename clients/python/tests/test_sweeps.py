@@ -19,7 +19,7 @@ import pytest
 
 import ringrift
 
-from .agents import LAST_RELEASED_JAR, ROOT, Cluster, until
+from .agents import ROOT, THIRD_RELEASED_JAR, Cluster, until
 from .programs import Command, Programs, working
 
 
@@ -232,11 +232,11 @@ def test_the_recipes_work_as_written(
 
 
 @pytest.mark.agents
-@pytest.mark.skipif(LAST_RELEASED_JAR is None, reason="no released jar is named; hack/python does that")
+@pytest.mark.skipif(THIRD_RELEASED_JAR is None, reason="no released jar is named; hack/python does that")
 def test_older_agents_continue_a_sweep_and_say_what_map_needs(
     command: Command, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    with Cluster(tmp_path, 1, [Path(LAST_RELEASED_JAR)], profile="throttled").running() as old:
+    with Cluster(tmp_path, 1, [Path(THIRD_RELEASED_JAR)], profile="throttled").running() as old:
         monkeypatch.setenv("RINGRIFT_URL", old.urls)
         command("work", "add", "old", "--array", "0-2", "--id", "old")
         ids = command("work", "add", "old", "--array", "0-4", "--id", "old").split()

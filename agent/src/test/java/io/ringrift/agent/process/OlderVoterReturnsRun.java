@@ -13,7 +13,7 @@ final class OlderVoterReturnsRun {
     public static void main(String[] arguments) throws Exception {
         Path root = Path.of(arguments[0]);
         try (AgentCluster cluster = LeavingPodsRun.withoutVolumes(root, 3, AgentCluster.THREE_VOTERS)) {
-            AgentProcess older = cluster.agent("n-2").use(ReleasedVersion.agentJar("last"));
+            AgentProcess older = cluster.agent("n-2").use(ReleasedVersion.agentJar("5135b53"));
             AgentProcess newer = cluster.agent("n-0");
             cluster.start().awaitRaft(cluster.agents());
             submit(newer, "before");

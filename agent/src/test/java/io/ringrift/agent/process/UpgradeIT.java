@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,10 +69,20 @@ class UpgradeIT {
 
     @Test
     void whatTheLastReleaseStoredOpensWholeAndItOpensWhatThisOneStored() {
+        upgradeAndGoBack("last", (voters, client) -> snapshot(voters));
+    }
+
+    @Test
+    @Tag("long")
+    void theSameHoldsForTheReleaseBeforeHistories() {
+        upgradeAndGoBack("5135b53", UpgradeIT::downgrade);
+    }
+
+    private void upgradeAndGoBack(String release, BiConsumer<List<AgentProcess>, StateClient> prepare) {
         try (AgentCluster cluster = new AgentCluster(root, 3, AgentCluster.THREE_VOTERS)) {
             List<AgentProcess> voters = cluster.agents();
             StateClient client = new StateClient(voters.getFirst());
-            Path released = ReleasedVersion.agentJar("last");
+            Path released = ReleasedVersion.agentJar(release);
             voters.forEach(voter -> voter.use(released));
             cluster.start();
             cluster.awaitRaft(voters);
@@ -85,7 +96,7 @@ class UpgradeIT {
                 String before = content(client);
                 if (next.equals(released)) {
                     assertThat(get(client, "/work-ended").getString("cursor")).isNotNull();
-                    downgrade(voters, client);
+                    prepare.accept(voters, client);
                 }
                 for (AgentProcess voter : voters) {
                     voter.stop();
@@ -123,6 +134,10 @@ class UpgradeIT {
     /** The documented steps before agents go back to an older release. */
     private static void downgrade(List<AgentProcess> voters, StateClient client) {
         ask(client, "POST", "/raft/downgrade", "").expect(200);
+        snapshot(voters);
+    }
+
+    private static void snapshot(List<AgentProcess> voters) {
         for (AgentProcess voter : voters) {
             ask(new StateClient(voter), "POST", "/raft/snapshot", "").expect(200);
         }
