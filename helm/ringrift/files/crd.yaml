@@ -55,6 +55,10 @@ spec:
       name: "Phase"
       priority: 1
       type: "string"
+    - jsonPath: ".status.summary.queue"
+      name: "Queue"
+      priority: 1
+      type: "string"
     - jsonPath: ".status.rollout.message"
       name: "Message"
       priority: 1
@@ -4904,6 +4908,10 @@ spec:
                   alive:
                     description: "Alive members and desired members, such as 5/5."
                     type: "string"
+                  queue:
+                    description: "On, Off, or Suspended if it is off and something\
+                      \ waits for it."
+                    type: "string"
                   ready:
                     description: "Ready pods and desired pods, such as 5/5."
                     type: "string"
@@ -4911,6 +4919,64 @@ spec:
                     description: "The current stage, followed by -> and spec.stage\
                       \ while they differ."
                     type: "string"
+                type: "object"
+              suspension:
+                description: "What waits for the queue while it is switched off."
+                properties:
+                  busy:
+                    description: "The pods and outside workers that held work. At\
+                      \ most 1000."
+                    items:
+                      properties:
+                        held:
+                          description: "The number of work items that it holds."
+                          type: "integer"
+                        pod:
+                          description: "The name of the pod or the outside worker."
+                          type: "string"
+                        since:
+                          description: "Since when it has held that item."
+                          type: "string"
+                        uid:
+                          description: "The pod's uid. Set only for members."
+                          type: "string"
+                        work:
+                          description: "The id of the work item that it has held longest."
+                          type: "string"
+                      type: "object"
+                    type: "array"
+                  busyKnown:
+                    description: "True if busy is complete. Otherwise every pod that\
+                      \ is older may hold work."
+                    type: "boolean"
+                  cause:
+                    description: "Why it is off: Stage, ModeOverride, Drill, Rollback,\
+                      \ RollingOut or Resuming."
+                    type: "string"
+                  copies:
+                    description: "The members that still have a copy of the replicated\
+                      \ state."
+                    items:
+                      properties:
+                        pod:
+                          description: "The member's name."
+                          type: "string"
+                        uid:
+                          description: "The uid of the pod whose emptyDir has the\
+                            \ copy. Unset if it is on a volume."
+                          type: "string"
+                      type: "object"
+                    type: "array"
+                  pending:
+                    description: "The number of work items that wait."
+                    type: "integer"
+                  since:
+                    description: "When the queue was switched off."
+                    type: "string"
+                  voters:
+                    description: "The number of voters in Raft's group. A majority\
+                      \ must keep their copies."
+                    type: "integer"
                 type: "object"
               work:
                 description: "The pods that finish their work before a roll or a scale-in\

@@ -34,6 +34,7 @@ class OperatorArchitectureTest {
         "io.ringrift.operator.secrets",
         "io.ringrift.operator.status",
         "io.ringrift.operator.storage",
+        "io.ringrift.operator.suspension",
         "io.ringrift.operator.validation",
         "io.ringrift.operator.work",
         "io.ringrift.operator.workload"

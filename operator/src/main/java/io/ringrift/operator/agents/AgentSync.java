@@ -11,6 +11,7 @@ import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.observation.RaftStanding;
+import io.ringrift.operator.observation.SuspendedWork;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -217,6 +218,11 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
      */
     public CompletionStage<QueueObservation> syncQueue(ResourceID cluster, Map<String, String> cordons, Instant now) {
         return onLoop(cluster, sync -> sync.syncQueue(cordons, now));
+    }
+
+    /** Asks one voter who held work when the queue was switched off. Fails if it cannot say. */
+    public CompletionStage<SuspendedWork> suspendedWork(ResourceID cluster, String voter, Instant now) {
+        return onLoop(cluster, sync -> sync.suspendedWork(voter, now));
     }
 
     /** Makes a request of a cluster's work queue. The message of a failure is a phrase for the status. */

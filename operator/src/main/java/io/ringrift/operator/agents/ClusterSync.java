@@ -8,6 +8,7 @@ import io.ringrift.operator.observation.AgentReply.Silent;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.observation.RaftStanding;
+import io.ringrift.operator.observation.SuspendedWork;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Instant;
@@ -230,6 +231,11 @@ final class ClusterSync {
     Future<QueueObservation> syncQueue(Map<String, String> cordons, Instant now) {
         return atQueue(now, queue -> new MemberCordons(queue, cordons, endpoints).sync())
                 .otherwise(failure -> new QueueObservation.Unreadable(failure.getMessage()));
+    }
+
+    /** See {@link AgentSync#suspendedWork}. */
+    Future<SuspendedWork> suspendedWork(String voter, Instant now) {
+        return withToken(voter, token -> reach(voter, agent -> new QueueClient(client, agent, token, now).suspended()));
     }
 
     /** Makes a request of the work queue. */

@@ -5,6 +5,7 @@ import io.ringrift.operator.observation.HeldWork;
 import io.ringrift.operator.observation.MemberStates;
 import io.ringrift.operator.observation.PodFailure;
 import io.ringrift.operator.observation.QueueObservation;
+import io.ringrift.operator.observation.SuspendedWork;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -95,6 +96,11 @@ public final class QueueClient {
         failure.until().ifPresent(until -> body.put("until", until.toString()));
         return client.request(agent, HttpMethod.POST, path(pod, "evicted"), token, Optional.of(body.toBuffer()))
                 .map(answer -> isUnknownRequest(answer) || isOff(answer) ? List.of() : QueueDocuments.workIds(answer));
+    }
+
+    /** Reads this agent's memory of a queue that is off. */
+    Future<SuspendedWork> suspended() {
+        return get("/raft/suspended").map(answer -> QueueDocuments.suspended(answer, now));
     }
 
     /** Reads which nodes hold work or are cordoned, and lets {@code next} make the observation. Never fails. */

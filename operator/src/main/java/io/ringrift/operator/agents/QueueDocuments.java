@@ -3,6 +3,7 @@ package io.ringrift.operator.agents;
 import io.ringrift.operator.observation.Demand;
 import io.ringrift.operator.observation.HeldWork;
 import io.ringrift.operator.observation.MemberStates;
+import io.ringrift.operator.observation.SuspendedWork;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.HttpURLConnection;
@@ -70,6 +71,20 @@ final class QueueDocuments {
                                 .toList(),
                         json.getLong("unfinished") > 0
                                 || !json.getJsonArray("nodes").isEmpty()));
+    }
+
+    /** Reads the answer of {@code GET /raft/suspended}. */
+    static SuspendedWork suspended(AgentClient.Answer answer, Instant now) {
+        return read(
+                answer,
+                json -> new SuspendedWork(
+                        json.getLong("applied_index"),
+                        json.getLong("pending"),
+                        objects(json.getJsonArray("nodes"))
+                                .map(node -> node(node, now))
+                                .filter(node -> node.work().isPresent())
+                                .collect(Collectors.toMap(
+                                        Node::id, node -> node.work().orElseThrow()))));
     }
 
     static Node node(AgentClient.Answer answer, Instant now) {

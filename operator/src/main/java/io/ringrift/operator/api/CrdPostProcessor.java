@@ -242,6 +242,7 @@ public final class CrdPostProcessor implements CRDPostProcessor {
                 column("Term", "integer", ".status.consensus.term", 1),
                 column("Voters", "string", ".status.consensus.voters", 1),
                 column("Phase", "string", ".status.phase", 1),
+                column("Queue", "string", ".status.summary.queue", 1),
                 column("Message", "string", ".status.rollout.message", 1));
     }
 

@@ -14,6 +14,9 @@ public record Modes(boolean swimEnabled, MembershipMode membership, boolean raft
     /** The highest stage. */
     public static final int LAST_STAGE = 4;
 
+    /** The lowest stage at which Raft decides. */
+    public static final int FIRST_RAFT_STAGE = 3;
+
     /**
      * What the stage means by itself.
      *

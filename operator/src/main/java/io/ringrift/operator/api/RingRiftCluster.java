@@ -89,8 +89,37 @@ public class RingRiftCluster extends CustomResource<RingRiftClusterSpec, RingRif
      * the group has let it go: else its majority could go with the pods. A member also stays until its work allows it to go.
      */
     public List<String> memberNames() {
-        int count = Math.max(getSpec().replicas(), raftRuns() ? Math.max(1 + highestVoter(), keptForWork()) : 0);
+        int count = Math.max(getSpec().replicas(), Math.max(keptForRaft(), keptForSuspension()));
         return IntStream.range(0, count).mapToObj(this::memberName).toList();
+    }
+
+    /** The value of the annotation that gives up a suspended state. */
+    public Optional<String> givenUp() {
+        return Optional.ofNullable(getMetadata().getAnnotations())
+                .map(annotations -> annotations.get(SuspensionStatus.GIVE_UP));
+    }
+
+    /** Whether the user has given up the state of that suspension. */
+    public boolean givesUp(SuspensionStatus suspension) {
+        return givenUp().filter(suspension.since()::equals).isPresent();
+    }
+
+    /** One edit may switch Raft off and lower the replicas, before any suspension is recorded. */
+    private int keptForRaft() {
+        boolean suspends = getSpec().workloadRef() == null
+                && knownStatus().suspension() == null
+                && knownStatus().hasUsedQueue();
+        return raftRuns() || suspends ? Math.max(1 + highestVoter(), keptForWork()) : 0;
+    }
+
+    private int keptForSuspension() {
+        SuspensionStatus suspension = knownStatus().suspension();
+        if (suspension == null || getSpec().workloadRef() != null) {
+            return 0;
+        }
+        boolean needsVoters = !givesUp(suspension) && !suspension.copies().isEmpty();
+        int highestCopy = highestOrdinal(suspension.copies().stream().map(SuspensionStatus.Copy::pod));
+        return Math.max(needsVoters ? 1 + Math.max(highestVoter(), highestCopy) : 0, keptForWork());
     }
 
     private int keptForWork() {
@@ -110,8 +139,11 @@ public class RingRiftCluster extends CustomResource<RingRiftClusterSpec, RingRif
     /** The highest ordinal among the voters that the agents were told; -1 for none. */
     private int highestVoter() {
         RolloutStatus rollout = knownStatus().rollout();
-        return Stream.concat(rollout.voters().stream(), rollout.nextVoters().stream())
-                .filter(voter -> voter.matches(".*-[0-9]{1,4}"))
+        return highestOrdinal(Stream.concat(rollout.voters().stream(), rollout.nextVoters().stream()));
+    }
+
+    private static int highestOrdinal(Stream<String> voters) {
+        return voters.filter(voter -> voter.matches(".*-[0-9]{1,4}"))
                 .mapToInt(voter -> Integer.parseInt(voter.substring(voter.lastIndexOf('-') + 1)))
                 .max()
                 .orElse(-1);

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.model.annotation.LabelSelector;
 import io.fabric8.kubernetes.model.annotation.StatusReplicas;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What is so, and what the operator is about to do: its write-ahead log. Every component may be null until it is known,
@@ -46,6 +47,9 @@ public record RingRiftClusterStatus(
 
         @JsonPropertyDescription("The pods that finish their work before a roll or a scale-in takes them.")
         WorkStatus work,
+
+        @JsonPropertyDescription("What waits for the queue while it is switched off.")
+        SuspensionStatus suspension,
 
         @JsonPropertyDescription("The last scheduled backup and the last automatic restore.")
         BackupStatus backup,
@@ -90,7 +94,23 @@ public record RingRiftClusterStatus(
     /** What is known of a cluster that was never looked at. */
     public static final RingRiftClusterStatus UNKNOWN = new RingRiftClusterStatus(
             null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-            null, null);
+            null, null, null);
+
+    /** Whether anything was stored in the replicated state, and is not known to be lost. */
+    public boolean holdsState() {
+        return replicatedState != null && replicatedState.heldSince() != null;
+    }
+
+    /** Whether this resource has run the queue that holds state, and has not only inherited the memory of it. */
+    public boolean hasUsedQueue() {
+        if (!holdsState() || stage == null || rollout == null) {
+            return false;
+        }
+        return consensus == null
+                || !"bully".equals(consensus.mode())
+                || Stream.concat(Stream.of(stage), history.stream().map(HistoryEntry::stage))
+                        .anyMatch(ran -> ran != null && ran >= Modes.FIRST_RAFT_STAGE);
+    }
 
     /** The drills; never null. */
     public DrillsStatus knownDrills() {

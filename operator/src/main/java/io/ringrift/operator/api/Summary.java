@@ -21,4 +21,7 @@ public record Summary(
         String ready,
 
         @JsonPropertyDescription("Alive members and desired members, such as 5/5.")
-        String alive) {}
+        String alive,
+
+        @JsonPropertyDescription("On, Off, or Suspended if it is off and something waits for it.")
+        String queue) {}

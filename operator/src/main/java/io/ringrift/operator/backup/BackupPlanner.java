@@ -3,6 +3,7 @@ package io.ringrift.operator.backup;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.ringrift.operator.api.BackupStatus;
+import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
@@ -132,7 +133,12 @@ public final class BackupPlanner {
                             + ", but its months have no such day. Choose one that exists.");
         }
         if (!hasState()) {
-            return unknown(status, BackupReport.NO_STATE, "Backups begin when the cluster runs stage 3 or 4.");
+            return unknown(
+                    status,
+                    BackupReport.NO_STATE,
+                    recorded.suspension() == null
+                            ? "Backups begin when the cluster runs stage 3 or 4, without spec.consensus.mode: bully."
+                            : "Backups wait while the state is suspended; see the condition QueueSuspended.");
         }
         Optional<JobRun> last = backups.last();
         Optional<String> failure = last.flatMap(run -> run.failure(now));
@@ -202,7 +208,7 @@ public final class BackupPlanner {
 
     private boolean hasState() {
         return recorded.stage() != null
-                && model.spec().modesAt(recorded.stage()).raftEnabled();
+                && model.spec().modesAt(recorded.stage()).consensus() != ConsensusMode.BULLY;
     }
 
     private BackupStatus before() {

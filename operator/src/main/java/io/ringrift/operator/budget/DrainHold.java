@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The members whose eviction waits for their work. Kubernetes evicts no pod that two budgets select, so the cluster's
+ * The members whose eviction waits for their work or their copy of a suspended state. Kubernetes evicts no pod that two budgets select, so the cluster's
  * one budget has to keep them and the voters' majority. It then allows no eviction at all, and selects the busy pods and
  * every voter but those that are due to go and can be spared. Pure.
  *
@@ -18,6 +18,15 @@ import java.util.Set;
  */
 public record DrainHold(Set<String> busy, List<String> due) {
     public static final DrainHold NONE = new DrainHold(Set.of(), List.of());
+
+    /** Keeps these members, and lets the others go as far as the majority allows, highest ordinals first. */
+    public static DrainHold keeping(Set<String> kept, List<String> members) {
+        return new DrainHold(
+                kept,
+                members.reversed().stream()
+                        .filter(member -> !kept.contains(member))
+                        .toList());
+    }
 
     /** Returns the cluster's budget; empty if it needs none. */
     public Optional<PodDisruptionBudget> budget(ClusterModel model, Electorate electorate) {

@@ -22,8 +22,12 @@ public final class Electorates {
      * @param outdated members whose pod a roll is going to replace
      */
     public static Electorate of(ClusterModel model, int stage, ClusterObservation seen, Set<String> outdated) {
-        boolean raft = model.spec().modesAt(stage).consensus() != ConsensusMode.BULLY;
-        List<String> electors = raft ? voters(model, stage, seen) : model.electors(stage);
+        return of(model, model.spec().modesAt(stage).consensus() != ConsensusMode.BULLY, seen, outdated);
+    }
+
+    /** @param raft whether the budget is for Raft's voters */
+    public static Electorate of(ClusterModel model, boolean raft, ClusterObservation seen, Set<String> outdated) {
+        List<String> electors = raft ? voters(model, seen) : model.members();
         Set<String> absent = electors.stream()
                 .filter(elector -> isAbsent(elector, raft, seen))
                 .collect(Collectors.toUnmodifiableSet());
@@ -59,13 +63,13 @@ public final class Electorates {
     }
 
     /** While voters are exchanged both the old and the new ones count: Raft itself knows who does. */
-    private static List<String> voters(ClusterModel model, int stage, ClusterObservation seen) {
+    private static List<String> voters(ClusterModel model, ClusterObservation seen) {
         if (seen.isDurable(model.spec()) && !seen.voters().isEmpty()) {
             return seen.voters();
         }
         // Without volumes a voter that ends is out of the group until it is back with a new disk, and is missing all
         // the same.
-        return Stream.concat(seen.voters().stream(), model.electors(stage).stream())
+        return Stream.concat(seen.voters().stream(), model.voters().stream())
                 .distinct()
                 .toList();
     }

@@ -10,13 +10,51 @@ import java.util.Set;
 /** What the operator knows of a cluster's work queue. */
 public sealed interface QueueObservation {
 
-    /** The work that the node is known to hold. Empty means idle only if the queue was {@link Read}. */
+    /** The work that the node is known to hold. Empty means idle only if the queue {@link #knows} the node. */
     default Optional<HeldWork> heldBy(String node) {
-        return this instanceof Read read ? Optional.ofNullable(read.held().get(node)) : Optional.empty();
+        return Optional.ofNullable(held().get(node));
     }
 
-    /** The cluster has no queue, because Raft does not decide. */
+    /** The work that is known to be held, by node. */
+    default Map<String, HeldWork> held() {
+        return Map.of();
+    }
+
+    /** Whether it is known if the node holds work. */
+    default boolean knows(String node) {
+        return switch (this) {
+            case Read _, Off _ -> true;
+            case Suspended suspended -> !suspended.unknown().contains(node);
+            case Pending _, Unreadable _ -> false;
+        };
+    }
+
+    /** Whether the node holds work, or nobody knows. */
+    default boolean mayBeBusy(String node) {
+        return !knows(node) || held().containsKey(node);
+    }
+
+    /** Whether no node can take new work, because Raft does not decide. */
+    default boolean isSwitchedOff() {
+        return this instanceof Off || this instanceof Suspended;
+    }
+
+    /** The cluster has no queue, because Raft does not decide, and nothing waits for one. */
     record Off() implements QueueObservation {}
+
+    /**
+     * The queue was switched off. A node stays busy until it is back, because only then can a result be reported.
+     *
+     * @param held by node, when that happened
+     * @param unknown the nodes that may have held work too
+     * @param explanation the cause and the way back, beginning with "because"
+     */
+    record Suspended(Map<String, HeldWork> held, Set<String> unknown, String explanation) implements QueueObservation {
+        public Suspended {
+            held = Map.copyOf(held);
+            unknown = Set.copyOf(unknown);
+        }
+    }
 
     /** The first answer is outstanding; it comes or fails within seconds. */
     record Pending() implements QueueObservation {}

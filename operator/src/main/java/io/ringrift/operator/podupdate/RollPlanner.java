@@ -86,7 +86,8 @@ public final class RollPlanner {
         return view.outdated().stream()
                 .filter(pod -> !pod.leaving())
                 .filter(pod -> pod.neverBegan() || nothingEverWorked && nothingAtStake)
-                .filter(pod -> !view.work().of(pod.name()).mayHoldAwaitedWork())
+                .filter(pod -> !view.work().of(pod.name()).mayHoldAwaitedWork()
+                        && !view.kept().contains(pod))
                 .sorted(Comparator.comparing(RollPod::name))
                 .toList();
     }
@@ -153,6 +154,9 @@ public final class RollPlanner {
     }
 
     private static RollStep makeWay(RollView view, RollPod pod, String why, Instant now) {
+        if (view.kept().contains(pod)) {
+            return waitFor(view.kept().reason());
+        }
         Optional<RollStep> awaited =
                 view.work().of(pod.name()).waitsFor().map(reason -> new RollStep.AwaitWork(pod, reason));
         if (!view.electors().contains(pod.name())) {

@@ -39,6 +39,7 @@ import java.util.stream.Stream;
  * @param work which pod is the best to go for the work queue, and whether it may
  * @param foreign members whose pod belongs to another cluster, or lacks the consent to use its disk
  * @param restoring a member whose volumes are being filled from a backup; empty: there is none
+ * @param kept the members that a suspended state needs
  */
 @RecordBuilder
 public record RollView(
@@ -58,7 +59,8 @@ public record RollView(
         Optional<MisplacedVoter> misplaced,
         WorkGate work,
         Set<String> foreign,
-        Optional<String> restoring)
+        Optional<String> restoring,
+        KeptPods kept)
         implements RollViewBuilder.With {
     public RollView {
         members = List.copyOf(members);
@@ -121,7 +123,8 @@ public record RollView(
                         .filter(VolumeRestore::isUnderWay)
                         .map(pod -> pod.getMetadata().getName())
                         .filter(model.members()::contains)
-                        .min(String::compareTo));
+                        .min(String::compareTo),
+                KeptPods.NONE);
     }
 
     /** The pod may have been read later than {@code seen}, whose reply is then that of the pod it has replaced. */
@@ -144,7 +147,7 @@ public record RollView(
 
     /** Whether the replicated state would be lost with that pod, so that it is never evicted. */
     public boolean holdsOnlyCopy(RollPod pod) {
-        return raft && !durable && electors.equals(Set.of(pod.name()));
+        return kept.contains(pod) || (raft && !durable && electors.equals(Set.of(pod.name())));
     }
 
     List<RollPod> outdated() {

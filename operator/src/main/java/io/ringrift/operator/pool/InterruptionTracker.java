@@ -32,9 +32,9 @@ public final class InterruptionTracker {
         Set<String> staying =
                 pods.stream().filter(PoolPod::counts).map(PoolPod::name).collect(Collectors.toCollection(HashSet::new));
         removed.forEach(removal -> staying.remove(removal.pod()));
-        if (queue instanceof QueueObservation.Read read) {
+        if (staying.stream().allMatch(queue::knows)) {
             held.clear();
-            held.putAll(read.held());
+            held.putAll(queue.held());
         }
         held.keySet().retainAll(staying);
         return events;

@@ -96,8 +96,7 @@ public final class LossDetector {
         if (silent.compareTo(wait.get()) < 0) {
             return pod;
         }
-        boolean mayHoldWork = evidence.queue() instanceof QueueObservation.Unreadable
-                || evidence.queue().heldBy(pod.name()).isPresent();
+        boolean mayHoldWork = evidence.queue().mayBeBusy(pod.name());
         if (mayHoldWork || (isFlapping(pod) && silent.compareTo(FLAPPING_FOR) < 0)) {
             return pod.isLeaving()
                     ? pod

@@ -79,8 +79,7 @@ public final class NodeDrains {
     public Set<String> toHold(View view, ScalePlan plan) {
         boolean all = view.queue() instanceof QueueObservation.Read read
                 ? read.demand().claimable() > 0
-                : view.queue() instanceof QueueObservation.Unreadable
-                        || plan.memory().anyBusy();
+                : view.queue() instanceof QueueObservation.Off && plan.memory().anyBusy();
         Set<String> going = plan.remove().stream().map(ScalePlan.Removal::pod).collect(Collectors.toSet());
         List<PoolPod> candidates = view.pods().stream()
                 .filter(pod -> view.holdDrains() && pod.counts() && pod.mayWork() && !going.contains(pod.name()))
@@ -89,7 +88,7 @@ public final class NodeDrains {
                         .noneMatch(budget -> budget.failing() && budget.pods().contains(pod.name())))
                 .toList();
         candidates.stream()
-                .filter(pod -> all || view.queue().heldBy(pod.name()).isPresent())
+                .filter(pod -> all || view.queue().mayBeBusy(pod.name()))
                 .forEach(pod -> lastBusy.put(pod.name(), view.now()));
         lastBusy.keySet().retainAll(candidates.stream().map(PoolPod::name).collect(Collectors.toSet()));
         lastBusy.values().removeIf(time -> time.plus(BETWEEN_ITEMS).isBefore(view.now()));

@@ -79,7 +79,15 @@ final class PoolConditions {
                 .or(this::notClaiming)
                 .or(() -> queueTrouble().filter(any -> goal.sizing().followsQueue() && isUnreadableForLong(before)));
         Optional<Reason> unready = trouble.or(this::pending);
-        Reason ready = unready.or(this::drainHeld).orElseGet(() -> new Reason(READY, "All desired pods are ready."));
+        // A drain that waits for a suspended queue is what somebody is looking at.
+        Optional<Reason> suspendedDrain = drainHeld()
+                .filter(any -> trouble.isEmpty()
+                        && queue.isSwitchedOff()
+                        && !report.pool().isMarkedForDeletion());
+        Reason ready = suspendedDrain
+                .or(() -> unready)
+                .or(this::drainHeld)
+                .orElseGet(() -> new Reason(READY, "All desired pods are ready."));
         conditions.put(READY, unready.isEmpty(), ready.reason(), ready.message());
         trouble.or(report::notice)
                 .ifPresentOrElse(
@@ -154,8 +162,15 @@ final class PoolConditions {
             return Optional.of(new Reason(
                     "QueueUnreadable", "The work queue cannot be read (" + reason + "), so the size stays."));
         }
+        if (queue instanceof QueueObservation.Suspended suspended) {
+            return Optional.of(
+                    new Reason("QueueSuspended", "The cluster's work queue is suspended, " + suspended.explanation()));
+        }
         return queue instanceof QueueObservation.Off
-                ? Optional.of(new Reason("NoQueue", "The cluster has a work queue only at stages 3 and 4."))
+                ? Optional.of(
+                        new Reason(
+                                "NoQueue",
+                                "The cluster has a work queue only at stages 3 and 4, unless its spec.consensus.mode is bully."))
                 : Optional.empty();
     }
 
@@ -258,7 +273,10 @@ final class PoolConditions {
                 .min(Comparator.comparing(ScalePlan.Drain::pod))
                 .map(drain -> " " + drain.pod() + " may finish "
                         + queue.heldBy(drain.pod()).map(HeldWork::describe).orElse("the work that it might hold")
-                        + drain.deadline().map(time -> " until " + time).orElse("") + ".")
+                        + drain.deadline().map(time -> " until " + time).orElse("") + "."
+                        + (queue instanceof QueueObservation.Suspended suspended
+                                ? " No result can be reported while the queue is suspended, " + suspended.explanation()
+                                : ""))
                 .orElse("");
     }
 

@@ -68,12 +68,18 @@ public record PoolReport(
                 .desiredReplicas(plan.desired())
                 .draining(draining())
                 .conditions(new PoolConditions(this).after(before));
-        if (queue instanceof QueueObservation.Read read) {
+        boolean known = queue instanceof QueueObservation.Read
+                || (queue instanceof QueueObservation.Suspended suspended
+                        && suspended.unknown().isEmpty());
+        if (known) {
             status.busy(count(pods, pod -> queue.heldBy(pod.name()).isPresent()))
                     .idle(count(
                             pods,
                             pod -> pod.isReady() && queue.heldBy(pod.name()).isEmpty()))
-                    .claimable(goal.sizing().followsQueue() ? read.demand().claimable() : null);
+                    .claimable(
+                            goal.sizing().followsQueue() && queue instanceof QueueObservation.Read read
+                                    ? read.demand().claimable()
+                                    : null);
         } else if (count(pods, pod -> true) == 0) {
             status.busy(0).idle(0);
         }

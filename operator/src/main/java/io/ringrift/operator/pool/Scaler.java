@@ -66,7 +66,9 @@ public final class Scaler {
         long places = pods.stream().filter(pod -> pod.takesPlace(now)).count();
         int create = (int)
                 Math.max(0, Math.min(desired - staying.size(), goal.sizing().max() - places));
-        boolean anyBusy = isRead() ? staying.stream().anyMatch(this::isBusy) : memory.anyBusy() && !staying.isEmpty();
+        boolean anyBusy = isRead() || isSuspended()
+                ? staying.stream().anyMatch(this::isBusy)
+                : memory.anyBusy() && !staying.isEmpty();
         boolean othersBusy =
                 read.demand().held() > pods.stream().mapToLong(this::heldCount).sum();
         Map<String, Duration> spare = advance(memory.spare(), sparePods(desired, othersBusy));
@@ -181,6 +183,7 @@ public final class Scaler {
     /** Without a queue nothing confirms that a pod is idle. Then only a fixed size is enforced, if all pods were. */
     private void removeAboveMaximum() {
         boolean mayChoose = isRead()
+                || isSuspended()
                 || (queue instanceof QueueObservation.Off && !goal.sizing().followsQueue());
         int excess = Math.max(0, staying.size() - goal.sizing().max());
         Set<PoolPod> chosen = Set.copyOf(staying.subList(0, excess));
@@ -215,7 +218,7 @@ public final class Scaler {
 
     private void retire(PoolPod pod, Cause cause, Optional<Instant> since, Optional<Instant> deadline) {
         boolean overdue = deadline.filter(time -> !now.isBefore(time)).isPresent();
-        boolean wasIdle = queue instanceof QueueObservation.Off && !memory.anyBusy();
+        boolean wasIdle = isSuspended() ? !isBusy(pod) : queue instanceof QueueObservation.Off && !memory.anyBusy();
         if (isRead() && !isBusy(pod)) {
             remove.add(new Removal(pod.name(), cause, true));
         } else if (overdue || wasIdle || !pod.mayWork()) {
@@ -279,8 +282,12 @@ public final class Scaler {
         return queue instanceof QueueObservation.Read;
     }
 
+    private boolean isSuspended() {
+        return queue instanceof QueueObservation.Suspended;
+    }
+
     private boolean isBusy(PoolPod pod) {
-        return read.held().containsKey(pod.name());
+        return (isRead() || isSuspended()) && queue.mayBeBusy(pod.name());
     }
 
     private boolean isCordoned(PoolPod pod) {

@@ -4,6 +4,7 @@ import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.drill.io.DrillProber;
 import io.ringrift.operator.rollout.hooks.Hooks;
+import io.ringrift.operator.suspension.io.VoterPoll;
 import java.util.Optional;
 
 /** The act step: carries out a plan that has been recorded. Every action may be repeated. */
@@ -11,13 +12,16 @@ final class ClusterActor {
     private final LeaderActor leader;
     private final Hooks hooks;
     private final DrillProber drills;
+    private final VoterPoll voters;
     private final ObjectActor objects;
     private final PodActor pods;
 
-    ClusterActor(LeaderActor leader, Hooks hooks, DrillProber drills, ObjectActor objects, PodActor pods) {
+    ClusterActor(
+            LeaderActor leader, Hooks hooks, DrillProber drills, VoterPoll voters, ObjectActor objects, PodActor pods) {
         this.leader = leader;
         this.hooks = hooks;
         this.drills = drills;
+        this.voters = voters;
         this.objects = objects;
         this.pods = pods;
     }
@@ -27,6 +31,7 @@ final class ClusterActor {
         plan.question().ifPresent(question -> hooks.ask(observed.id(), observed.hooks(), question));
         drills.act(observed.id(), plan.drill());
         ObjectActor.Result applied = objects.apply(observed, plan, context);
+        voters.ask(observed.id(), plan.suspension());
         if (applied.awaitsAnswer() || !observed.complete()) {
             leader.moveLabel(observed, context);
             return new Outcome(applied, Optional.empty());

@@ -27,6 +27,7 @@ import io.ringrift.operator.rollout.config.RuntimeDocuments;
 import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.secrets.ClusterSecrets;
 import io.ringrift.operator.secrets.LimitedTokens;
+import io.ringrift.operator.suspension.io.VoterPoll;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +43,7 @@ final class ClusterObserver {
     private final AgentSync agents;
     private final Hooks hooks;
     private final DrillProber drills;
+    private final VoterPoll voters;
     private final PodFailures failures;
     private final Supplier<Platform> platform;
     private final String defaultAgentImage;
@@ -53,6 +55,7 @@ final class ClusterObserver {
             AgentSync agents,
             Hooks hooks,
             DrillProber drills,
+            VoterPoll voters,
             PodFailures failures,
             Supplier<Platform> platform,
             String defaultAgentImage,
@@ -61,6 +64,7 @@ final class ClusterObserver {
         this.agents = agents;
         this.hooks = hooks;
         this.drills = drills;
+        this.voters = voters;
         this.failures = failures;
         this.platform = platform;
         this.defaultAgentImage = defaultAgentImage;
@@ -87,6 +91,7 @@ final class ClusterObserver {
                 highestGeneration(model, seen, context),
                 hooks.consent(id(model), model.spec().rollout().knownHooks()),
                 drills.results(cluster),
+                voters.answers(cluster),
                 secrets,
                 clock.instant());
     }

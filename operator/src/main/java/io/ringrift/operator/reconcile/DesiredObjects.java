@@ -91,10 +91,11 @@ public record DesiredObjects(
     }
 
     /** What has to stay current while the spec is refused: nothing of it changes a pod or its configuration. */
-    public static DesiredObjects upkeep(ClusterModel model, Optional<Electorate> electorate, ClusterSecrets secrets) {
+    public static DesiredObjects upkeep(
+            ClusterModel model, Optional<Electorate> electorate, DrainHold hold, ClusterSecrets secrets) {
         var wanted = new ArrayList<HasMetadata>(secrets.secrets(model));
         var unwanted = new ArrayList<HasMetadata>();
-        budget(model, electorate, DrainHold.NONE, wanted, unwanted);
+        budget(model, electorate, hold, wanted, unwanted);
         return new DesiredObjects(wanted, unwanted, secrets.corrections(), secrets.obstacles());
     }
 

@@ -55,6 +55,7 @@ public record LocalReconciliation(
                 seen.highestGeneration(),
                 Optional.empty(),
                 ProbeResults.NONE,
+                List.of(),
                 Map::of,
                 now);
         Plan plan = Plan.decide(observed);

@@ -102,7 +102,7 @@ final class ObjectActor {
         if (pushFirst) {
             agents.push(observed, plan.documents(), secrets);
         }
-        Optional<DrainHold> hold = work.hold(model, plan.status().work(), plan.pods(), observed.pods());
+        Optional<DrainHold> hold = work.hold(model, plan.status(), plan.pods(), observed.pods());
         DesiredObjects desired = DesiredObjects.of(
                 OrphanedPods.asWorkloadOf(model, observed.pods()),
                 hold.flatMap(
@@ -141,13 +141,14 @@ final class ObjectActor {
             ClusterModel model,
             ClusterObservation seen,
             Optional<Electorate> electorate,
+            DrainHold hold,
             Instant now,
             Context<RingRiftCluster> context) {
         Map<String, Secret> stored = objects.secrets(model).get();
         ClusterSecrets secrets = secrets(cluster, model, stored, seen, now);
-        Optional<Electorate> guarded = electorate.map(known -> budgets.guard(model, known, DrainHold.NONE, context));
+        Optional<Electorate> guarded = electorate.map(known -> budgets.guard(model, known, hold, context));
         List<Obstacle> obstacles =
-                objects.apply(model, DesiredObjects.upkeep(model, guarded, secrets), stored, context);
+                objects.apply(model, DesiredObjects.upkeep(model, guarded, hold, secrets), stored, context);
         announce(cluster, secrets, obstacles);
         agents.pollOnly(model, seen, secrets);
         return obstacles.isEmpty();

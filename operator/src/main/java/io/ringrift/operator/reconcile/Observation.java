@@ -10,6 +10,7 @@ import io.ringrift.operator.drill.ProbeResults;
 import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.observation.SuspendedWork;
 import io.ringrift.operator.rollout.HookVerdict;
 import io.ringrift.operator.status.StatusReport;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import java.util.function.Supplier;
  * @param highestGeneration the highest number of a configuration that can be seen anywhere
  * @param verdict what the resource's gate hook says to the next step; empty if it has none
  * @param probes what the agents have answered during a drill
+ * @param suspendedWork what the voters have said of a queue that is off
  * @param secrets waits for the cluster's Secrets, which are read in the background while the plan is recorded
  */
 record Observation(
@@ -45,6 +47,7 @@ record Observation(
         long highestGeneration,
         Optional<HookVerdict> verdict,
         ProbeResults probes,
+        List<SuspendedWork> suspendedWork,
         Supplier<Map<String, Secret>> secrets,
         Instant now) {
 

@@ -4,6 +4,7 @@ import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutStatus;
+import io.ringrift.operator.api.SuspensionStatus;
 import io.ringrift.operator.budget.Electorate;
 import io.ringrift.operator.budget.Electorates;
 import io.ringrift.operator.drill.DrillPlan;
@@ -25,6 +26,8 @@ import io.ringrift.operator.rollout.io.RolloutPlanner;
 import io.ringrift.operator.status.RolledOutCondition;
 import io.ringrift.operator.status.StateMemory;
 import io.ringrift.operator.status.StatusReport;
+import io.ringrift.operator.suspension.StateCopies;
+import io.ringrift.operator.suspension.SuspensionPlanner;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -50,7 +53,8 @@ record Plan(
         RingRiftCluster cluster = observed.cluster();
         ClusterObservation seen = observed.seen();
         Instant now = observed.now();
-        ClusterModel model = observed.model().remembering(replicatedState(observed));
+        RingRiftClusterStatus known = remembered(observed);
+        ClusterModel model = observed.model().remembering(known.replicatedState());
 
         Decision staged = RolloutPlanner.decide(
                 cluster, model, seen, observed.complete(), observed.highestGeneration(), observed.verdict(), now);
@@ -65,34 +69,50 @@ record Plan(
                 model.agentImage(),
                 now));
         Decision next = drill.decision();
-        RollView pods = PodRolls.view(model, model.existing(), observed.pods(), seen, next);
+        known = known.withSuspension(new SuspensionPlanner(cluster, known, next, seen, observed.suspendedWork(), now)
+                .next()
+                .orElse(null));
+        RollView pods = PodRolls.view(model, model.existing(), observed.pods(), seen, next)
+                .withKept(StateCopies.kept(cluster, known, seen));
         Decision decision = PodRolls.described(next, pods);
         RolloutStatus rollout = RolloutAnnotation.recorded(
                 cluster,
                 decision,
                 drill.withEarlierSoak(
                         RolloutRecord.write(decision, cluster.knownStatus().rollout(), now)));
-        int stage = decision.assignment().decidingStage();
+        // In the shadow the budget guards the state's copies, which matter more than Bully's majority.
+        boolean guardsVoters = pods.raft()
+                || (model.spec().consensus().shadow()
+                        && !StateCopies.atRisk(cluster, known).isEmpty());
         RingRiftClusterStatus decided =
                 StatusReport.decided(cluster, decision, rollout, model.state(), seen, observed.agentImage(), now);
         return new Plan(
                 decision,
                 RolledOutCondition.beforeRoll(decided, cluster, pods.progress(), now)
                         .withDrills(drill.status())
+                        .withSuspension(known.suspension())
                         .withProtectReadsByDefault(model.platform().protectReads() ? true : null),
                 RolloutPlanner.documents(model, decision.assignment()),
-                observed.complete() ? Optional.of(electorate(model, stage, seen, pods)) : Optional.empty(),
+                observed.complete() ? Optional.of(electorate(model, guardsVoters, seen, pods)) : Optional.empty(),
                 pods,
                 drill);
     }
 
     /** The budget must not keep pods of another cluster's name, since they can only go together. */
-    private static Electorate electorate(ClusterModel model, int stage, ClusterObservation seen, RollView pods) {
-        Electorate electorate = Electorates.of(model, stage, seen, pods.outdatedMembers());
+    private static Electorate electorate(ClusterModel model, boolean raft, ClusterObservation seen, RollView pods) {
+        Electorate electorate = Electorates.of(model, raft, seen, pods.outdatedMembers());
         for (String member : pods.foreign()) {
             electorate = electorate.without(member);
         }
         return electorate;
+    }
+
+    /** The recorded status with what is now known of the replicated state and its copies. */
+    private static RingRiftClusterStatus remembered(Observation observed) {
+        RingRiftClusterStatus status = observed.cluster().knownStatus().withReplicatedState(replicatedState(observed));
+        return observed.complete()
+                ? StateCopies.follow(status, observed.pods(), observed.seen(), observed.now())
+                : status;
     }
 
     private static ReplicatedStateStatus replicatedState(Observation observed) {
@@ -103,6 +123,10 @@ record Plan(
                 observed.writtenGroup(),
                 observed.seen(),
                 observed.now());
+    }
+
+    Optional<SuspensionStatus> suspension() {
+        return Optional.ofNullable(status.suspension());
     }
 
     Assignment assignment() {

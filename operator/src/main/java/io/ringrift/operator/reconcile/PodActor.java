@@ -89,7 +89,8 @@ final class PodActor {
         Optional<Obstacle> unpatched = patcher.patch(model.namespace(), due).or(() -> claims.patch(model, pods));
 
         RollActor.Result rolled = rolls.step(observed, plan, news, context);
-        WorkGuard.Protection protection = work.protect(model, plan.assignment().decidingStage(), pods);
+        WorkGuard.Protection protection =
+                work.protect(model, plan.status(), plan.assignment().decidingStage(), pods);
         Optional<String> stuck = observed.foreign()
                 .filter(workload -> !plan.decision().isPaused())
                 .flatMap(workload -> injector.evictStuck(observed.cluster(), workload, pods.stream(), news));

@@ -5,6 +5,7 @@ import io.ringrift.operator.events.PodFailures;
 import io.ringrift.operator.injection.io.SidecarInjector;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.status.StatusReport;
+import io.ringrift.operator.suspension.io.VoterPoll;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,9 @@ final class Requeue {
         List<Duration> due = new ArrayList<>();
         plan.decision().recheck().ifPresent(due::add);
         plan.drill().recheck().ifPresent(due::add);
+        plan.suspension()
+                .flatMap(suspension -> VoterPoll.recheck(suspension, observed.now()))
+                .ifPresent(due::add);
         SidecarInjector.recheck(observed.workload()).ifPresent(due::add);
         outcome.objects().backups().ifPresent(backups -> due.add(backups.recheck()));
         switch (outcome.objects().volumeChange().state()) {

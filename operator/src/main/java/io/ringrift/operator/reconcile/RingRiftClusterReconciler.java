@@ -45,6 +45,8 @@ import io.ringrift.operator.status.io.StatusWriter.StaleException;
 import io.ringrift.operator.storage.io.ClaimPatcher;
 import io.ringrift.operator.storage.io.StorageCorrector;
 import io.ringrift.operator.storage.io.VolumeChanger;
+import io.ringrift.operator.suspension.io.AgentUpdater;
+import io.ringrift.operator.suspension.io.VoterPoll;
 import io.ringrift.operator.validation.SpecValidator;
 import io.ringrift.operator.work.io.MemberEndings;
 import io.ringrift.operator.work.io.NodeVacator;
@@ -125,8 +127,9 @@ public final class RingRiftClusterReconciler
         var objects = new ClusterObjects(client, clock);
         var patcher = new PodPatcher(client, clock);
         var drills = new DrillProber(agents, clock);
+        var voters = new VoterPoll(agents, clock);
         var observer = new ClusterObserver(
-                objects, agents, hooks, drills, new PodFailures(client, clock), platform, agentImage, clock);
+                objects, agents, hooks, drills, voters, new PodFailures(client, clock), platform, agentImage, clock);
         var leaderActor = new LeaderActor(observer, new LeaderDrainer(agents, clock), patcher, events);
         var work = new WorkGuard(queues, nodes, patcher, clock);
         var objectActor = new ObjectActor(
@@ -146,14 +149,15 @@ public final class RingRiftClusterReconciler
                 work,
                 new PodRoller(client, agents, clock),
                 new NodeVacator(client, clock),
-                new VoterMoves(client, clock));
+                new VoterMoves(client, clock),
+                new AgentUpdater(client, clock));
         var podActor = new PodActor(
                 observer, patcher, new ClaimPatcher(client, clock), rollActor, work, injector, events, clock);
         this.resumer = new Resumer(client, observer, objectActor, statuses, clock);
         this.reconciliation = new Reconciliation(
                 observer,
                 recorder,
-                new ClusterActor(leaderActor, hooks, drills, objectActor, podActor),
+                new ClusterActor(leaderActor, hooks, drills, voters, objectActor, podActor),
                 new StatusReporter(observer, statuses, metrics, hooks, client, clock));
         this.upkeep = new Upkeep(observer, leaderActor, objectActor, work, statuses, agents, clock);
     }

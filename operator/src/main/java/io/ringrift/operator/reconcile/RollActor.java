@@ -13,6 +13,9 @@ import io.ringrift.operator.podupdate.RollView;
 import io.ringrift.operator.podupdate.io.PodRoller;
 import io.ringrift.operator.podupdate.io.PodRolls;
 import io.ringrift.operator.podupdate.io.VoterMoves;
+import io.ringrift.operator.suspension.AgentUpdate;
+import io.ringrift.operator.suspension.SuspensionMessages;
+import io.ringrift.operator.suspension.io.AgentUpdater;
 import io.ringrift.operator.work.DrainPlan;
 import io.ringrift.operator.work.io.NodeVacator;
 import io.ringrift.operator.work.io.WorkGuard;
@@ -24,18 +27,29 @@ import java.util.stream.Stream;
 
 /** Takes the next step of a roll, a scale-in or a node drain: cordons the pods that are about to go, and evicts one that may. */
 final class RollActor {
+    /** No event tells that an updated agent has stayed up. */
+    private static final Duration CHECK_AGENT = Duration.ofSeconds(2);
+
     private final ClusterObserver observer;
     private final WorkGuard work;
     private final PodRoller roller;
     private final NodeVacator vacator;
     private final VoterMoves voterMoves;
+    private final AgentUpdater updater;
 
-    RollActor(ClusterObserver observer, WorkGuard work, PodRoller roller, NodeVacator vacator, VoterMoves voterMoves) {
+    RollActor(
+            ClusterObserver observer,
+            WorkGuard work,
+            PodRoller roller,
+            NodeVacator vacator,
+            VoterMoves voterMoves,
+            AgentUpdater updater) {
         this.observer = observer;
         this.work = work;
         this.roller = roller;
         this.vacator = vacator;
         this.voterMoves = voterMoves;
+        this.updater = updater;
     }
 
     /**
@@ -57,7 +71,7 @@ final class RollActor {
     Result step(Observation observed, Plan plan, Consumer<Transition> news, Context<RingRiftCluster> context) {
         ClusterModel model = observed.model();
         Optional<Placement> placement = plan.electorate()
-                .filter(electorate -> !electorate.everybody())
+                .filter(electorate -> plan.pods().raft())
                 .map(electorate -> voterMoves.locate(electorate.electors(), observed.seen()));
         Optional<MisplacedVoter> misplaced = placement
                 .filter(any -> model.spec().workloadRef() == null)
@@ -70,9 +84,10 @@ final class RollActor {
                         pods,
                         observed.seen(),
                         plan.decision())
-                .withMisplaced(misplaced);
+                .withMisplaced(misplaced)
+                .withKept(plan.pods().kept());
 
-        DrainPlan drains = work.drain(model, plan.status().work(), view, pods, roller.isStalled(observed.id()));
+        DrainPlan drains = work.drain(model, plan.status(), view, pods, roller.isStalled(observed.id()));
         drains.events().forEach(news);
         Optional<Duration> vacating = vacator.vacate(observed.id(), view, drains.vacate());
         PodRoller.Outcome rolled = roller.roll(observed.id(), view.withWork(drains.gate()), transition -> {
@@ -81,12 +96,19 @@ final class RollActor {
                 voterMoves.moved(model, placement.orElseThrow());
             }
         });
+        Optional<String> updating = plan.suspension()
+                .flatMap(suspension -> AgentUpdate.next(
+                        suspension, view.withWork(drains.gate()), pods, model.agentImage(), observed.now()))
+                .map(step -> updater.apply(model.namespace(), step, news));
+        Optional<String> scaleIn = drains.scaleIn()
+                .or(() -> plan.suspension()
+                        .flatMap(suspension -> SuspensionMessages.scaleIn(observed.cluster(), suspension, model)));
         return new Result(
-                rolled.progress().scalingIn(drains.scaleIn()),
+                updating.map(rolled.progress()::doing).orElse(rolled.progress()).scalingIn(scaleIn),
                 placement,
                 drains.status(),
                 work.problem(model),
-                Stream.of(rolled.recheck(), drains.recheck(), vacating)
+                Stream.of(rolled.recheck(), drains.recheck(), vacating, updating.map(any -> CHECK_AGENT))
                         .flatMap(Optional::stream)
                         .min(Duration::compareTo));
     }

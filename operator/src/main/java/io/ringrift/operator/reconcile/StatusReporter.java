@@ -15,6 +15,7 @@ import io.ringrift.operator.rollout.io.RolloutAnnotation;
 import io.ringrift.operator.status.BackupCondition;
 import io.ringrift.operator.status.CorrectableFields;
 import io.ringrift.operator.status.Facts;
+import io.ringrift.operator.status.QueueConditions;
 import io.ringrift.operator.status.RolledOutCondition;
 import io.ringrift.operator.status.SecurityConditions;
 import io.ringrift.operator.status.StatusReport;
@@ -85,6 +86,7 @@ final class StatusReporter {
         status = VolumeConditions.addTo(status, outcome.objects().volumeChange(), recorded, observed.now());
         status = BackupCondition.addTo(status, outcome.objects().backups(), recorded, observed.now());
         status = RolledOutCondition.addTo(status, facts, observed.model(), observed.pods());
+        status = QueueConditions.addTo(status, recorded, plan.pods(), observed.now());
         RingRiftCluster reported = statuses.write(recorded, status, context);
         metrics.silent(observed.id(), observed.seen().silent().size());
         acknowledgeDirective(plan, reported);

@@ -1,10 +1,12 @@
 package io.ringrift.operator.reconcile;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.agents.AgentSync;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.budget.DrainHold;
 import io.ringrift.operator.budget.Electorate;
 import io.ringrift.operator.budget.Electorates;
 import io.ringrift.operator.model.ClusterModel;
@@ -12,6 +14,7 @@ import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.status.StatusReport;
 import io.ringrift.operator.status.io.StatusRecorder;
 import io.ringrift.operator.status.io.StatusWriter.StaleException;
+import io.ringrift.operator.suspension.StateCopies;
 import io.ringrift.operator.work.io.WorkGuard;
 import io.ringrift.operator.workload.io.PodPatch;
 import java.time.Duration;
@@ -71,24 +74,29 @@ final class Upkeep {
     }
 
     private Optional<Duration> maintain(
-            RingRiftCluster refused, ClusterModel model, Instant now, Context<RingRiftCluster> context)
+            RingRiftCluster recorded, ClusterModel model, Instant now, Context<RingRiftCluster> context)
             throws StaleException {
-        RingRiftClusterStatus status = refused.getStatus();
         boolean complete = observer.isComplete(model);
-        ClusterObservation seen = observer.members(model, context);
+        List<Pod> pods = ClusterObserver.pods(context);
+        ClusterObservation seen = observer.members(model, pods);
+        RingRiftCluster refused = complete
+                ? statuses.write(recorded, StateCopies.follow(recorded.getStatus(), pods, seen, now), context)
+                : recorded;
+        RingRiftClusterStatus status = refused.getStatus();
+        // A refused spec has not reached the agents, so its shadow copies nothing.
+        DrainHold hold = DrainHold.keeping(Set.copyOf(StateCopies.atRisk(refused, status)), model.members());
 
         leader.drainIfLeaving(refused, seen);
         Optional<Electorate> electorate =
                 complete ? Optional.of(Electorates.of(model, status.stage(), seen, Set.of())) : Optional.empty();
-        boolean applied = objects.maintain(refused, model, seen, electorate, now, context);
-        work.release(model, status.stage());
+        boolean applied = objects.maintain(refused, model, seen, electorate, hold, now, context);
+        work.release(model, status);
         if (!complete) {
             return Optional.empty();
         }
         boolean labelled = leader.moveLabel(model, seen, StatusReport.leaderless(status, now));
-        boolean annotated = work.protect(model, status.stage(), ClusterObserver.pods(context))
-                .recheck()
-                .isEmpty();
+        boolean annotated =
+                work.protect(model, status, status.stage(), pods).recheck().isEmpty();
 
         statuses.write(refused, StatusReport.observed(refused, agents.written(refused), seen, now), context);
         boolean settled = seen.leader().isPresent() && labelled && annotated && applied;

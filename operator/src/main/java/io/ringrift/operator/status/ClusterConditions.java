@@ -93,6 +93,7 @@ final class ClusterConditions {
                         SecurityConditions.READS_PROTECTED,
                         SecurityConditions.CREDENTIAL_CURRENT,
                         BackupCondition.TYPE,
+                        QueueConditions.SUSPENDED,
                         DataLossCondition.TYPE)
                 .forEach(conditions::keep);
         return conditions.list();

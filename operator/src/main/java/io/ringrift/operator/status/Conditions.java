@@ -2,6 +2,8 @@ package io.ringrift.operator.status;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ConditionBuilder;
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftClusterStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -29,6 +31,14 @@ public final class Conditions {
         this.previous = previous;
         this.generation = generation;
         this.now = now;
+    }
+
+    /** Begins with the conditions of a status that is being put together. */
+    static Conditions changing(RingRiftClusterStatus status, RingRiftCluster recorded, Instant now) {
+        var conditions = new Conditions(
+                recorded.knownStatus().conditions(), recorded.getMetadata().getGeneration(), now);
+        status.conditions().forEach(condition -> conditions.next.put(condition.getType(), condition));
+        return conditions;
     }
 
     /**

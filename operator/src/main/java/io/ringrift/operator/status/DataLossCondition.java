@@ -10,6 +10,7 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.rollout.UnreachableMembers;
+import io.ringrift.operator.suspension.StateCopies;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +79,7 @@ final class DataLossCondition {
     static Optional<String> majorityGone(RingRiftCluster cluster, ClusterObservation seen) {
         Map<String, String> losses = seen.dataLoss();
         if (losses.isEmpty()) {
-            return Optional.empty();
+            return StateCopies.majorityGone(cluster);
         }
         int next = cluster.getSpec().consensus().recoveryGeneration() + 1;
         // The way out that agents name besides is that of a cluster without an operator.

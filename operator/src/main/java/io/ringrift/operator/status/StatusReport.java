@@ -47,6 +47,7 @@ public final class StatusReport {
                         previous.consensus()),
                 previous.replicatedState(),
                 previous.work(),
+                previous.suspension(),
                 previous.backup(),
                 previous.drills(),
                 facts.observation().podCount(),
@@ -197,12 +198,19 @@ public final class StatusReport {
     private static Summary summary(Integer stage, RingRiftCluster cluster, ClusterObservation seen) {
         String ofAll = "/" + seen.members().size();
         return new Summary(
-                stage(stage, cluster.getSpec().stage()), seen.readyPods() + ofAll, membersAlive(seen) + ofAll);
+                stage(stage, cluster.getSpec().stage()),
+                seen.readyPods() + ofAll,
+                membersAlive(seen) + ofAll,
+                Optional.ofNullable(cluster.knownStatus().summary())
+                        .map(Summary::queue)
+                        .orElse(null));
     }
 
     /** A new stage and its short text are never seen apart. */
     private static Summary summary(Summary previous, Integer stage, int target) {
-        return previous == null ? null : new Summary(stage(stage, target), previous.ready(), previous.alive());
+        return previous == null
+                ? null
+                : new Summary(stage(stage, target), previous.ready(), previous.alive(), previous.queue());
     }
 
     private static String stage(Integer actual, int target) {

@@ -7,6 +7,7 @@ import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.rollout.Decision;
+import io.ringrift.operator.suspension.SuspensionMessages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -48,6 +49,7 @@ public final class Transitions {
                 .ifPresent(transitions::add);
         changed(before, after, VotersCondition.TYPE, "VotersNotRunning", "VotersRunning")
                 .ifPresent(transitions::add);
+        SuspensionMessages.event(before, after).ifPresent(transitions::add);
         dataLoss(before, after).ifPresent(transitions::add);
         restored(before.backup(), after.backup()).ifPresent(transitions::add);
         changed(before, after, BackupCondition.TYPE, "BackupsFailing", "BackupsRecovered")

@@ -51,7 +51,8 @@ public final class ClaimChanges {
         }
         if (!raftRuns && model.state() != null && model.state().heldSince() != null) {
             return Optional.of("spec.storage cannot be added while Raft is off, because nobody would copy the"
-                    + " replicated state out of the emptyDirs: set spec.stage to 3 or 4, or remove spec.storage");
+                    + " replicated state out of the emptyDirs: set spec.stage to 3 or 4, set spec.consensus.shadow to"
+                    + " true, or remove spec.storage");
         }
         return Optional.empty();
     }

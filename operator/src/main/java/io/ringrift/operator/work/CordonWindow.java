@@ -91,6 +91,10 @@ final class CordonWindow {
      * cordoned ahead only if its work is older than the wait for its turn. Short work idles two pods at most.
      */
     private boolean isWorthCordoningAhead(RollPod pod) {
+        // Nobody claims during a suspension, so all deadlines can run at once.
+        if (view.isSuspended()) {
+            return view.mayBeBusy(pod);
+        }
         Duration wait = TURN.multipliedBy(chosen.size() - 1L);
         boolean lasts = view.queue()
                 .heldBy(pod.name())

@@ -65,7 +65,7 @@ record Drain(DrainView view, RollPod pod, String reason, Instant since, Optional
             case QueueObservation.Read read -> !read.prepared().contains(pod.uid());
             case QueueObservation.Pending pending -> !pod.down();
             case QueueObservation.Unreadable unreadable -> false;
-            case QueueObservation.Off off -> false;
+            case QueueObservation.Off _, QueueObservation.Suspended _ -> false;
         };
     }
 
@@ -90,6 +90,10 @@ record Drain(DrainView view, RollPod pod, String reason, Instant since, Optional
                     + ", because the work queue cannot tell whether it is idle: " + unreadable.reason());
         }
         String work = work().map(HeldWork::describe).orElse("its work");
+        if (view.isSuspended()) {
+            return Optional.of(pod.name() + " is kept" + until
+                    + ", because the queue is suspended and cannot take the result of " + work);
+        }
         boolean claims = view.queue() instanceof QueueObservation.Read && !awaitsCordon() && !isCordoned(view, pod);
         return Optional.of(pod.name() + " may finish " + work + until
                 + (claims ? ", and still gets new work, because not all voters support cordons" : ""));
@@ -118,7 +122,7 @@ record Drain(DrainView view, RollPod pod, String reason, Instant since, Optional
 
     DrainingPod status() {
         Optional<HeldWork> work = work();
-        Integer none = view.queue() instanceof QueueObservation.Read ? 0 : null;
+        Integer none = view.queue().knows(pod.name()) ? 0 : null;
         return new DrainingPod(
                 pod.name(),
                 pod.uid(),

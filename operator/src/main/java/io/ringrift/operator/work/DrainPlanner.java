@@ -36,7 +36,7 @@ public final class DrainPlanner {
     }
 
     public static DrainPlan plan(DrainView view) {
-        return view.roll().raft() ? new DrainPlanner(view).plan() : DrainPlan.NONE;
+        return view.hasQueue() ? new DrainPlanner(view).plan() : DrainPlan.NONE;
     }
 
     private DrainPlan plan() {
@@ -104,7 +104,8 @@ public final class DrainPlanner {
     }
 
     private List<Drain> replacements() {
-        List<Drain> begun = view.toReplace().stream()
+        List<Drain> begun = Stream.concat(view.toReplace().stream(), view.awaitingReplacement().stream())
+                .distinct()
                 .map(pod -> drain(pod, DrainingPod.REPLACEMENT))
                 .filter(drain -> drain.recorded().isPresent())
                 .toList();

@@ -1,5 +1,6 @@
 package io.ringrift.operator.work;
 
+import io.ringrift.operator.api.DrainingPod;
 import io.ringrift.operator.api.WorkStatus;
 import io.ringrift.operator.node.NodeState;
 import io.ringrift.operator.observation.QueueObservation;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -67,6 +69,26 @@ public record DrainView(
                 .toList();
     }
 
+    /**
+     * The busy pods whose replacement has begun, and keeps its deadline while a change of stage or a suspension holds it.
+     */
+    List<RollPod> awaitingReplacement() {
+        Set<String> begun = recorded.draining().stream().map(DrainingPod::uid).collect(Collectors.toSet());
+        return staying().stream()
+                .filter(pod -> pod.outdated() && begun.contains(pod.uid()) && mayBeBusy(pod))
+                .filter(pod -> !roll.paused() && !mustVacate(pod))
+                .toList();
+    }
+
+    /** Whether work matters: the queue is on, or jobs wait for it. */
+    boolean hasQueue() {
+        return roll.raft() || isSuspended();
+    }
+
+    boolean isSuspended() {
+        return queue instanceof QueueObservation.Suspended;
+    }
+
     boolean mustVacate(RollPod pod) {
         return toVacate.containsKey(pod.name());
     }
@@ -85,12 +107,13 @@ public record DrainView(
      * that would hold up its repair.
      */
     boolean mayBeBusy(RollPod pod) {
-        return queue instanceof QueueObservation.Read ? queue.heldBy(pod.name()).isPresent() : !pod.down();
+        return queue instanceof QueueObservation.Read || isSuspended() ? queue.mayBeBusy(pod.name()) : !pod.down();
     }
 
     /** Whether the pod takes new work if the operator does not cordon it. */
     boolean canClaim(RollPod pod) {
         return pod.readySince().isPresent()
+                && !isSuspended()
                 && !mustVacate(pod)
                 && !(queue instanceof QueueObservation.Read read
                         && read.cordonedByOthers().contains(pod.name()));

@@ -26,7 +26,7 @@ public final class HoldPlanner {
      * @param mayHold whether an eviction of that member may be held off
      */
     public static Optional<DrainHold> plan(DrainView view, Predicate<String> mayHold) {
-        if (!view.roll().raft() || view.queue() instanceof QueueObservation.Off) {
+        if (!view.hasQueue() || view.queue() instanceof QueueObservation.Off) {
             return Optional.of(DrainHold.NONE);
         }
         if (view.queue() instanceof QueueObservation.Pending) {
@@ -41,7 +41,7 @@ public final class HoldPlanner {
             Optional<DrainingPod> draining = Optional.ofNullable(recorded.get(pod.uid()));
             boolean hasTime = draining.isEmpty()
                     || Drain.of(view, pod, draining.get().reason(), draining).isFinishing();
-            if (view.mayBeBusy(pod) && hasTime && mayHold.test(pod.name())) {
+            if (view.roll().kept().contains(pod) || (view.mayBeBusy(pod) && hasTime && mayHold.test(pod.name()))) {
                 busy.add(pod.name());
             } else if (draining.filter(known -> !known.reason().equals(DrainingPod.SCALE_IN))
                     .isPresent()) {
@@ -51,5 +51,14 @@ public final class HoldPlanner {
         // The order of a roll, so that the budget does not keep the very pod that it chooses.
         due.sort(Comparator.comparing(view::mayBeBusy).thenComparing(RollPlanner.order(view.roll())));
         return Optional.of(new DrainHold(busy, due.stream().map(RollPod::name).toList()));
+    }
+
+    /** Without {@code holdDrains} nobody says which nodes are drained, so every pod that can be spared may go. */
+    public static DrainHold copiesOnly(DrainView view) {
+        Set<String> kept = view.roll().kept().names();
+        List<String> due = plan(view, pod -> false).map(DrainHold::due).orElse(List.of());
+        List<String> others = DrainHold.keeping(kept, view.roll().members()).due();
+        return new DrainHold(
+                kept, Stream.concat(due.stream(), others.stream()).distinct().toList());
     }
 }

@@ -63,7 +63,8 @@ public final class WorkProtection {
         for (Pod pod : pods) {
             boolean enabled = protect && !(queue instanceof QueueObservation.Off) && !mayGoRegardless.test(pod);
             // Without a reading no pod is known to have become idle, or busy.
-            if (pod.isMarkedForDeletion() || (enabled && !(queue instanceof QueueObservation.Read))) {
+            if (pod.isMarkedForDeletion()
+                    || (enabled && !queue.knows(pod.getMetadata().getName()))) {
                 continue;
             }
             Map<String, String> present =

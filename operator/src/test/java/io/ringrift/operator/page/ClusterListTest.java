@@ -29,7 +29,7 @@ class ClusterListTest {
                 .with()
                 .stage(1)
                 .phase(Phase.CANARY)
-                .summary(new Summary("1->2", "5/5", "4/5"))
+                .summary(new Summary("1->2", "5/5", "4/5", "Off"))
                 .consensus(new ConsensusStatus("bully", "demo-4", 31L, "bully", 0L, List.of("demo-0"), true))
                 .build();
         assertThat(json(new ClusterList(List.of(Brief.of(cluster(status))), 1))).isEqualTo(JSON.readTree("""

@@ -90,7 +90,8 @@ class RollPlannerProperties {
                     Optional.empty(),
                     WorkGate.OPEN,
                     Set.of(),
-                    Optional.empty());
+                    Optional.empty(),
+                    KeptPods.NONE);
         }
 
         void misfortune() {

@@ -323,7 +323,8 @@ class RollPlannerTest {
                 misplaced,
                 WorkGate.OPEN,
                 Set.of(),
-                Optional.empty());
+                Optional.empty(),
+                KeptPods.NONE);
     }
 
     private void old(String member) {

@@ -109,12 +109,15 @@ class DrainPlannerTest {
     }
 
     @Test
-    void aHeldRollReleasesItsCordons() {
+    void aPauseReleasesTheCordonsOfBusyPodsAndAChangeOfStageDoesNot() {
         busyAndWaitedFor();
 
-        cluster.held = Optional.of("it is paused");
+        cluster.held = Optional.of("the change of the stage comes first");
         cluster.run(2);
+        assertThat(cluster.cordoned()).isNotEmpty();
 
+        cluster.paused = true;
+        cluster.run(2);
         assertThat(cluster.cordoned()).isEmpty();
     }
 

@@ -8,6 +8,7 @@ import io.ringrift.operator.node.NodeState;
 import io.ringrift.operator.observation.Demand;
 import io.ringrift.operator.observation.HeldWork;
 import io.ringrift.operator.observation.QueueObservation;
+import io.ringrift.operator.podupdate.KeptPods;
 import io.ringrift.operator.podupdate.RollPlanner;
 import io.ringrift.operator.podupdate.RollPod;
 import io.ringrift.operator.podupdate.RollStep;
@@ -48,6 +49,7 @@ final class SimulatedWorkers {
     int replicas;
     Optional<Duration> finishWithin = Optional.of(Duration.ofHours(2));
     Optional<String> held = Optional.empty();
+    boolean paused;
     Optional<String> unreadable = Optional.empty();
     boolean raft = true;
     boolean durable = true;
@@ -301,6 +303,7 @@ final class SimulatedWorkers {
                 .forEach(name -> ofMembers.put(name, pods.get(name).asSeen()));
         Map<String, Long> applied = voters.stream().collect(Collectors.toMap(voter -> voter, voter -> 1L));
         return RollViewBuilder.builder()
+                .kept(KeptPods.NONE)
                 .members(members)
                 .pods(ofMembers)
                 .electors(voters)
@@ -311,6 +314,7 @@ final class SimulatedWorkers {
                 .standings(Optional.of(new Standings(OptionalLong.of(1), applied, voters)))
                 .handOverAsked(Optional.of(Instant.EPOCH))
                 .held(held)
+                .paused(paused)
                 .templateKnown(true)
                 .stranded(Set.of())
                 .misplaced(Optional.empty())

@@ -25,6 +25,7 @@ import io.ringrift.operator.pool.Admission;
 import io.ringrift.operator.pool.LossDetector;
 import io.ringrift.operator.pool.PoolPod;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
+import io.ringrift.operator.suspension.SuspendedQueue;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Collects what a pass over one pool needs to know. Used by the pool's thread alone. */
@@ -138,8 +140,11 @@ final class PoolObserver {
 
     /** Reads the queue, the nodes and the budgets, and marks the pods that are lost. */
     PoolView view(RingRiftPool pool, Optional<RingRiftCluster> cluster, List<String> workTypes, List<PoolPod> pods) {
-        QueueObservation queue =
-                cluster.map(known -> queue(known, workTypes, !pods.isEmpty())).orElseGet(QueueObservation.Off::new);
+        QueueObservation queue = cluster.map(known -> SuspendedQueue.orElse(
+                        known.knownStatus(),
+                        pods.stream().collect(Collectors.toMap(PoolPod::name, PoolPod::created)),
+                        () -> queue(known, workTypes, !pods.isEmpty())))
+                .orElseGet(QueueObservation.Off::new);
         NodeView seenNodes = nodes.get();
         boolean pinned = Optional.ofNullable(pool.getSpec())
                 .map(RingRiftPoolSpec::template)

@@ -89,7 +89,7 @@ final class QueueActor {
 
     /** False if the pod has taken work since the reading, or if it is the only record of an eviction. */
     boolean allows(PoolView view, ScalePlan.Removal removal) {
-        if (removal.cause() == ScalePlan.Cause.ENDED && !(view.queue() instanceof QueueObservation.Off)) {
+        if (removal.cause() == ScalePlan.Cause.ENDED && !view.queue().isSwitchedOff()) {
             return view.pods().stream().noneMatch(pod -> pod.name().equals(removal.pod()) && isUnreported(pod));
         }
         return !removal.ifIdle() || change(view, at -> at.cordonPoolPod(removal.pod(), true));

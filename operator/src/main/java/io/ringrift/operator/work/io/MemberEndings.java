@@ -10,10 +10,12 @@ import io.ringrift.operator.events.EventRecorder;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.observation.PodFailure;
 import io.ringrift.operator.observation.PodObservation;
+import io.ringrift.operator.suspension.SuspendedQueue;
 import io.ringrift.operator.work.Interruptions;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -78,7 +80,7 @@ public final class MemberEndings {
     private void interrupted(RingRiftCluster cluster, Pod pod) {
         PodObservation seen = PodObservation.of(pod);
         // The kubelet hears of the deletion at the same moment, so the last reading is from before the SIGTERM.
-        queues.latest(ResourceID.fromResource(cluster))
+        SuspendedQueue.orElse(cluster.knownStatus(), Map.of(), () -> queues.latest(ResourceID.fromResource(cluster)))
                 .heldBy(seen.name())
                 .ifPresent(work -> events.publish(
                         cluster, Interruptions.event(seen.name(), seen.node(), PodFailure.disruption(pod), work)));

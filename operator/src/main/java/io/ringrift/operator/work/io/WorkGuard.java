@@ -1,9 +1,11 @@
 package io.ringrift.operator.work.io;
 
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.DrainingPod;
+import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.WorkSpec;
 import io.ringrift.operator.api.WorkStatus;
 import io.ringrift.operator.budget.DrainHold;
@@ -14,6 +16,7 @@ import io.ringrift.operator.node.NodeView;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.podupdate.RollView;
+import io.ringrift.operator.suspension.SuspendedQueue;
 import io.ringrift.operator.work.DrainPlan;
 import io.ringrift.operator.work.DrainPlanner;
 import io.ringrift.operator.work.DrainView;
@@ -22,6 +25,7 @@ import io.ringrift.operator.work.WorkProtection;
 import io.ringrift.operator.workload.io.PodPatch;
 import io.ringrift.operator.workload.io.PodPatcher;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -55,22 +59,26 @@ public final class WorkGuard {
     /**
      * Cordons the pods that are about to go, and releases all others.
      *
-     * @param recorded what the status says; null if it says nothing
+     * @param recorded the cluster's status
      * @param pods all that carry the cluster's label
      * @param stalled the roll has been unable to evict a pod for minutes, for other reasons than work
      */
-    public DrainPlan drain(ClusterModel model, WorkStatus recorded, RollView roll, List<Pod> pods, boolean stalled) {
+    public DrainPlan drain(
+            ClusterModel model, RingRiftClusterStatus recorded, RollView roll, List<Pod> pods, boolean stalled) {
         DrainPlan plan = model.spec().workloadRef() == null
                 ? DrainPlanner.plan(view(model, recorded, roll, pods, stalled))
                 : DrainPlan.NONE;
-        follow(model, roll.raft(), plan);
+        follow(model, recorded, roll.raft(), plan);
         return plan;
     }
 
     /** Returns the members that the disruption budget has to keep for their work; empty while that is not known. */
-    public Optional<DrainHold> hold(ClusterModel model, WorkStatus recorded, RollView roll, List<Pod> pods) {
+    public Optional<DrainHold> hold(ClusterModel model, RingRiftClusterStatus recorded, RollView roll, List<Pod> pods) {
         if (!model.spec().knownWork().holdsDrains()) {
-            return Optional.of(DrainHold.NONE);
+            return Optional.of(
+                    roll.kept().names().isEmpty()
+                            ? DrainHold.NONE
+                            : HoldPlanner.copiesOnly(view(model, recorded, roll, pods, false)));
         }
         NodeView seen = nodes.get();
         Set<String> mayHold = pods.stream()
@@ -88,18 +96,25 @@ public final class WorkGuard {
                 : Optional.empty();
     }
 
-    private DrainView view(ClusterModel model, WorkStatus status, RollView roll, List<Pod> pods, boolean stalled) {
-        WorkStatus recorded = Objects.requireNonNullElse(status, new WorkStatus(null, null));
+    private DrainView view(
+            ClusterModel model, RingRiftClusterStatus status, RollView roll, List<Pod> pods, boolean stalled) {
+        WorkStatus recorded = Objects.requireNonNullElse(status.work(), new WorkStatus(null, null));
         return new DrainView(
                 roll,
                 model.spec().replicas(),
                 pods.stream().map(pod -> pod.getMetadata().getUid()).collect(Collectors.toSet()),
                 model.spec().knownWork().patience(),
-                queues.latest(id(model)),
+                SuspendedQueue.orElse(status, created(pods), () -> queues.latest(id(model))),
                 recorded,
                 stalled,
                 model.spec().knownWork().holdsDrains() ? toVacate(pods, recorded) : Map.of(),
                 clock.instant());
+    }
+
+    private static Map<String, Instant> created(List<Pod> pods) {
+        return pods.stream()
+                .map(Pod::getMetadata)
+                .collect(Collectors.toMap(ObjectMeta::getName, pod -> Instant.parse(pod.getCreationTimestamp())));
     }
 
     private Map<String, NodeState> toVacate(List<Pod> pods, WorkStatus recorded) {
@@ -118,14 +133,15 @@ public final class WorkGuard {
     }
 
     /** Releases all cordons, because no pod is going to be replaced or removed. */
-    public void release(ClusterModel model, int stage) {
-        follow(model, hasQueue(model, stage), DrainPlan.NONE);
+    public void release(ClusterModel model, RingRiftClusterStatus status) {
+        follow(model, status, hasQueue(model, status.stage()), DrainPlan.NONE);
     }
 
-    private void follow(ClusterModel model, boolean hasQueue, DrainPlan plan) {
+    private void follow(ClusterModel model, RingRiftClusterStatus status, boolean hasQueue, DrainPlan plan) {
         WorkSpec work = model.spec().knownWork();
         boolean needsNodes = work.holdsDrains() || work.protect();
-        if (!plan.watch() && !(hasQueue && (work.protect() || work.finishWithin() != null))) {
+        boolean needed = plan.watch() || (hasQueue && (work.protect() || work.finishWithin() != null));
+        if (!needed || status.suspension() != null) {
             queues.stopWatching(id(model));
         } else if (work.holdsDrains()) {
             queues.watch(id(model), plan.cordons(), QueueWatcher.Purpose.HOLDING, needsNodes);
@@ -149,8 +165,11 @@ public final class WorkGuard {
     public record Protection(Optional<Obstacle> obstacle, Optional<Duration> recheck) {}
 
     /** Sets and removes the annotations that hold off node autoscalers. */
-    public Protection protect(ClusterModel model, int stage, List<Pod> pods) {
-        QueueObservation queue = hasQueue(model, stage) ? queues.latest(id(model)) : new QueueObservation.Off();
+    public Protection protect(ClusterModel model, RingRiftClusterStatus status, int stage, List<Pod> pods) {
+        QueueObservation queue = SuspendedQueue.orElse(
+                status,
+                created(pods),
+                () -> hasQueue(model, stage) ? queues.latest(id(model)) : new QueueObservation.Off());
         List<PodPatch> due = WorkProtection.changes(
                         pods,
                         model.spec().knownWork().protect(),

@@ -1,0 +1,137 @@
+package io.ringrift.operator.suspension;
+
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.api.SuspensionStatus;
+import io.ringrift.operator.api.SuspensionStatus.BusyPod;
+import io.ringrift.operator.api.SuspensionStatus.Copy;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Transition;
+import io.ringrift.operator.podupdate.KeptPods;
+import io.ringrift.operator.rollout.UnreachableMembers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Tells users what waits for a suspended queue, and the ways on. */
+public final class SuspensionMessages {
+    private SuspensionMessages() {}
+
+    /** The message of the condition QueueSuspended. */
+    public static String describe(RingRiftCluster cluster, SuspensionStatus suspension, KeptPods kept) {
+        List<String> sentences = new ArrayList<>();
+        sentences.add("Keys, locks and the work queue are suspended since " + suspension.since() + ", "
+                + Cause.of(suspension).explanation());
+        waiting(suspension).ifPresent(sentences::add);
+        if (!kept.names().isEmpty()) {
+            sentences.add(copies(cluster, kept));
+        }
+        if (cluster.givesUp(suspension)) {
+            sentences.add("The state is given up, so no pod is kept for it.");
+        } else {
+            cluster.givenUp()
+                    .ifPresent(value -> sentences.add("The annotation " + SuspensionStatus.GIVE_UP + " has no effect:"
+                            + " its value must be " + suspension.since() + ", not \"" + value + "\"."));
+        }
+        return String.join(" ", sentences);
+    }
+
+    /** A sentence for the columns of {@code kubectl get}. */
+    public static String brief(SuspensionStatus suspension) {
+        return "The queue is suspended."
+                + waiting(suspension).map(words -> " " + words).orElse("");
+    }
+
+    private static Optional<String> waiting(SuspensionStatus suspension) {
+        if (!suspension.wasRead()) {
+            return Optional.of("No voter has said who held work, so every older pod counts as busy.")
+                    .filter(any -> Cause.of(suspension) != Cause.RESUMING);
+        }
+        int running = suspension.busy().stream().mapToInt(BusyPod::held).sum();
+        String where = UnreachableMembers.names(
+                suspension.busy().stream().map(BusyPod::pod).toList());
+        return Optional.of("Work items that wait for it: " + suspension.pending() + " pending, " + running + " running"
+                + (running > 0 ? " on " + where : "") + ".");
+    }
+
+    private static String copies(RingRiftCluster cluster, KeptPods kept) {
+        if (cluster.getSpec().workloadRef() != null) {
+            return "The state is only in the emptyDirs of "
+                    + UnreachableMembers.names(kept.names().stream().sorted().toList())
+                    + ": do not replace these pods, or set spec.consensus.shadow to true first.";
+        }
+        boolean budget = cluster.getSpec().disruptionBudget()
+                || cluster.getSpec().knownWork().holdsDrains();
+        return (budget ? "Rolls, scale-ins and evictions" : "Rolls and scale-ins") + " wait: " + kept.reason() + "."
+                + (budget ? "" : " Evictions do not, because spec.disruptionBudget is false.");
+    }
+
+    static String kept(RingRiftCluster cluster, SuspensionStatus suspension, List<String> names) {
+        String shadow = suspension.voters() == 1
+                ? ""
+                : cluster.getSpec().consensus().shadow()
+                        ? "wait until Raft runs at every voter, "
+                        : "set spec.consensus.shadow to true to keep Raft's log alive, ";
+        return "the replicated state is only in the emptyDirs of " + UnreachableMembers.names(names)
+                + ". To go on, bring the queue back, " + shadow + "or give the state up with: "
+                + giveUp(cluster, suspension);
+    }
+
+    /** What a scale-in waits for that would remove a voter, as the end of a sentence. */
+    public static Optional<String> scaleIn(RingRiftCluster cluster, SuspensionStatus suspension, ClusterModel model) {
+        List<String> surplus = model.members()
+                .subList(
+                        Math.min(model.spec().replicas(), model.members().size()),
+                        model.members().size());
+        return surplus.isEmpty() || cluster.givesUp(suspension)
+                ? Optional.empty()
+                : Optional.of("the suspended state needs its voters, which keeps " + UnreachableMembers.names(surplus)
+                        + ". To go on, bring the queue back, set spec.consensus.shadow to true so that Raft can change"
+                        + " its voters, or give the state up with: " + giveUp(cluster, suspension));
+    }
+
+    private static String giveUp(RingRiftCluster cluster, SuspensionStatus suspension) {
+        return "`kubectl annotate --overwrite rrc -n " + cluster.getMetadata().getNamespace() + " "
+                + cluster.getMetadata().getName() + " " + SuspensionStatus.GIVE_UP + "=" + suspension.since() + "`";
+    }
+
+    static String majorityGone(RingRiftCluster cluster, SuspensionStatus suspension) {
+        return "Of " + suspension.voters() + " voters, the replicated state is left only at "
+                + UnreachableMembers.names(pods(suspension))
+                + ", because the other pods ended while Raft was off. Its last changes may be lost. Before you bring"
+                + " the queue back, raise spec.consensus.recoveryGeneration to "
+                + (cluster.getSpec().consensus().recoveryGeneration() + 1)
+                + ", which goes on from the newest log that is left.";
+    }
+
+    /** The Events for a suspension that begins, loses a copy or ends. */
+    public static Optional<Transition> event(RingRiftClusterStatus before, RingRiftClusterStatus after) {
+        SuspensionStatus was = before.suspension();
+        SuspensionStatus is = after.suspension();
+        if (was == null) {
+            return Optional.ofNullable(is)
+                    .map(begun -> new Transition(
+                            Cause.of(begun) != Cause.DRILL,
+                            "QueueSuspended",
+                            "Keys, locks and the work queue are suspended, "
+                                    + Cause.of(begun).explanation()));
+        }
+        if (is == null) {
+            return Optional.of(new Transition(false, "QueueResumed", "Keys, locks and the work queue are back."))
+                    .filter(any -> after.holdsState() || Cause.of(was) == Cause.RESUMING);
+        }
+        List<String> lost =
+                pods(was).stream().filter(pod -> !pods(is).contains(pod)).toList();
+        return Optional.of(lost)
+                .filter(names -> !names.isEmpty())
+                .map(names -> new Transition(
+                        true,
+                        "StateCopyLost",
+                        "The copy of the replicated state at " + UnreachableMembers.names(names) + " is gone. Left: "
+                                + is.copies().size() + " of " + is.voters() + "."));
+    }
+
+    private static List<String> pods(SuspensionStatus suspension) {
+        return suspension.copies().stream().map(Copy::pod).toList();
+    }
+}

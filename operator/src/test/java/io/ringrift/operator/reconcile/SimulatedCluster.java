@@ -1,0 +1,288 @@
+package io.ringrift.operator.reconcile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.ringrift.operator.api.ConsensusMode;
+import io.ringrift.operator.api.Modes;
+import io.ringrift.operator.model.PodAgent;
+import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.Demand;
+import io.ringrift.operator.observation.HeldWork;
+import io.ringrift.operator.observation.QueueObservation;
+import io.ringrift.operator.observation.Reports;
+import io.ringrift.operator.observation.SuspendedWork;
+import io.ringrift.operator.podupdate.Standings;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** What an operator acts on: a StatefulSet's pods, their agents, Raft's logs and running jobs. */
+final class SimulatedCluster {
+    private static final String GROUP = "1-simulated";
+
+    final Map<String, Pod> pods = new TreeMap<>();
+    final Map<String, Job> jobs = new TreeMap<>();
+
+    /** The members whose disk has Raft's log. */
+    final Set<String> logs = new TreeSet<>();
+
+    /** The voters that remember who held work, which a restart of the agent ends. */
+    final Set<String> remembering = new HashSet<>();
+
+    Set<String> group = new TreeSet<>();
+    Optional<StatefulSet> workload = Optional.empty();
+    Instant now = Instant.parse("2026-01-01T00:00:00Z");
+    boolean written = true;
+
+    private final boolean volumes;
+    private final Map<String, Running> agents = new HashMap<>();
+    private Map<String, HeldWork> heldWhenStopped = Map.of();
+    private int created;
+
+    /** A job holds its work item until it has ended and the queue is on. */
+    record Job(String id, Instant since, Instant ends) {}
+
+    record Running(long generation, Modes modes, List<String> voters) {}
+
+    SimulatedCluster(boolean volumes) {
+        this.volumes = volumes;
+    }
+
+    void configure(String member, Running configuration) {
+        agents.put(member, configuration);
+    }
+
+    /** Five seconds pass, in which pods come and go, Raft copies its log, and results are reported. */
+    void pass() {
+        now = now.plusSeconds(5);
+        pods.values().removeIf(Pod::isMarkedForDeletion);
+        workload.ifPresent(set -> {
+            for (int ordinal = 0; ordinal < set.getSpec().getReplicas(); ordinal++) {
+                pods.computeIfAbsent(
+                        "demo-" + ordinal, name -> pod(name, set.getSpec().getTemplate()));
+            }
+        });
+        replicate();
+        if (queueIsOn()) {
+            jobs.values().removeIf(job -> !job.ends().isAfter(now));
+            heldWhenStopped = held();
+        }
+    }
+
+    private void replicate() {
+        Optional<Set<String>> wanted = agents.values().stream()
+                .filter(agent -> agent.modes().raftEnabled())
+                .findFirst()
+                .map(agent -> new TreeSet<>(agent.voters()));
+        if (group.isEmpty() && wanted.isPresent() && wanted.get().stream().allMatch(this::runsRaft)) {
+            group = wanted.get();
+            logs.addAll(group);
+        }
+        if (raftLeader().isPresent()) {
+            wanted.orElseThrow().stream().filter(this::runsRaft).forEach(voter -> {
+                group.add(voter);
+                logs.add(voter);
+            });
+            if (group.containsAll(wanted.get())) {
+                group.retainAll(wanted.get());
+            }
+            group.stream().filter(this::runsRaft).forEach(remembering::add);
+        }
+    }
+
+    void start(String worker, Duration length) {
+        jobs.put(worker, new Job("job-" + created++, now, now.plus(length)));
+        heldWhenStopped = held();
+    }
+
+    /** A voter without a volume leaves a running group before it ends. */
+    void delete(String member) {
+        if (!volumes && raftLeader().isPresent() && group.size() > 1) {
+            group.remove(member);
+        }
+        if (!volumes) {
+            logs.remove(member);
+        }
+        pods.put(
+                member,
+                new PodBuilder(pods.get(member))
+                        .editMetadata()
+                        .withDeletionTimestamp(now.toString())
+                        .endMetadata()
+                        .build());
+        agents.remove(member);
+        remembering.remove(member);
+        jobs.remove(member);
+    }
+
+    void restartAgent(String member, String image, Map<String, String> annotations) {
+        Pod pod = new PodBuilder(pods.get(member)).build();
+        pod.getMetadata().getAnnotations().putAll(annotations);
+        PodAgent.in(pod.getSpec()).orElseThrow().setImage(image);
+        int restarts = pod.getStatus().getInitContainerStatuses().getFirst().getRestartCount();
+        pod.getStatus().setInitContainerStatuses(List.of(agentStatus(restarts + 1)));
+        pods.put(member, pod);
+        remembering.remove(member);
+    }
+
+    void assertStateCanComeBack() {
+        long copies = group.stream()
+                .filter(logs::contains)
+                .filter(voter -> volumes ? isWanted(voter) : isAlive(voter))
+                .count();
+        assertThat(group.isEmpty() || 2 * copies > group.size())
+                .as("group %s with logs at %s and the pods %s", group, logs, pods.keySet())
+                .isTrue();
+    }
+
+    private boolean isWanted(String member) {
+        return ordinal(member) < workload.orElseThrow().getSpec().getReplicas();
+    }
+
+    static int ordinal(String member) {
+        return Integer.parseInt(member.substring(member.indexOf('-') + 1));
+    }
+
+    boolean isAlive(String member) {
+        return pods.containsKey(member) && !pods.get(member).isMarkedForDeletion();
+    }
+
+    List<String> alive() {
+        return pods.keySet().stream().filter(this::isAlive).toList();
+    }
+
+    private boolean runsRaft(String member) {
+        return agents.containsKey(member) && agents.get(member).modes().raftEnabled();
+    }
+
+    private Optional<String> raftLeader() {
+        List<String> running =
+                group.stream().filter(this::runsRaft).filter(logs::contains).toList();
+        return running.stream().findFirst().filter(any -> 2 * running.size() > group.size());
+    }
+
+    boolean queueIsOn() {
+        return raftLeader()
+                .filter(leader -> agents.get(leader).modes().consensus() != ConsensusMode.BULLY)
+                .isPresent();
+    }
+
+    QueueObservation queue(Map<String, String> cordons) {
+        if (!queueIsOn()) {
+            return new QueueObservation.Off();
+        }
+        return new QueueObservation.Read(
+                new Demand(0, jobs.size(), 0),
+                held(),
+                cordons.keySet().stream().collect(Collectors.toMap(pod -> pod, pod -> Duration.ofMinutes(2))),
+                Set.of(),
+                Set.copyOf(cordons.values()));
+    }
+
+    List<SuspendedWork> suspendedWork() {
+        return remembering.stream()
+                .filter(voter -> !queueIsOn() && group.contains(voter))
+                .map(voter -> new SuspendedWork(100, 7, heldWhenStopped))
+                .toList();
+    }
+
+    private Map<String, HeldWork> held() {
+        return jobs.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey,
+                        job -> new HeldWork(
+                                1, job.getValue().id(), job.getValue().since())));
+    }
+
+    Standings standings() {
+        return new Standings(
+                raftLeader().isPresent() ? OptionalLong.of(100) : OptionalLong.empty(),
+                group.stream()
+                        .filter(voter -> runsRaft(voter) && logs.contains(voter))
+                        .collect(Collectors.toMap(voter -> voter, voter -> 100L)),
+                raftLeader().isPresent() ? group : Set.of());
+    }
+
+    Optional<AgentReport> report(String member) {
+        Running agent = agents.get(member);
+        if (agent == null) {
+            return Optional.empty();
+        }
+        Modes modes = agent.modes();
+        boolean byRaft = modes.consensus() != ConsensusMode.BULLY && queueIsOn();
+        String leader = byRaft ? raftLeader().orElseThrow() : alive().getFirst();
+        Map<String, String> view = alive().stream().collect(Collectors.toMap(pod -> pod, pod -> "ALIVE"));
+        return Optional.of(Reports.of(member, agent.generation(), leader, 7, view)
+                .with()
+                .modes(new AgentReport.AgentModes(
+                        modes.swimEnabled(),
+                        modes.membership().token(),
+                        modes.raftEnabled(),
+                        modes.consensus().token()))
+                .source(Optional.of(byRaft ? "raft" : "bully"))
+                .raft(Optional.of(peer(member)).filter(any -> modes.raftEnabled()))
+                .build());
+    }
+
+    private AgentReport.RaftPeer peer(String member) {
+        boolean votes = group.contains(member) && logs.contains(member);
+        OptionalLong index = votes ? OptionalLong.of(0) : OptionalLong.empty();
+        return Reports.peer(raftLeader().orElse(null), 1, group.toArray(String[]::new))
+                .with()
+                .available(raftLeader().isPresent())
+                .commitIndex(index)
+                .appliedIndex(index)
+                .group(Optional.of(GROUP).filter(any -> votes))
+                .holdsState(votes && written)
+                .entries(64)
+                .build();
+    }
+
+    private Pod pod(String name, PodTemplateSpec template) {
+        return new PodBuilder()
+                .withNewMetadataLike(template.getMetadata())
+                .withName(name)
+                .withUid("uid-" + created++)
+                .withCreationTimestamp(now.toString())
+                .addToLabels("statefulset.kubernetes.io/pod-name", name)
+                .endMetadata()
+                .withNewSpecLike(template.getSpec())
+                .withNodeName("node-" + name)
+                .endSpec()
+                .withNewStatus()
+                .withPodIP("10.0.0.1")
+                .addNewCondition()
+                .withType("Ready")
+                .withStatus("True")
+                .withLastTransitionTime(now.toString())
+                .endCondition()
+                .withInitContainerStatuses(agentStatus(0))
+                .endStatus()
+                .build();
+    }
+
+    private ContainerStatus agentStatus(int restarts) {
+        return new ContainerStatusBuilder()
+                .withName(PodAgent.CONTAINER)
+                .withRestartCount(restarts)
+                .withNewState()
+                .withNewRunning(now.toString())
+                .endState()
+                .build();
+    }
+}
