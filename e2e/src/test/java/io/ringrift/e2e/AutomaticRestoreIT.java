@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.ringrift.client.NewWork;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -38,6 +39,7 @@ class AutomaticRestoreIT {
     }
 
     @Test
+    @Order(1)
     void theDataComesBackAfterAllPodsAndVolumesAreDeleted(Kubernetes kubernetes, Release release) {
         ring = RingRift.of(kubernetes, NAMESPACE, "kept", SPEC);
         kubernetes.kubectlWith(CLAIM, "apply", "-n", NAMESPACE, "-f", "-").ok();
@@ -55,6 +57,52 @@ class AutomaticRestoreIT {
                                 ring.condition("DataLoss").path("message").asText())
                         .contains("Restored kept/")
                         .doesNotContain("Restore a backup"));
+    }
+
+    @Test
+    @Order(2)
+    void backupsRestoresRotationsAndTokensWorkThroughASuspension(Kubernetes kubernetes) {
+        ring.kubectl("delete", "rrc", "kept", "--cascade=foreground").ok();
+        ring.kubectl("delete", "pvc", "-l", MEMBERS).ok();
+        // Without volumes the operator sees the loss while Raft is off.
+        ring.apply(SPEC.replace("storage: {size: 256Mi}, ", "")).ok();
+        awaitRestore("Restored kept/");
+
+        ring.walkTo(0);
+        patiently("backups that wait")
+                .untilAsserted(() -> assertThat(
+                                ring.condition("BackedUp").path("message").asText())
+                        .contains("QueueSuspended"));
+        String token = kubernetes
+                .plugin("token", "create", "kept", "ci", "--role=submit", "-n", NAMESPACE)
+                .ok()
+                .strip();
+        ring.kubectl("patch", "secret", "kept-credential", "-p", "stringData: {token: " + "new".repeat(16) + "}")
+                .ok();
+        ring.kubectl("annotate", "rrc", "kept", "ringrift.io/revoke-old-tokens=now")
+                .ok();
+        patiently("the end of the rotation")
+                .until(() -> ring.condition("CredentialCurrent")
+                        .path("status")
+                        .asText()
+                        .equals("True"));
+        String restored = ring.status().at("/backup/lastRestore").asText();
+        String lost = ring.status().at("/replicatedState/lost/since").asText();
+        ring.kubectl("delete", "pods", "-l", MEMBERS, "--wait=false").ok();
+        patiently("the loss, at stage 0")
+                .until(() -> !ring.status()
+                        .at("/replicatedState/lost/since")
+                        .asText(lost)
+                        .equals(lost));
+
+        ring.walkTo(4);
+        patiently("another restore")
+                .until(() -> !ring.status().at("/backup/lastRestore").asText().equals(restored));
+        patiently("the keys at each pod").untilAsserted(() -> PODS.forEach(AutomaticRestoreIT::readThrough));
+        try (var submitter = ring.worker("kept-0", token)) {
+            assertThat(submitter.client().work().submit(NewWork.of("later")).status())
+                    .isEqualTo("pending");
+        }
     }
 
     private static void awaitRestore(String result) {

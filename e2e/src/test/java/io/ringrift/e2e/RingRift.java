@@ -204,9 +204,14 @@ final class RingRift implements AutoCloseable {
 
     /** A worker that uses the replicated state through the agent of that pod, as the workload beside it does. */
     Worker worker(String pod) {
+        return worker(pod, credential());
+    }
+
+    /** The same with another token than the cluster's credential. */
+    Worker worker(String pod, String token) {
         var forward =
                 kubernetes.client().pods().inNamespace(namespace).withName(pod).portForward(8770);
-        return new Worker(forward, pod, credential());
+        return new Worker(forward, pod, token);
     }
 
     private String credential() {
