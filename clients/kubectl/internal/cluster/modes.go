@@ -70,7 +70,7 @@ func (r *Resource) QueueAdvice() string {
 	}
 }
 
-// Suspension describes a queue that is switched off although it has content.
+// Suspension describes a queue that is switched off after it was used.
 type Suspension struct {
 	Since time.Time `json:"since,omitzero"`
 	Cause string    `json:"cause"`

@@ -69,7 +69,7 @@ func QueueEffects(seen show.Snapshot) []Finding {
 func (e *examination) risksOfASuspension() {
 	r := e.resource
 	if r.Spec.Storage == nil && !r.Spec.Consensus.Shadow {
-		fate := "If it has content, rolls, scale-ins and drains wait for these pods"
+		fate := "If it was ever used, rolls, scale-ins and drains wait for these pods"
 		if !r.GuardsSuspension() {
 			fate = "A roll or drain of these pods erases it"
 		}
