@@ -21,12 +21,19 @@ class TutorialIT {
     @AfterAll
     static void remove(Kubernetes kubernetes) {
         kubernetes.kubectl("delete", "rrp", "gpu", "--ignore-not-found");
-        kubernetes.kubectl("delete", "rrc", "worker", "--ignore-not-found");
+        kubernetes.kubectl("delete", "rrc", "demo", "worker", "--ignore-not-found");
     }
 
     @Test
     void worksAsWritten(Kubernetes kubernetes, Release release, @TempDir Path scratch)
             throws IOException, InterruptedException {
+        // This is what make demo leaves behind.
+        String sample = Tools.project("samples/demo.yaml").toString();
+        kubernetes.kubectl("apply", "-f", sample).ok();
+        kubernetes
+                .kubectl("wait", "--for=condition=Ready", "rrc/demo", "--timeout=2m")
+                .ok();
+
         Tutorial.follow(kubernetes.kubeconfig(), scratch);
 
         JsonNode interrupted = kubernetes.forwarded("default", "worker-0", 8770, "/work/first");
