@@ -34,7 +34,10 @@ final class SizeCondition {
                 (int) Math.round(MEMBERS_PER_CORE * Math.min(1, cpuLimit(agent).orElse(1.0)));
         if (members <= most) {
             conditions.put(
-                    TYPE, true, "Fits", "Stages 0 to 2 work with up to " + most + " members, pool pods included.");
+                    TYPE,
+                    true,
+                    "Fits",
+                    "By estimate, stages 0 to 2 work with up to " + most + " members, pool pods included.");
             return;
         }
         String wayOut = members <= MEMBERS_PER_CORE
