@@ -11,6 +11,7 @@ import io.ringrift.agent.raft.PeerPlan;
 import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.ratis.storage.RaftDirectory;
 import io.ringrift.agent.ratis.transport.Sockets;
+import io.ringrift.agent.state.model.EntryKinds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +41,7 @@ class NewerEntryTest {
 
         Peer peer = peer(directory, addresses, PeerPlan.Way.FOUND);
         await().atMost(PATIENCE).until(() -> peer.report().leads());
-        peer.propose(new byte[] {9});
+        peer.propose(new byte[] {EntryKinds.NEWEST + 1});
         expectFailure(peer);
 
         expectFailure(peer(directory, addresses, PeerPlan.Way.RESUME));
@@ -67,7 +68,7 @@ class NewerEntryTest {
     private void expectFailure(Peer peer) {
         await().atMost(PATIENCE).until(() -> peer.report().state() == RaftReport.State.FAILED);
         assertThat(failures.poll())
-                .contains("kind 9")
+                .contains("kind " + (EntryKinds.NEWEST + 1))
                 .contains("run the newer version here")
                 .doesNotContain("null");
         peer.close();

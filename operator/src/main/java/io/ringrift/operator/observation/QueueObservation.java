@@ -22,11 +22,9 @@ public sealed interface QueueObservation {
 
     /** Whether it is known if the node holds work. */
     default boolean knows(String node) {
-        return switch (this) {
-            case Read _, Off _ -> true;
-            case Suspended suspended -> !suspended.unknown().contains(node);
-            case Pending _, Unreadable _ -> false;
-        };
+        return this instanceof Read
+                || this instanceof Off
+                || (this instanceof Suspended suspended && !suspended.unknown().contains(node));
     }
 
     /** Whether the node holds work, or nobody knows. */

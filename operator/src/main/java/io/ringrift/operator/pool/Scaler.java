@@ -66,7 +66,7 @@ public final class Scaler {
         long places = pods.stream().filter(pod -> pod.takesPlace(now)).count();
         int create = (int)
                 Math.max(0, Math.min(desired - staying.size(), goal.sizing().max() - places));
-        boolean anyBusy = isRead() || isSuspended()
+        boolean anyBusy = (isRead() || isSuspended())
                 ? staying.stream().anyMatch(this::isBusy)
                 : memory.anyBusy() && !staying.isEmpty();
         boolean othersBusy =
