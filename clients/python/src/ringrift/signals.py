@@ -9,6 +9,8 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
 _handlers: list[Callable[[int, object], None]] = []
+_HANDLED = [number for number in signal.Signals if number.name in ("SIGTERM", "SIGINT", "SIGHUP")]
+_forking = threading.local()
 
 
 @contextmanager
@@ -26,7 +28,7 @@ def on_signals(handler: Callable[[int], object], hangup: bool = False) -> Iterat
         if os.getpid() == here:
             handler(number)
         else:
-            # A process that user code has forked inherits this handler, and must end as any other does.
+            # A fork that was made in C still has this handler, and a job's own handler may call it.
             die_of(number)
 
     numbers = [signal.SIGTERM, signal.SIGINT]
@@ -52,3 +54,30 @@ def die_of(number: int) -> None:
     """Ends this process by a signal's default action."""
     signal.signal(number, signal.SIG_DFL)
     signal.raise_signal(number)
+
+
+def is_our_handler(handler: object) -> bool:
+    return str(getattr(handler, "__module__", "")).startswith("ringrift.")
+
+
+def _block_for_fork() -> None:
+    """Python discards a signal that reaches its handler in a new process before the fork has returned."""
+    ours = {number for number in _HANDLED if is_our_handler(signal.getsignal(number))}
+    _forking.blocked = ours - signal.pthread_sigmask(signal.SIG_BLOCK, ())
+    signal.pthread_sigmask(signal.SIG_BLOCK, _forking.blocked)
+
+
+def _unblock_after_fork() -> None:
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, vars(_forking).pop("blocked", ()))
+
+
+def _reset_in_fork() -> None:
+    """A handler in Python runs only between bytecodes, so a child in C code would miss a pool's one SIGTERM."""
+    for number in _HANDLED:
+        if is_our_handler(signal.getsignal(number)):
+            signal.signal(number, signal.default_int_handler if number == signal.SIGINT else signal.SIG_DFL)
+    _unblock_after_fork()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(before=_block_for_fork, after_in_parent=_unblock_after_fork, after_in_child=_reset_in_fork)

@@ -25,7 +25,7 @@ import threading
 import time
 import traceback
 import types
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterable
 from contextlib import suppress
 from typing import Any
 
@@ -224,6 +224,25 @@ def _import_main(preparation: dict[str, Any]) -> None:
         vars(module).update(names)
     finally:
         del process._inheriting
+    _assign_to_main(vars(sys.modules["__main__"]).values())
+
+
+def _assign_to_main(definitions: Iterable[Any]) -> None:
+    """Gives the main file's functions and classes the module name that they have outside a worker.
+
+    Only those of `__main__` does cloudpickle send by value, and the processes of joblib cannot import that file.
+    """
+    for definition in list(definitions):
+        with suppress(Exception):  # A user's metaclass may raise anything.
+            value = definition.__func__ if type(definition) is staticmethod else definition
+            # `isinstance` would run the code of lazy proxies, so only their types are asked.
+            if issubclass(type(value), (type, types.FunctionType)) and value.__module__ == "__mp_main__":
+                members = dict(vars(value))
+                value.__module__ = "__main__"
+                # Python 3.13 has just deleted a class's `__firstlineno__`, which `inspect` needs.
+                for name in members.keys() - vars(value).keys():
+                    setattr(value, name, members[name])
+                _assign_to_main(members.values())
 
 
 def _load(reference: list[str] | None, channel: Channel) -> Callable[[Work], Any]:

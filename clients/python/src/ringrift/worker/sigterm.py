@@ -12,6 +12,8 @@ from contextvars import ContextVar
 from types import FrameType
 from typing import Any
 
+from ..signals import is_our_handler
+
 _watch: ContextVar[SigtermWatch | None] = ContextVar("ringrift_sigterm_watch", default=None)
 _set_handler = _signal.signal
 _get_handler = _signal.getsignal
@@ -49,7 +51,7 @@ def _set_noted(number: int, handler: Any) -> Any:
     watch = _watch.get()
     if number == signal.SIGTERM and watch is not None:
         watch.ignored = watch.ignored or handler == signal.SIG_IGN
-        if callable(handler) and not str(getattr(handler, "__module__", "")).startswith("ringrift."):
+        if callable(handler) and not is_our_handler(handler):
             handler = _Noted(handler, watch)
     return _unwrapped(_set_handler(number, handler))
 
