@@ -190,3 +190,10 @@ def test_tables_fit_their_terminal_and_show_control_characters(monkeypatch: pyte
         "\u8a9e\u8a9e  \\x1b[2Jxxxxxxx...  1",
         "e\u0301     a\\tb               2",
     ]
+
+
+def test_json_lines_with_one_line_are_a_sweep_too(command: Command, tmp_path: Path, work_type: str) -> None:
+    file = tmp_path / "sweep.jsonl"
+    file.write_text('{"n": 1}\n')
+
+    assert command("work", "add", work_type, f"@{file}", "--id", work_type).split() == [f"{work_type}-1"]

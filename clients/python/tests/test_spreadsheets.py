@@ -64,6 +64,16 @@ def test_what_could_be_misread_is_refused(text: str, problem: str) -> None:
         read_csv(text, "sweep.csv")
 
 
+def test_a_cell_that_loses_its_type_to_its_column_is_named(caplog: pytest.LogCaptureFixture) -> None:
+    sheet = "warm,features,name,shard\nauto,sqrt,a,007\nFALSE,log2,b,12\nTRUE,0.5,c,13"
+
+    assert read_csv(sheet, "") == read_csv(sheet, "", as_text=["warm", "features"])
+
+    warm, features = caplog.messages
+    assert "'FALSE' in line 3 arrives as text" in warm and "--text warm" in warm
+    assert "'0.5' in line 4 arrives as text" in features
+
+
 def test_options_decide_what_is_ambiguous() -> None:
     assert read_csv("a;b\n1.000;1.10", "", decimal=",", as_text=["b"]) == [{"a": 1000, "b": "1.10"}]
     assert read_csv("a;b\n1.500,5;2", "") == [{"a": 1500.5, "b": 2}]

@@ -66,6 +66,49 @@ def test_usual_values_are_written_as_json(value: Any, written: Any) -> None:
     assert as_progress(value) == written
 
 
+class Labels(list):
+    @property
+    def is_unique(self) -> bool:
+        return len(set(self)) == len(self)
+
+
+class Table:
+    """Behaves like a Series of pandas, or with two axes like a DataFrame. Each entry is 7."""
+
+    iloc = None
+
+    def __init__(self, *axes: list[Any]) -> None:
+        self.axes = [Labels(axis) for axis in axes]
+
+    def to_dict(self) -> dict[Any, Any]:
+        return {column: dict.fromkeys(self.axes[0], 7) for column in self.axes[1]}
+
+
+class Series(Table):
+    def tolist(self) -> list[int]:
+        return [7] * len(self.axes[0])
+
+
+def test_the_labels_of_pandas_are_kept_or_the_value_is_refused() -> None:
+    assert plain(Series([0, 1])) == [7, 7]
+    assert plain(Series(["loss", "f1"])) == {"loss": 7, "f1": 7}
+    assert plain(Series([False, True])) == {"false": 7, "true": 7}
+    assert plain(Table([0, 1], ["loss"])) == {"loss": {"0": 7, "1": 7}}
+    with pytest.raises(ValueError, match=r"2 rows with the label 0.*reset_index.*\['folds'\]"):
+        plain({"folds": Table([0, 1, 0], ["loss"])})
+    with pytest.raises(ValueError, match="2 columns with the label 'loss'"):
+        plain(Table([0], ["loss", "loss"]))
+
+
+def test_a_config_stays_as_it_was_handed_over() -> None:
+    config: dict[str, Any] = {"model": {"layers": [1]}}
+    item = ringrift.new_work("a", config)
+
+    config["model"]["layers"].append(2)
+
+    assert item["config"] == {"model": {"layers": [1]}}
+
+
 def circular() -> list[Any]:
     value: list[Any] = []
     value += [value] * 50

@@ -16,7 +16,7 @@ import os
 import reprlib
 import types
 import uuid
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Iterable, Mapping, Sequence, Set, ValuesView
 from contextlib import suppress
 from typing import Any
@@ -50,6 +50,7 @@ def plain(value: Any) -> Any:
 
     NaN, infinities, paths, times, UUIDs and decimals become text, and bytes become Base64, as in the Java client.
     Durations become seconds. Dataclasses become objects. Sets, arrays and tensors become lists.
+    A Series of pandas becomes an object by label, or a list if its labels are 0, 1, 2 and so on.
 
     :raises ValueError: a part has no such form; the message says which
     """
@@ -61,7 +62,7 @@ def as_config(value: Any) -> Any:
 
     :raises ValueError: the message names the field
     """
-    return value if _is_json(value, _MAX_DEPTH) else _Checker("config", refuse_numbers=True).check(value)
+    return _copy(value) if _is_json(value, _MAX_DEPTH) else _Checker("config", refuse_numbers=True).check(value)
 
 
 def as_stored(value: Any) -> Any:
@@ -124,6 +125,13 @@ def _is_json(value: Any, depth: int) -> bool:
     if kind is float:
         return math.isfinite(value)
     return kind is str or kind is bool or value is None or (kind is int and abs(value) < _MAX_INTEGER)
+
+
+def _copy(value: Any) -> Any:
+    """Copies JSON's own types. A loop may change one dict for each config, before the first is sent."""
+    if type(value) is dict:
+        return {key: _copy(entry) for key, entry in value.items()}
+    return [_copy(entry) for entry in value] if type(value) is list else value
 
 
 class _Converter:
@@ -262,6 +270,26 @@ def _simpler(value: Any, path: tuple[str | int, ...]) -> Any:
             return sorted(value)
     if isinstance(value, (Set, Sequence, deque, ValuesView)):
         return list(value)
+    if hasattr(type(value), "iloc"):
+        return _from_pandas(value, path)
+    return _by_own_method(value, path)
+
+
+def _from_pandas(value: Any, path: tuple[str | int, ...]) -> Any:
+    """pandas' own conversions drop all but one row or column of each label, and the labels of a Series."""
+    for axis, labels in zip(("row", "column"), value.axes, strict=False):
+        if not labels.is_unique:
+            [(label, count)] = Counter(map(describe, labels)).most_common(1)
+            way_out = "call reset_index() first" if axis == "row" else "rename them"
+            problem = f"a {type(value).__name__} has {count} {axis}s with the label {label}, and JSON keeps one"
+            raise _Unfit(f"{problem}; {way_out}", path)
+    entries = _by_own_method(value, path)
+    rows = list(value.axes[0])
+    is_numbered = all(label == position and not isinstance(label, bool) for position, label in enumerate(rows))
+    return entries if len(value.axes) > 1 or is_numbered else dict(zip(rows, entries, strict=True))
+
+
+def _by_own_method(value: Any, path: tuple[str | int, ...]) -> Any:
     kind = getattr(getattr(value, "dtype", None), "kind", None)
     if kind in ("M", "m"):  # NumPy's `tolist` would turn these times into bare nanoseconds.
         return value.astype(str).tolist()

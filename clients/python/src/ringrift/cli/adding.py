@@ -151,7 +151,7 @@ def _read_file(parsed: Arguments) -> tuple[list[Any], bool]:
         return read_csv(text, source, parsed.delimiter, parsed.decimal, parsed.text or ()), True
     if parsed.delimiter or parsed.decimal or parsed.text:
         raise ValueError(f"--delimiter, --decimal and --text are for CSV; if {source} is CSV, add --format csv")
-    return parse_configs(text, source), False
+    return parse_configs(text, source), argument.lower().endswith((".jsonl", ".ndjson"))
 
 
 def _item(parsed: Arguments, config: Any, work_id: str | None) -> Document:

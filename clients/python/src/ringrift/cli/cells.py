@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import re
 import shlex
 from collections.abc import Iterable, Sequence
@@ -11,6 +12,8 @@ from ..values import describe
 from .inputs import read_float
 
 Column = Sequence[tuple[int, str]]
+
+log = logging.getLogger("ringrift")
 
 # Spreadsheets save truth values in the language of their user.
 _TRUE = {"true", "wahr", "vrai", "verdadero", "verdadeiro", "vero", "waar"}
@@ -45,10 +48,12 @@ class CellReader:
     def read(self, name: str, column: Column) -> list[Any]:
         """An empty cell is None."""
         filled = [(line, text) for line, cell in column if (text := _trimmed(cell))]
-        if all(text.lower() in _TRUE or text.lower() in _FALSE for _, text in filled):
+        if all(_is_truth_value(text) for _, text in filled):
             return [_trimmed(cell).lower() in _TRUE if _trimmed(cell) else None for _, cell in column]
         is_code = any(_LEADING_ZERO.fullmatch(text) or _FORMULA_TEXT.fullmatch(text) for _, text in filled)
         if is_code or 2 * sum(_is_numeric(text) for _, text in filled) < len(filled):
+            if not is_code:
+                _warn_if_mixed(name, filled)
             return [_text(cell) for _, cell in column]
         numbers = {line: self._number(name, line, text) for line, text in filled}
         return [numbers.get(line) for line, _ in column]
@@ -69,6 +74,25 @@ class CellReader:
             f"line {line} has {describe(text, 40)} in the column {name!r}, {problem}. "
             f"{way_out} or keep the column as text with --text {shlex.quote(name)}"
         )
+
+
+def _warn_if_mixed(name: str, filled: Column) -> None:
+    """A job would take the text "FALSE" for true, and could not compute with the text "0.5"."""
+    for line, text in filled:
+        if _is_truth_value(text) or _is_numeric(text):
+            log.warning(
+                "The column %r has text, so %s in line %d arrives as text too. "
+                "For mixed types use JSON Lines; to confirm text, give --text %s",
+                name,
+                describe(text, 40),
+                line,
+                shlex.quote(name),
+            )
+            return
+
+
+def _is_truth_value(text: str) -> bool:
+    return text.lower() in _TRUE or text.lower() in _FALSE
 
 
 def _trimmed(cell: str) -> str:
