@@ -1,12 +1,14 @@
 """Stands in for kubectl: the namespace `default` has the cluster `worker`, whose two pods lead to one real agent.
 
-Files in its directory set what it answers. It notes each port-forward there as `forward-POD`, with its pid.
+Files in its directory set what it answers; the script `login` is its login plugin.
+It notes each port-forward there as `forward-POD`, with its pid.
 """
 
 import base64
 import json
 import os
 import socket
+import subprocess
 import sys
 import threading
 from contextlib import suppress
@@ -49,6 +51,8 @@ def forward(home: Path, name: str) -> None:
 def main(home: Path, arguments: list[str]) -> None:
     if arguments[0] == "config":
         print("laptop")
+    elif (home / "login").exists() and subprocess.call(["sh", "login"], cwd=home) != 0:
+        sys.exit("Unable to connect to the server: getting credentials: exec: executable sh failed with exit code 1")
     elif arguments[0] == "port-forward":
         permit(home, "create", "pods/portforward")
         forward(home, arguments[2].removeprefix("pod/"))

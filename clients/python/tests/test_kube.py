@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 import ringrift
+from ringrift.kube.kubectl import Kubectl
 from ringrift.settings import Settings, host_name
 
 from .agents import TOKEN, until
@@ -65,6 +66,37 @@ def test_an_unknown_cluster_is_named_with_those_that_exist(kubectl: Path) -> Non
         pytest.raises(ringrift.ConfigurationError, match="has: worker"),
     ):
         client.leader()
+
+
+def test_the_advice_of_a_failed_login_is_shown_at_once(kubectl: Path) -> None:
+    (kubectl / "login").write_text("echo >> runs; echo 'Run aws sso login' >&2; exit 1")
+
+    with ringrift.Client(URL) as client, pytest.raises(ringrift.ConfigurationError, match="Run aws sso login"):
+        client.leader()
+
+    assert (kubectl / "runs").read_text() == "\n"
+
+
+def test_a_login_prompt_is_shown_while_it_waits_and_the_plugin_ends_with_kubectl(
+    kubectl: Path, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (kubectl / "login").write_text("echo $$ > plugin; echo 'Enter the code ABC' >&2; exec sleep 600")
+    monkeypatch.setattr("ringrift.kube.kubectl._PROMPT_SECONDS", 0)
+    monkeypatch.setattr("ringrift.kube.kubectl._RELAY_SECONDS", 0.05)
+
+    with pytest.raises(ringrift.AgentUnreachable):
+        Kubectl(Settings.of(URL).kube).get("pods")
+
+    assert caplog.messages == ["kubectl: Enter the code ABC"]
+    all_end(int((kubectl / "plugin").read_text()))
+
+
+def test_on_windows_the_error_names_wsl(monkeypatch: pytest.MonkeyPatch) -> None:
+    kubectl = Kubectl(Settings.of(URL).kube)
+
+    with monkeypatch.context() as patch, pytest.raises(ringrift.ConfigurationError, match="WSL"):
+        patch.setattr("sys.platform", "win32")
+        kubectl.command("get", "pods")
 
 
 def test_the_page_is_served_until_the_command_is_killed(kubectl: Path, programs: Programs) -> None:

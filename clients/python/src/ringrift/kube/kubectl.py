@@ -3,27 +3,41 @@
 from __future__ import annotations
 
 import json
+import logging
 import os
 import re
 import shutil
 import signal
 import subprocess
+import sys
 import threading
+import time
 from collections import deque
 from contextlib import suppress
 from typing import Any
 
 from ..errors import AgentUnreachable, ConfigurationError, PermissionDenied, RingRiftError
+from ..process.owned import Processes
+from ..values import cut
 from .address import KubeAddress
 
 # A login plugin may have to ask its identity provider first.
 _SECONDS = 30.0
+# A plugin that has said something may be waiting for its user to enter a code in a browser.
+_PROMPT_SECONDS = 120.0
+_RELAY_SECONDS = 2.0
+_MAX_LOGIN_CHARACTERS = 2000
 _FORWARD_SECONDS = 15.0
 _FORBIDDEN = re.compile(r'User "(.*?)" cannot (\w+) resource "(.*?)"(?:.*? in the namespace "(.*?)")?')
 _MISCONFIGURED = re.compile(r"context .*does not exist|context was not found|error loading config|must be logged in")
+# kubectl logs this for each of its attempts to list the APIs, and runs the plugin for each.
+_DISCOVERY_ERROR = re.compile(r"^E\d{4} .* memcache\.go:.*(?:\n\t.*)*(?:\n >)?", re.MULTILINE)
+_LOG_HEADER = re.compile(r"^[IWEF]\d{4} [\d:.]+ +\d+ \S+\] ", re.MULTILINE)
 _FORWARDING = re.compile(r"Forwarding from 127\.0\.0\.1:(\d+)")
 # The shell ends kubectl when our end of its input closes, which also happens if this process is killed.
 _UNTIL_INPUT_ENDS = 'exec 3<&0; (read -r _ <&3; kill 0) >/dev/null 2>&1 & exec "$@" </dev/null 3<&-'
+
+log = logging.getLogger("ringrift")
 
 
 class Kubectl:
@@ -49,6 +63,10 @@ class Kubectl:
                 self._context = self._run("config", "current-context").strip() or None
 
     def command(self, *arguments: str) -> list[str]:
+        if sys.platform == "win32":
+            raise ConfigurationError(
+                f"RINGRIFT_URL={self._address} does not work on Windows. Run this in WSL, or use an https:// address"
+            )
         program = shutil.which("kubectl")
         if program is None:
             raise ConfigurationError(
@@ -67,20 +85,47 @@ class Kubectl:
                 f"{self._address} needs: get and list pods, create pods/portforward, "
                 f"and get the Secret {self._address.name}-token-ring."
             )
+        if "getting credentials" in complaint:
+            said = cut("\n".join(_distinct_lines(complaint)), _MAX_LOGIN_CHARACTERS)
+            return ConfigurationError(f"kubectl cannot log in for {self._address}:\n{said}")
         last_line = complaint.strip().rpartition("\n")[2]
         kind = ConfigurationError if _MISCONFIGURED.search(complaint) else AgentUnreachable
         return kind(f"kubectl cannot reach {self._address}: {last_line or 'it gives no answer in time'}")
 
     def _run(self, *arguments: str) -> str:
-        try:
-            ended = subprocess.run(
-                self.command(*arguments), stdin=subprocess.DEVNULL, capture_output=True, timeout=_SECONDS, check=False
-            )
-        except subprocess.TimeoutExpired as late:
-            raise self.error((late.stderr or b"").decode(errors="replace")) from None
-        if ended.returncode != 0:
-            raise self.error(ended.stderr.decode(errors="replace"))
-        return ended.stdout.decode(errors="replace")
+        # It stays in our session, because a login plugin may ask for a password on the terminal.
+        with subprocess.Popen(
+            self.command(*arguments), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE
+        ) as process:
+            try:
+                output, complaint = self._communicate(process)
+            finally:
+                if process.returncode is None:
+                    Processes([process.pid]).send(signal.SIGKILL)
+        if process.returncode != 0:
+            raise self.error(complaint.decode(errors="replace"))
+        return output.decode(errors="replace")
+
+    def _communicate(self, process: subprocess.Popen[bytes]) -> tuple[bytes, bytes]:
+        """Waits for kubectl, and meanwhile logs what it or its login plugin says."""
+        began = time.monotonic()
+        shown: list[str] = []
+        while True:
+            try:
+                return process.communicate(timeout=_RELAY_SECONDS)
+            except subprocess.TimeoutExpired as late:
+                complaint = (late.stderr or b"").decode(errors="replace")
+            for line in _distinct_lines(complaint):
+                if line not in shown:
+                    shown.append(line)
+                    log.warning("kubectl: %s", line)
+            if time.monotonic() - began > (_PROMPT_SECONDS if shown else _SECONDS):
+                raise self.error(complaint)
+
+
+def _distinct_lines(complaint: str) -> list[str]:
+    lines = _LOG_HEADER.sub("", _DISCOVERY_ERROR.sub("", complaint)).splitlines()
+    return list(dict.fromkeys(line.strip() for line in lines if line.strip()))
 
 
 class PortForward:

@@ -75,17 +75,18 @@ class Tunnel:
             self._kubectl.pin_context()
         try:
             pod = self._choose()
+            name = pod["metadata"]["name"]
+            self._tried[name] = time.monotonic()
+            self._forward = PortForward(self._kubectl, name, _http_port(pod))
         except ConfigurationError as error:
-            # What has worked may work again: all pods may be gone for a moment, or a login may be renewed.
-            if self._forward is None or isinstance(error, PermissionDenied):
-                raise
-            raise AgentUnreachable(str(error)) from None
-        name = pod["metadata"]["name"]
-        self._tried[name] = time.monotonic()
-        self._forward = PortForward(self._kubectl, name, _http_port(pod))
+            raise self._temporary_if_connected(error) from None
         log.debug("Connected to %s through the pod %s.", self.address, name)
         if self._closed:
             self._forward.close()
+
+    def _temporary_if_connected(self, error: RingRiftError) -> RingRiftError:
+        """What has worked may work again: all pods may be gone for a moment, or a login may be renewed."""
+        return error if self._forward is None or isinstance(error, PermissionDenied) else AgentUnreachable(str(error))
 
     def _choose(self) -> dict[str, Any]:
         """The pod that was tried longest ago. Among untried ones the leader is first, which saves a hop."""
@@ -111,7 +112,7 @@ class Tunnel:
             self._token = base64.b64decode(found.get("data", {}).get("token", "")).decode().strip() or None
             self._token_error = None
         except RingRiftError as error:
-            self._token_error = error
+            self._token_error = self._temporary_if_connected(error)
         self._token_time = time.monotonic()
 
 
