@@ -20,7 +20,7 @@ client = ringrift.Client()
 
 @client.worker("train")
 def train(work: ringrift.Work) -> dict[str, Any]:
-    file = CHECKPOINTS / f"{work.id}.json"
+    file = CHECKPOINTS / f"{work.uid}.json"
     state = json.loads(file.read_text()) if file.exists() else {"epoch": 0, "slope": 0.0, "offset": 0.0}
     while state["epoch"] < work.config["epochs"]:
         state = step(state)

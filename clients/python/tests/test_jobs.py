@@ -15,7 +15,7 @@ import ringrift
 from ringrift.worker.outcome import Outcome
 
 from .agents import TOKEN, until
-from .programs import RINGRIFT, Programs, alive, all_end, working
+from .programs import RINGRIFT, Command, Programs, alive, all_end, working
 
 
 @pytest.mark.parametrize("kind", [ringrift.Retry, ringrift.Postpone])
@@ -287,3 +287,21 @@ def test_a_cancelled_job_that_hangs_keeps_its_place_in_the_limit(
     until(
         "a heartbeat", lambda: (item := client.work.get(hanging)).status == "running" and item.times_out_at > lease, 30
     )
+
+
+def test_attempts_share_a_uid_that_a_later_item_with_their_id_does_not(
+    client: ringrift.Client, programs: Programs, command: Command, work_type: str
+) -> None:
+    source = """
+        def job(work):
+            assert os.environ["RINGRIFT_WORK_UID"] == work.uid
+            if not os.path.exists(work.uid):
+                mark(work.uid)
+                raise ringrift.Retry(after=0)
+    """
+    programs.worker(source, isolate=True)
+
+    for _ in range(2):
+        done = client.work.wait(client.work.submit(work_type, work_id=work_type).work_id, 60)
+        assert (done.status, done.attempts) == ("completed", 2)
+        command("work", "delete", work_type)

@@ -283,8 +283,7 @@ def test_an_example_goes_on_where_a_killed_worker_was(
     example = [sys.executable, str(here.parent / "examples/train.py")]
     first = subprocess.Popen(example)
     item = client.work.submit("train", {"epochs": 60}, heartbeat_seconds=4, retry_seconds=0)
-    checkpoint = tmp_path / f"{item.work_id}.json"
-    until("a checkpoint", checkpoint.exists)
+    until("a checkpoint", lambda: any(tmp_path.glob(f"{item.work_id}-*.json")))
     first.kill()
     first.wait()
 

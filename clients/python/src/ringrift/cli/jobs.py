@@ -18,7 +18,7 @@ _RUN_HELP = """The command gets RINGRIFT_WORK_ID, RINGRIFT_WORK_TYPE, RINGRIFT_W
 choose a GPU), and the config as JSON in RINGRIFT_WORK_CONFIG and in the file RINGRIFT_WORK_CONFIG_FILE. It may write to
 RINGRIFT_WORK_PROGRESS_FILE and RINGRIFT_WORK_RESULT_FILE. Status 0 completes the item, and any other fails the attempt.
 After SIGTERM the item is given back, unless the command ignores the signal, or creates RINGRIFT_WORK_FINISHED_FILE
-and exits with 0."""
+and exits with 0. Name checkpoints by RINGRIFT_WORK_UID, which a later item with the same id does not share."""
 
 
 def add_to(commands: Any) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import socket
 from collections.abc import Callable
 from typing import Any
@@ -17,6 +18,7 @@ class Work:
     """A work item that is being done. Any thread may use it, and so may a child process on the same machine.
 
     :ivar id: its name
+    :ivar uid: its id and time of submission, which a later item with the same id does not share; name checkpoints by it
     :ivar type: its type
     :ivar config: what it was submitted with
     :ivar attempt: 1 the first time, and higher each time; use it if two attempts must not overwrite each other
@@ -29,12 +31,14 @@ class Work:
         self, item: WorkItem, attempt: int, stopping: Callable[[], bool], mailbox: Mailbox | None = None
     ) -> None:
         self.id = item.work_id
+        self.uid = f"{self.id}-{re.sub('[^0-9]', '', item.created_at)}" if item.created_at else self.id
         self.type = item.work_type
         self.config = item.config
         self.attempt = attempt
         self.last_progress = item.progress
         self.inputs = list(item.inputs or ())
         self.slot = 0
+        self._created_at = item.created_at
         self._stopping = stopping
         self._mailbox = mailbox or Mailbox()
         self._pid = os.getpid()
@@ -91,6 +95,7 @@ class Work:
             "running",
             attempt=self.attempt,
             progress=self.last_progress,
+            created_at=self._created_at,
             inputs=self.inputs,
         )
 

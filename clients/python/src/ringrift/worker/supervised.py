@@ -77,6 +77,7 @@ class SupervisedExecution(ABC):
         work = self._work
         return {
             WORK_ID_VARIABLE: work.id,
+            "RINGRIFT_WORK_UID": work.uid,
             "RINGRIFT_WORK_TYPE": work.type,
             "RINGRIFT_WORK_ATTEMPT": str(work.attempt),
             "RINGRIFT_WORK_SLOT": str(work.slot),

@@ -33,6 +33,13 @@ public final class Work {
         return item.id();
     }
 
+    /** The id and the time of submission, which a later item with the same id does not share; name checkpoints by it. */
+    public String uid() {
+        return Json.text(item.json(), "created_at")
+                .map(time -> id() + "-" + time.replaceAll("[^0-9]", ""))
+                .orElse(id());
+    }
+
     /** The type of the work item. */
     public String type() {
         return item.type();
@@ -105,12 +112,14 @@ public final class Work {
 
     /**
      * Starts a process that ends with this attempt. If the function returns or has to stop, the process and its
-     * descendants get SIGTERM, and SIGKILL five seconds later. It gets {@code RINGRIFT_WORK_ID} and {@code RINGRIFT_WORK_SLOT}.
+     * descendants get SIGTERM, and SIGKILL five seconds later. It gets {@code RINGRIFT_WORK_ID},
+     * {@code RINGRIFT_WORK_UID} and {@code RINGRIFT_WORK_SLOT}.
      *
      * @throws CancellationException this attempt has been told to stop
      */
     public Process start(ProcessBuilder command) throws IOException {
         command.environment().put(ID_VARIABLE, id());
+        command.environment().put("RINGRIFT_WORK_UID", uid());
         command.environment().put("RINGRIFT_WORK_SLOT", Integer.toString(slot));
         return subprocesses.start(command);
     }
