@@ -87,6 +87,26 @@ def test_a_call_outlasts_the_errors_of_a_proxy() -> None:
         assert len(set(keys)) == 1
 
 
+@pytest.mark.parametrize(
+    "page",
+    [(404, b"404 page not found"), (403, b"<html>"), (200, b"<html>"), (500, {"code": 13, "message": "no upstream"})],
+    ids=lambda page: str(page[0]),
+)
+def test_whatever_a_proxy_says_is_outlasted_once_an_agent_has_answered(page: tuple[int, Any]) -> None:
+    with answering(WRITTEN, page, WRITTEN) as (url, _), ringrift.Client(url, token="t") as client:
+        assert [client.kv.put("a", 1), client.kv.put("a", 1)] == [3, 3]
+
+
+def test_a_wrong_address_and_a_body_that_a_proxy_finds_too_large_are_not_waited_out() -> None:
+    answers = (404, b""), (521, b""), WRITTEN, (413, b"")
+    with answering(*answers) as (url, _), ringrift.Client(url, token="t") as client:
+        with pytest.raises(ringrift.ApiError, match="is this a RingRift agent"):
+            client.kv.put("a", 1)
+        assert client.kv.put("a", 1) == 3
+        with pytest.raises(ringrift.ApiError, match="HTTP 413"):
+            client.kv.put("a", 1)
+
+
 def test_changes_outlast_the_errors_of_a_proxy() -> None:
     event = (200, b'event: leader\ndata: {"leader": "n-0", "epoch": 2}\n\n')
     with answering(NO_UPSTREAM, event) as (url, _), ringrift.Client(url) as client:

@@ -109,13 +109,12 @@ class ApiError(RingRiftError):
     @staticmethod
     def of(status: int, document: Any) -> ApiError:
         """The exception that stands for an agent's answer; an ApiError itself where the code is not known here."""
-        if not isinstance(document, dict) or "code" not in document:
-            cause = "a proxy may not reach the agent." if status in (502, 503, 504) else "is this a RingRift agent?"
+        # A gateway's own JSON may have a code too.
+        if not isinstance(document, dict) or not all(isinstance(document.get(name), str) for name in ("code", "error")):
+            cause = "a proxy may not reach the agent." if status >= 500 else "is this a RingRift agent?"
             return ApiError(f"HTTP {status} without an explanation: {cause}", status=status)
-        code = str(document["code"])
-        error = ApiError.by_code.get(code, ApiError)(
-            str(document.get("error", code)), status=status, details=document.get("details")
-        )
+        code = document["code"]
+        error = ApiError.by_code.get(code, ApiError)(document["error"], status=status, details=document.get("details"))
         error.code = code
         return error
 

@@ -50,6 +50,9 @@ _CONNECT_SECONDS = 2.0
 _IDLE_SECONDS = 45.0
 _LONGEST_PAUSE = 2.0
 
+# A proxy refuses the size of a request with these, and would do so again.
+_TOO_LARGE = (413, 414, 431)
+
 _TRANSIENT = (AgentUnreachable, NoQuorum, NotReady, OutcomeUnknown, Overloaded, TooManyRequests)
 
 
@@ -71,7 +74,13 @@ def warn_once(message: str) -> None:
 
 def is_from_proxy(error: BaseException) -> bool:
     """Whether a proxy has answered for an agent that it cannot reach at the moment. Its answer has no code of ours."""
-    return type(error) is ApiError and error.status in (408, 429, 502, 503, 504)
+    return type(error) is ApiError and (
+        error.status in (408, 429, 502, 503, 504) or (error.status >= 500 and _has_no_code(error))
+    )
+
+
+def _has_no_code(error: ApiError) -> bool:
+    return error.code == ApiError.code
 
 
 def segment(text: str) -> str:
@@ -87,14 +96,16 @@ class Transport:
     """Speaks to the agents of one cluster. Of one event loop.
 
     :ivar workers: how many workers are running with it
+    :ivar has_met_agent: the address is known to be right, so any answer that is not an agent's counts as an outage
     """
 
-    def __init__(self, settings: Settings, tls: ssl.SSLContext | None = None) -> None:
+    def __init__(self, settings: Settings, tls: ssl.SSLContext | None = None, has_met_agent: bool = False) -> None:
         self.settings = settings
         self.tls = tls
         self._session: aiohttp.ClientSession | None = None
         self.endpoints = Endpoints(settings)
         self.workers = 0
+        self.has_met_agent = has_met_agent
         self._close_wanted = False
         self.parse_float: Callable[[str], float] = float
 
@@ -130,6 +141,7 @@ class Transport:
         epoch: int | None = None,
         timeout: float | None = 30.0,
         answer_within: float = ANSWER_SECONDS,
+        has_fallback: bool = False,
     ) -> Any:
         """The answer's JSON, after as many attempts as it takes.
 
@@ -137,6 +149,7 @@ class Transport:
         :param key: the Idempotency-Key under which a change is made once; "": repeating it does no harm
         :param timeout: seconds for which to go on trying; None: for ever
         :param answer_within: seconds that one attempt may take, beside what the request says itself that it waits
+        :param has_fallback: the caller can do without this route, so a proxy that may be refusing it is not waited out
         :raises ApiError: the agent refuses, and to ask again would not help
         :raises AgentUnreachable: nobody answered in that time
         """
@@ -166,7 +179,8 @@ class Transport:
                 may_repeat = False
                 continue
             except RingRiftError as error:
-                is_unsure = isinstance(error, (AgentUnreachable, OutcomeUnknown)) or is_from_proxy(error)
+                is_outage = is_from_proxy(error) if has_fallback else self.is_outage(error)
+                is_unsure = is_outage or isinstance(error, (AgentUnreachable, OutcomeUnknown))
                 if not may_repeat and until is not None and is_unsure:
                     # It may have been done, and without its key it would be done again.
                     raise
@@ -207,9 +221,16 @@ class Transport:
 
     def _failed(self, url: str, error: RingRiftError) -> RingRiftError:
         """Has another agent asked next time, if the error may be this one's alone."""
-        if isinstance(error, _TRANSIENT) or is_from_proxy(error) or self._may_pass(error):
+        if isinstance(error, ApiError) and not _has_no_code(error):
+            self.has_met_agent = True
+        if isinstance(error, _TRANSIENT) or self.is_outage(error) or self._may_pass(error):
             self.endpoints.failed(url, error)
         return error
+
+    def is_outage(self, error: RingRiftError) -> bool:
+        """Proxies report an outage with any status: 404 without a ready pod, or 200 with a maintenance page."""
+        is_foreign = isinstance(error, ApiError) and _has_no_code(error) and error.status not in _TOO_LARGE
+        return is_from_proxy(error) or (is_foreign and self.has_met_agent)
 
     def _open(self) -> aiohttp.ClientSession:
         if self._session is None:
@@ -245,8 +266,9 @@ class Transport:
         if response.status == 401 and await self.endpoints.has_newer_token(token):
             return await self._attempt(method, target, headers, data, within)
         document = self._document(content)
-        if response.status >= 400 or document is None:
+        if response.status >= 300 or not isinstance(document, (dict, list)):
             raise self._failed(url, self._explained(ApiError.of(response.status, document), url, token))
+        self.has_met_agent = True
         return document
 
     def _document(self, content: bytes) -> Any:

@@ -159,7 +159,7 @@ class OutputSender:
         self.waiting = 0
         self._node_id = node_id
         self._switched_on = _is_switched_on()
-        self._portal = Portal(lambda: Transport(transport.settings, transport.tls), self._close)
+        self._portal = Portal(lambda: Transport(transport.settings, transport.tls, has_met_agent=True), self._close)
         self._running = False
         self._tasks: set[asyncio.Task[None]] = set()
         self._trouble_until = 0.0
@@ -211,9 +211,8 @@ class OutputSender:
         except RingRiftError as error:
             self.is_suspended = isinstance(error, RaftDisabled)
             log.debug("The output of work %s was not sent: %s", item.work_id, error)
-            if isinstance(error, UpgradePending) or (
-                isinstance(error, ApiError) and error.status < 500 and error.status != 429
-            ):
+            is_refused = isinstance(error, ApiError) and error.status < 500 and error.status != 429
+            if isinstance(error, UpgradePending) or (is_refused and not self._portal.inside.is_outage(error)):
                 raise _Unwanted from error  # The agents are too old, or the item is gone.
             self._trouble_until = time.monotonic() + _TROUBLE_SECONDS
             raise

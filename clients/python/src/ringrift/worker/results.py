@@ -88,7 +88,7 @@ class ResultBatcher:
 
     async def _send(self, batch: list[_Waiting]) -> None:
         body = [{**waiting.report, "next_types": batch[-1].types} for waiting in batch]
-        answer = await self._request("POST", "/work-bulk/complete", body=body, key="", timeout=None)
+        answer = await self._request("POST", "/work-bulk/complete", body=body, key="", timeout=None, has_fallback=True)
         refused = {refusal["work_id"] for refusal in answer["refused"]}
         completed = [one for one in batch if one.report["work_id"] not in refused and not one.answer.done()]
         claimed = iter(answer["next"])

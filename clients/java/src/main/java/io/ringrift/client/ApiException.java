@@ -21,10 +21,12 @@ public final class ApiException extends RingRiftException {
     /** @param answer what came with the status; empty where that was no JSON */
     static ApiException of(int status, JsonNode answer) {
         JsonNode code = answer.path("code");
-        return code.isTextual()
+        // A gateway's own JSON may have a code too.
+        return code.isTextual() && answer.path("error").isTextual()
                 ? new ApiException(answer.path("error").asText(), code.asText(), status, answer.path("details"))
                 : new ApiException(
-                        "HTTP " + status + " without an explanation: is this a RingRift agent?",
+                        "HTTP " + status + " without an explanation: "
+                                + (status >= 500 ? "a proxy may not reach the agent." : "is this a RingRift agent?"),
                         "UNKNOWN",
                         status,
                         MissingNode.getInstance());
@@ -50,9 +52,18 @@ public final class ApiException extends RingRiftException {
         return false;
     }
 
-    /** Whether a proxy has answered for an agent that it cannot reach at the moment. */
-    boolean isFromProxy() {
-        return is("UNKNOWN") && (status == 408 || status == 429 || (status >= 502 && status <= 504));
+    /**
+     * Whether a proxy has answered for an agent that it cannot reach at the moment.
+     *
+     * @param hasMetAgent the address is known to be right, so a 404 or a maintenance page counts too
+     */
+    boolean isFromProxy(boolean hasMetAgent) {
+        return is("UNKNOWN") && !isTooLarge() && (hasMetAgent || status == 408 || status == 429 || status >= 500);
+    }
+
+    /** Whether an agent or a proxy refuses the size of the request, and would do so again. */
+    boolean isTooLarge() {
+        return status == 413 || status == 414 || status == 431;
     }
 
     /** The status of HTTP. */

@@ -32,7 +32,7 @@ final class Reporter {
 
     /** Whether the same request might be accepted with a smaller or simpler value. */
     static boolean refusesContent(ApiException refused) {
-        return refused.is("INVALID_REQUEST", "TOO_LARGE", "LIMIT_EXCEEDED");
+        return refused.is("INVALID_REQUEST", "TOO_LARGE", "LIMIT_EXCEEDED") || refused.isTooLarge();
     }
 
     /** Whether the agent, or a voter, does not know a route or a field yet. */

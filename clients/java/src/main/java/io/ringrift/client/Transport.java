@@ -44,6 +44,7 @@ final class Transport {
     private final AtomicInteger preferred = new AtomicInteger();
 
     private volatile Optional<String> nodeId = Optional.empty();
+    private volatile boolean hasMetAgent;
 
     Transport(Settings settings, Optional<SSLContext> tls) {
         this.settings = settings;
@@ -134,7 +135,7 @@ final class Transport {
                     call = call.withoutKey();
                     continue;
                 }
-                boolean isUnsure = refused.is("OUTCOME_UNKNOWN") || refused.isFromProxy();
+                boolean isUnsure = refused.is("OUTCOME_UNKNOWN") || refused.isFromProxy(hasMetAgent);
                 if (!passes(refused, call.patience()) || (isUnsafe(wanted, call) && isUnsure)) {
                     throw refused;
                 }
@@ -162,7 +163,7 @@ final class Transport {
     /** Whether the reason may pass: by itself, or, where the client tries for ever, because somebody changes the cluster or the credential. */
     private boolean passes(ApiException refused, Patience patience) {
         return refused.is(PASSING)
-                || refused.isFromProxy()
+                || refused.isFromProxy(hasMetAgent)
                 || (patience.isEndless()
                         && (refused.is("RAFT_DISABLED")
                                 || (refused.is("UPGRADE_PENDING") && patience.awaitsUpgrade())
@@ -210,9 +211,14 @@ final class Transport {
 
         HttpResponse<byte[]> response = exchange(call, url, request.build(), limit);
         JsonNode answer = Json.read(response.body());
-        if (response.statusCode() >= 400 || answer.isMissingNode()) {
-            throw explained(ApiException.of(response.statusCode(), answer), url, credential.isPresent());
+        if (response.statusCode() >= 300 || !answer.isContainerNode()) {
+            ApiException refused = ApiException.of(response.statusCode(), answer);
+            if (!refused.is("UNKNOWN")) {
+                hasMetAgent = true;
+            }
+            throw explained(refused, url, credential.isPresent());
         }
+        hasMetAgent = true;
         return answer;
     }
 

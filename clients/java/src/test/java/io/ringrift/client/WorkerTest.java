@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WorkerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String ITEM =
-            "{\"work_id\": \"w\", \"work_type\": \"t\", \"config\": {}, \"status\": \"claimed\", \"attempt\": 2, \"claimed_by\": \"n-0\", \"heartbeat_seconds\": 1}";
+            "{\"work_id\": \"w\", \"work_type\": \"t\", \"config\": {}, \"status\": \"claimed\", \"attempt\": 2, \"claimed_by\": \"n-0\", \"created_at\": \"2030-01-02T03:04:05.678Z\", \"heartbeat_seconds\": 1}";
     private static final Answer DONE = Answer.ok("{}");
 
     /** Gives one piece of work, and lets further claims wait. */
@@ -87,6 +87,33 @@ class WorkerTest {
                         .path("result")
                         .toString())
                 .isEqualTo("{\"attempt\":2}");
+    }
+
+    @Test
+    void theUidHasTheTimeOfSubmission() throws IOException {
+        assertThat(said("complete", Work::uid).path("result").asText()).isEqualTo("w-20300102030405678");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"404, 404 page not found", "521, <html>", "200, <html>", "500, {\"code\": \"NO_UPSTREAM\"}"})
+    void aResultOutlastsWhateverAProxySays(int status, String page) throws IOException {
+        Semaphore refusals = new Semaphore(2);
+        try (StubAgent agent = agent(
+                        asked -> isStep(asked, "complete") && refusals.tryAcquire() ? new Answer(status, page) : DONE);
+                Worker worker = worker(agent).on("t", work -> 1).start()) {
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(agent.asked())
+                            .filteredOn(asked -> isStep(asked, "complete"))
+                            .hasSize(3));
+        }
+    }
+
+    @Test
+    void aResultThatAProxyFindsTooLargeFailsTheAttempt() throws IOException {
+        try (StubAgent agent = agent(asked -> isStep(asked, "complete") ? new Answer(413, "<html>") : DONE);
+                Worker worker = worker(agent).on("t", work -> 1).start()) {
+            assertThat(said(agent, "fail").path("error").asText()).contains("HTTP 413");
+        }
     }
 
     @ParameterizedTest
