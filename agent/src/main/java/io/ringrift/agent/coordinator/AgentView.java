@@ -12,6 +12,7 @@ import io.ringrift.agent.raft.DiskUse;
 import io.ringrift.agent.raft.LogEnd;
 import io.ringrift.agent.raft.PeerDisk;
 import io.ringrift.agent.raft.RaftRole;
+import io.ringrift.agent.raft.VoterLinks;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.List;
@@ -146,6 +147,7 @@ public record AgentView(
      * @param successor to whom it would hand leadership over; empty where it does not lead, or nobody could take over
      * @param recovered where the group began with what a former one had left
      * @param diskUse what it takes of this node's disk, and what is left
+     * @param reach which other voters it gets through to; empty unless it is one of several voters
      */
     public record RaftPeer(
             Optional<String> leader,
@@ -158,7 +160,8 @@ public record AgentView(
             boolean holdsState,
             Optional<String> successor,
             Optional<Recovered> recovered,
-            Optional<DiskUse> diskUse) {
+            Optional<DiskUse> diskUse,
+            Optional<VoterLinks.Reach> reach) {
         /** One whose group began without state, and of whose disk nothing is known. */
         public RaftPeer(
                 Optional<String> leader,
@@ -180,6 +183,7 @@ public record AgentView(
                     group,
                     holdsState,
                     successor,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty());
         }

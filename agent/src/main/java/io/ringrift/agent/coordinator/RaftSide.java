@@ -17,6 +17,7 @@ import io.ringrift.agent.raft.RaftOrder;
 import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.RaftRole;
 import io.ringrift.agent.raft.RaftTimes;
+import io.ringrift.agent.raft.Streak;
 import io.ringrift.agent.raft.VoterStatus;
 import io.ringrift.agent.raft.authority.RaftAuthority;
 import io.ringrift.agent.raft.authority.RaftOnly;
@@ -52,6 +53,9 @@ final class RaftSide {
     /** So long a peer that was about to end is not taken for one that came back, which a message that was late could say. */
     private static final Duration GONE = Duration.ofSeconds(10);
 
+    /** A voter whose peer has no leader for so long, while the other members have one, is cut off. */
+    private static final Duration CUT_OFF = Duration.ofSeconds(10);
+
     private final String self;
     private final Bully bully;
     private final RaftAuthority authority;
@@ -62,6 +66,7 @@ final class RaftSide {
     private final PeerChoice choice;
     private final Map<String, VoterStatus> heard = new HashMap<>();
     private final Greetings greetings = new Greetings();
+    private final Streak leaderless = new Streak();
     private AgentConfig config;
     private RaftReport report = RaftReport.off();
     private Duration reportedAt = Duration.ZERO;
@@ -105,6 +110,7 @@ final class RaftSide {
             groupWithState = group;
             outbox.emit(new AgentEvent.StateHeld(group.get(), now));
         }
+        leaderless.look(latest.reach().isPresent() && latest.leader().isEmpty(), now);
         report = latest;
         reportedAt = now;
     }
@@ -216,7 +222,8 @@ final class RaftSide {
         boolean byRaft =
                 leadership.source().filter(Leadership.Source.RAFT::equals).isPresent();
         Optional<String> leader = report.leader().or(() -> byRaft ? leadership.leader() : Optional.empty());
-        Optional<String> trouble = leader.isPresent() && report.trouble().isEmpty() ? Optional.empty() : trouble();
+        Optional<String> trouble =
+                leader.isPresent() && report.trouble().isEmpty() ? leader.flatMap(this::cutOffFrom) : trouble();
         List<String> voters = report.voters().isEmpty()
                 ? config.raft().voters()
                 : report.voters().stream().map(PeerId::nodeId).toList();
@@ -236,8 +243,16 @@ final class RaftSide {
                         report.holdsState(),
                         successor(),
                         report.disk().flatMap(AgentView.Recovered::of),
-                        report.diskUse())),
+                        report.diskUse(),
+                        report.reach())),
                 choice.lostState(config.raft(), report));
+    }
+
+    private Optional<String> cutOffFrom(String leader) {
+        return leaderless.hasLasted(CUT_OFF, reportedAt)
+                ? Optional.of("Raft's leader " + leader + " does not get through to this voter on TCP "
+                        + config.network().raftPort() + ".")
+                : Optional.empty();
     }
 
     /** Why Raft does not work here, in a sentence. */

@@ -26,6 +26,7 @@ import java.util.OptionalLong;
  * @param followers by peer, what the leader knows of the others; empty where this peer does not lead
  * @param diskUse empty while no peer is wanted
  * @param damaged what the disk held of the replicated state cannot be read, so no peer starts on it
+ * @param reach which other voters it gets through to; empty unless it is one of several voters
  */
 @RecordBuilder
 public record RaftReport(
@@ -48,7 +49,8 @@ public record RaftReport(
         List<PeerId> listeners,
         Map<PeerId, Progress> followers,
         Optional<DiskUse> diskUse,
-        boolean damaged)
+        boolean damaged,
+        Optional<VoterLinks.Reach> reach)
         implements RaftReportBuilder.With {
 
     /** How a peer does. */
@@ -67,8 +69,9 @@ public record RaftReport(
      *
      * @param behind entries that it lacks
      * @param silent time since the sending of what it answered last
+     * @param matchIndex the last entry that it is known to have
      */
-    public record Progress(long behind, Duration silent) {}
+    public record Progress(long behind, Duration silent, long matchIndex) {}
 
     /** No peer. */
     public static RaftReport off() {
@@ -97,7 +100,8 @@ public record RaftReport(
                 List.of(),
                 Map.of(),
                 Optional.empty(),
-                false);
+                false,
+                Optional.empty());
     }
 
     /** The same a while later, if nothing has changed but the time. */

@@ -68,6 +68,12 @@ public interface Peer {
      */
     void greet(PeerId voter);
 
+    /** Connects to another voter and asks it something without any effect. Does not wait for the answer. */
+    void ping(PeerId voter);
+
+    /** How many of this peer's questions that voter has answered so far. */
+    long answers(PeerId voter);
+
     /** Takes a snapshot; the index it holds. */
     CompletionStage<Long> snapshot();
 

@@ -473,10 +473,11 @@ public final class RaftHost implements RaftPort {
 
     private void tell() {
         reporting.set(false);
-        RaftReport now = report();
+        RaftReport own = report();
+        RaftReport now =
+                own.withReach(Optional.ofNullable(peer).flatMap(running -> connections.follow(running, own, now())));
         supervise(now);
         death.follow(now, addresses);
-        Optional.ofNullable(peer).ifPresent(running -> connections.follow(running, now, now()));
         tellStall(now);
         latest = now;
         followers.forEach(follower -> follower.accept(now));

@@ -15,6 +15,7 @@ import io.ringrift.agent.raft.group.RemovedVoters;
 import io.ringrift.agent.ratis.leader.Followers;
 import io.ringrift.agent.ratis.settings.RaftSettings;
 import io.ringrift.agent.ratis.storage.RaftDirectory;
+import io.ringrift.agent.ratis.transport.PeerProbes;
 import io.ringrift.agent.ratis.transport.PeerVersions;
 import io.ringrift.agent.ratis.transport.PeerWrites;
 import io.ringrift.agent.ratis.transport.Sockets;
@@ -210,7 +211,8 @@ final class RatisPeer implements Peer {
                 ids(listeners),
                 leads ? progress(division, voters) : Map.of(),
                 Optional.empty(),
-                false);
+                false,
+                Optional.empty());
     }
 
     private Duration formerLeaseAge(long term) {
@@ -229,7 +231,9 @@ final class RatisPeer implements Peer {
                         .ifPresent(id -> progress.put(
                                 id,
                                 new RaftReport.Progress(
-                                        last - follower.getMatchIndex(), followers.silence(peer.getId()))))));
+                                        last - follower.getMatchIndex(),
+                                        followers.silence(peer.getId()),
+                                        follower.getMatchIndex())))));
         return progress;
     }
 
@@ -448,6 +452,16 @@ final class RatisPeer implements Peer {
         } catch (IOException | RuntimeException notNow) {
             log.log(Level.DEBUG, "[Raft] {0} was not reached: {1}", voter, notNow.toString());
         }
+    }
+
+    @Override
+    public void ping(PeerId voter) {
+        ((PeerProbes) server.getServerRpc()).ping(voter.toString());
+    }
+
+    @Override
+    public long answers(PeerId voter) {
+        return ((PeerProbes) server.getServerRpc()).answers(voter.toString());
     }
 
     private RaftRpcRequestProto.Builder to(RaftPeerId from, RaftPeerId receiver) {

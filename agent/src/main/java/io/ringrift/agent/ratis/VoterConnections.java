@@ -3,25 +3,21 @@ package io.ringrift.agent.ratis;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.RaftRole;
+import io.ringrift.agent.raft.VoterLinks;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
  * Keeps open the connections over which a follower would ask for votes, so that an election does not wait for a TLS
- * handshake. For use on the host's one thread only.
+ * handshake, and so that it is known beforehand whether they work. For use on the host's one thread only.
  */
 final class VoterConnections {
-    /** So soon after a voter's restart it is connected again. */
-    private static final Duration AGAIN = Duration.ofSeconds(2);
-
-    private final Map<PeerId, Duration> due = new ConcurrentHashMap<>();
     private final AtomicBoolean underWay = new AtomicBoolean();
     private final Consumer<Runnable> aside;
+    private VoterLinks links = new VoterLinks();
     private Optional<Peer> connected = Optional.empty();
 
     /** @param aside runs what blocks */
@@ -33,49 +29,39 @@ final class VoterConnections {
         this(work -> Thread.ofPlatform().daemon().name("ringrift-raft-connect").start(work));
     }
 
-    /** Does what is due, while somebody leads: an election needs the connections and the processor for itself. To be called twice a second at least. */
-    void follow(Peer peer, RaftReport report, Duration now) {
+    /** Sends the probes that are due, and returns whom the peer reaches. To be called twice a second at least. */
+    Optional<VoterLinks.Reach> follow(Peer peer, RaftReport report, Duration now) {
         if (connected.filter(peer::equals).isEmpty()) {
             connected = Optional.of(peer);
-            due.clear();
+            links = new VoterLinks();
         }
-        if (!votes(report)) {
-            return;
+        links.observe(report, peer::answers);
+        List<PeerId> due = underWay.get() ? List.of() : links.takeDue(now);
+        // A leader's heartbeats are its probes.
+        if (!due.isEmpty() && report.role() != RaftRole.LEADER) {
+            List<Runnable> probes =
+                    due.stream().map(voter -> probe(peer, voter, report)).toList();
+            underWay.set(true);
+            aside.accept(() -> send(probes));
         }
-        List<PeerId> others = others(report).stream()
-                .filter(voter -> now.compareTo(due.getOrDefault(voter, now)) >= 0)
-                .toList();
-        if (!others.isEmpty() && underWay.compareAndSet(false, true)) {
-            aside.accept(() -> greet(peer, others, now));
-        }
+        return links.reach();
     }
 
-    private void greet(Peer peer, List<PeerId> voters, Duration now) {
+    /**
+     * A greeting also keeps the code of elections warm. But it blocks, disturbs an election, and makes Ratis check
+     * whether a leader should step down. So it goes only from follower to follower, and only to one that answers.
+     */
+    private Runnable probe(Peer peer, PeerId voter, RaftReport report) {
+        boolean follows =
+                report.leader().filter(leader -> !leader.equals(voter.nodeId())).isPresent();
+        return follows && links.isReached(voter) ? () -> peer.greet(voter) : () -> peer.ping(voter);
+    }
+
+    private void send(List<Runnable> probes) {
         try {
-            for (PeerId voter : voters) {
-                due.put(voter, now.plus(AGAIN));
-                peer.greet(voter);
-            }
+            probes.forEach(Runnable::run);
         } finally {
             underWay.set(false);
         }
-    }
-
-    /** Whether this node may have to win an election; who leads is connected anyway, by what it sends to its followers. */
-    private static boolean votes(RaftReport report) {
-        return report.state() == RaftReport.State.RUNNING
-                && report.leader().isPresent()
-                && report.role() != RaftRole.LEADER
-                && report.disk()
-                        .filter(disk -> report.voters().contains(disk.self()))
-                        .isPresent();
-    }
-
-    /** Whose votes it would need then: a leader that died has none. */
-    private static List<PeerId> others(RaftReport report) {
-        return report.voters().stream()
-                .filter(voter -> !report.disk().orElseThrow().self().equals(voter))
-                .filter(voter -> report.leader().filter(voter.nodeId()::equals).isEmpty())
-                .toList();
     }
 }

@@ -12,6 +12,7 @@ import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.raft.DiskUse;
 import io.ringrift.agent.raft.RaftRole;
+import io.ringrift.agent.raft.VoterLinks;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -74,7 +75,8 @@ class ReadRoutesTest {
                 true,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(new DiskUse(DiskUse.Room.LOW, 30, 20)));
+                Optional.of(new DiskUse(DiskUse.Room.LOW, 30, 20)),
+                Optional.of(new VoterLinks.Reach(List.of("demo-1"), List.of("demo-2"))));
         List<Member> gossiped = Stream.concat(
                         Stream.of(
                                 TestAgent.member("s", MemberState.SUSPECTED),
@@ -98,6 +100,7 @@ class ReadRoutesTest {
                           "lost_state": {"group": "1-ffffffff", "since": "2026-01-02T03:04:05Z"}, "leader": "demo-1", "term": 42, "role": "follower",
                           "voters": ["demo-0", "demo-1", "demo-2"], "commit_index": 100, "applied_index": 99,
                           "group": "1-0a1b2c3d", "holds_state": true,
+                          "links": {"port": 4321, "reached": ["demo-1"], "unreached": ["demo-2"]},
                           "disk": {"room": "low", "free_bytes": 30, "used_bytes": 20}},
                  "hybrid_status": {"swim_fallback_active": true, "raft_fallback_active": false}}"""));
             assertThat(status.getJsonObject("fallback").getJsonObject("membership"))

@@ -193,6 +193,14 @@ class RaftHostTest {
         public void greet(PeerId voter) {}
 
         @Override
+        public void ping(PeerId voter) {}
+
+        @Override
+        public long answers(PeerId voter) {
+            return 0;
+        }
+
+        @Override
         public CompletionStage<Long> snapshot() {
             return new CompletableFuture<>();
         }

@@ -285,7 +285,8 @@ final class SimRaft {
                 List.of(),
                 host.leads() ? progress(host) : Map.of(),
                 Optional.empty(),
-                false);
+                false,
+                Optional.empty());
     }
 
     private Map<PeerId, RaftReport.Progress> progress(SimPeer leader) {
@@ -296,7 +297,8 @@ final class SimRaft {
                         peer,
                         new RaftReport.Progress(
                                 leader.log.size() - leader.match.getOrDefault(peer, 0),
-                                Duration.ofNanos(simulation.nanos() - leader.contact.getOrDefault(peer, 0L))));
+                                Duration.ofNanos(simulation.nanos() - leader.contact.getOrDefault(peer, 0L)),
+                                leader.match.getOrDefault(peer, 0)));
             }
         }
         return progress;

@@ -106,7 +106,7 @@ public record Documents(WallClock times, String version) {
                 .put("data_lost", view.raft().dataLost())
                 .put("lost_state", lostState(view.raft()))
                 .put("consensus_mode", view.config().consensusMode().token())
-                .mergeIn(raftPeer(view.raft().peer()))
+                .mergeIn(raftPeer(view))
                 .put("state_room_bytes", memory.room())
                 .put("restore_room_bytes", memory.capacity())
                 .put("state_heap_bytes", memory.held())
@@ -160,7 +160,7 @@ public record Documents(WallClock times, String version) {
                                 ? message(raft, view.raft().message())
                                         .put("data_lost", view.raft().dataLost())
                                         .put("lost_state", lostState(view.raft()))
-                                        .mergeIn(raftPeer(view.raft().peer()))
+                                        .mergeIn(raftPeer(view))
                                 : raft)
                 .put(
                         "hybrid_status",
@@ -184,7 +184,8 @@ public record Documents(WallClock times, String version) {
                 .put("failed", failed);
     }
 
-    private static JsonObject raftPeer(Optional<RaftPeer> peer) {
+    private static JsonObject raftPeer(AgentView view) {
+        Optional<RaftPeer> peer = view.raft().peer();
         JsonObject json = new JsonObject()
                 .put("leader", peer.flatMap(RaftPeer::leader).orElse(null))
                 .put("term", peer.map(RaftPeer::term).orElse(0L))
@@ -202,6 +203,13 @@ public record Documents(WallClock times, String version) {
                         "disk",
                         peer.flatMap(RaftPeer::diskUse).map(Documents::diskUse).orElse(null));
         peer.flatMap(RaftPeer::recovered).ifPresent(from -> json.put("recovered", recovered(from)));
+        peer.flatMap(RaftPeer::reach)
+                .ifPresent(reach -> json.put(
+                        "links",
+                        new JsonObject()
+                                .put("port", view.config().network().raftPort())
+                                .put("reached", new JsonArray(reach.reached()))
+                                .put("unreached", new JsonArray(reach.unreached()))));
         return json;
     }
 

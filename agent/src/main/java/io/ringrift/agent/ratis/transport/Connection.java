@@ -32,6 +32,7 @@ final class Connection {
     private final PeerClock clock;
     private final BufferedSocket raw;
     private final AtomicLong calls = new AtomicLong();
+    private final AtomicLong answers = new AtomicLong();
     private final Map<Long, Asked<?>> asked = new ConcurrentHashMap<>();
     private final List<Question> early = new ArrayList<>();
     private final Object beating = new Object();
@@ -198,6 +199,10 @@ final class Connection {
         return newestEntry;
     }
 
+    long answers() {
+        return answers.get();
+    }
+
     private void hear(Frame frame) throws IOException {
         if (frame.kind() == Frame.Kind.HELLO) {
             newestEntry = Hello.newestEntry(frame);
@@ -206,6 +211,7 @@ final class Connection {
         Asked<?> waiting = asked.remove(frame.call());
         if (waiting != null) {
             way = Way.SERVED;
+            answers.incrementAndGet();
             // Who reads more than the first kinds says so before it answers anything.
             newestEntry = Math.max(newestEntry, EntryKinds.FIRST);
             if (waiting.kind == Frame.Kind.VOTE && frame.time() > 0) {

@@ -31,6 +31,7 @@ final class PeerLink implements Closeable {
     private final PeerClock clock;
     private Connection open;
     private Duration patience = PATIENCE;
+    private long earlierAnswers;
     private boolean closed;
 
     PeerLink(Hello hello, Whereabouts where, Sockets sockets, PeerClock clock) {
@@ -57,6 +58,11 @@ final class PeerLink implements Closeable {
         return open != null && open.ended().isEmpty() && open.newestEntry() > 0
                 ? OptionalInt.of(open.newestEntry())
                 : OptionalInt.empty();
+    }
+
+    /** How many questions were answered or refused, on all connections so far. */
+    synchronized long answers() {
+        return earlierAnswers + (open == null ? 0 : open.answers());
     }
 
     private synchronized Connection usable() throws IOException {
@@ -86,6 +92,7 @@ final class PeerLink implements Closeable {
             throw end.why();
         }
         patience = end.way() == Connection.Way.SILENT ? min(patience.multipliedBy(2), MOST_PATIENCE) : PATIENCE;
+        earlierAnswers += open.answers();
         open = null;
     }
 

@@ -39,7 +39,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.util.ProtoUtils;
 
 /** Ratis' questions to other peers and theirs to it, over {@link PeerLink} and {@link PeerPort}. Thread-safe. */
-final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites {
+final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProbes {
     private static final Duration ANSWERED = Duration.ofSeconds(1);
 
     /** The last part of a snapshot is answered when the state was read anew from it. */
@@ -178,6 +178,21 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites {
     public OptionalInt newestEntry(String peer) {
         PeerLink link = links.get(peer);
         return link == null ? OptionalInt.empty() : link.newestEntry();
+    }
+
+    /** Every release refuses a second HELLO and keeps the connection, so this needs no new kind of frame. */
+    @Override
+    public void ping(String peer) {
+        if (!closed) {
+            var _ = links.computeIfAbsent(peer, this::link)
+                    .ask(Frame.Kind.HELLO, RaftRpcRequestProto.getDefaultInstance(), RaftRpcRequestProto.parser());
+        }
+    }
+
+    @Override
+    public long answers(String peer) {
+        PeerLink link = links.get(peer);
+        return link == null ? 0 : link.answers();
     }
 
     private PeerLink link(String peer) {

@@ -111,8 +111,8 @@ class RetirementTest {
         boolean leads = role == RaftRole.LEADER;
         Map<PeerId, RaftReport.Progress> followers = leads
                 ? Map.of(
-                        B, new RaftReport.Progress(0, Duration.ofMillis(10)),
-                        C, new RaftReport.Progress(2, Duration.ofMillis(10)))
+                        B, new RaftReport.Progress(0, Duration.ofMillis(10), 9),
+                        C, new RaftReport.Progress(2, Duration.ofMillis(10), 7))
                 : Map.of();
         return RaftReport.off()
                 .with()

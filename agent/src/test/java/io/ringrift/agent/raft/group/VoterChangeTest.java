@@ -80,7 +80,7 @@ class VoterChangeTest {
     private static RaftReport group(PeerId... voters) {
         Map<PeerId, RaftReport.Progress> followers = Stream.of(voters)
                 .filter(voter -> !voter.equals(A))
-                .collect(Collectors.toMap(Function.identity(), voter -> new RaftReport.Progress(0, Duration.ZERO)));
+                .collect(Collectors.toMap(Function.identity(), voter -> new RaftReport.Progress(0, Duration.ZERO, 1)));
         return new RaftReport(
                 Optional.empty(),
                 RaftReport.State.RUNNING,
@@ -101,6 +101,7 @@ class VoterChangeTest {
                 List.of(),
                 followers,
                 Optional.empty(),
-                false);
+                false,
+                Optional.empty());
     }
 }
