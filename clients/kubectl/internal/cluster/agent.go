@@ -73,6 +73,10 @@ type Raft struct {
 		Room      string `json:"room"`
 		FreeBytes int64  `json:"free_bytes"`
 	} `json:"disk"`
+	// Links is empty if the agent does not vote, or is older than 0.4.0.
+	Links struct {
+		Unreached []string `json:"unreached"`
+	} `json:"links"`
 }
 
 // Member is what an agent holds of a member.

@@ -312,7 +312,7 @@ func (e *examination) udp() {
 	case len(off) > 0:
 		e.find(1, Unknown, subject, "SWIM does not run on "+text.Names(off)+", so nobody has tried whether it gets through", shadow)
 	default:
-		e.find(1, Good, subject, fmt.Sprintf("%d agents hear each other", len(e.answered)), "")
+		e.find(1, Good, subject, fmt.Sprintf("%d agents hear of each other by gossip, which may be relayed: single pairs were not tried", len(e.answered)), "")
 	}
 }
 
@@ -382,7 +382,7 @@ func (e *examination) tcp() {
 		return
 	}
 	var off, apart []string
-	leaders := map[string]bool{}
+	leaders, answering := map[string]bool{}, 0
 	for _, agent := range e.answered {
 		raft := agent.Status.SwimRaft.Raft
 		switch {
@@ -393,6 +393,7 @@ func (e *examination) tcp() {
 			apart = append(apart, agent.Member+": "+cmp.Or(raft.Message, "Raft is not available"))
 		default:
 			leaders[raft.Leader] = true
+			answering++
 		}
 	}
 	switch {
@@ -401,11 +402,15 @@ func (e *examination) tcp() {
 	case len(leaders) > 1:
 		e.find(stage, Trouble, subject, "The voters follow different leaders of Raft: something keeps them apart", "")
 	case len(off) > 0 && e.everybodyTried():
-		e.find(stage, Good, subject, "It gets through between all voters, though Raft does not run yet", "")
+		e.find(stage, Good, subject, "Nothing drops it between the voters. A firewall that rejects it shows only once Raft runs", "")
 	case len(off) > 0:
 		e.find(stage, Unknown, subject, "Raft does not run on "+text.Names(off)+", so nobody has tried whether it gets through", shadow)
+	case len(leaders) == 1 && e.everybodyTried():
+		e.find(stage, Good, subject, "Every voter reaches every other one", "")
+	case len(leaders) == 1 && e.votersThatTried() == answering:
+		e.find(stage, Good, subject, fmt.Sprintf("The %d voters that answer reach each other; the others have not tried", answering), "")
 	case len(leaders) == 1:
-		e.find(stage, Good, subject, "Raft's leader reaches every voter", "")
+		e.find(stage, Unknown, subject, "The voters name one leader, but not every voter has tried all others", "")
 	}
 }
 
@@ -415,7 +420,8 @@ func (e *examination) unreached() []string {
 	for _, agent := range e.answered {
 		var to []string
 		for _, voter := range agent.Reach {
-			if voter.Port == "silent" || voter.Port == "unknown_host" {
+			refused := voter.Port == "closed" || slices.Contains(agent.Status.SwimRaft.Raft.Links.Unreached, voter.NodeID)
+			if voter.Port == "silent" || voter.Port == "unknown_host" || (refused && e.runsRaft(voter.NodeID)) {
 				to = append(to, voter.NodeID)
 			}
 		}
@@ -426,15 +432,26 @@ func (e *examination) unreached() []string {
 	return from
 }
 
+// runsRaft says whether a member's Raft port must be open, because its agent says that Raft works there.
+func (e *examination) runsRaft(member string) bool {
+	return slices.ContainsFunc(e.answered, func(agent *cluster.Agent) bool {
+		return agent.Member == member && agent.Status.SwimRaft.Raft.Available
+	})
+}
+
 // everybodyTried says whether every voter answered, and has tried all others.
 func (e *examination) everybodyTried() bool {
+	return e.votersThatTried() == len(e.resource.Voters())
+}
+
+func (e *examination) votersThatTried() int {
 	voters, tried := e.resource.Voters(), 0
 	for _, agent := range e.answered {
 		if e.resource.IsVoter(agent.Member) && len(agent.Reach) == len(voters)-1 {
 			tried++
 		}
 	}
-	return tried == len(voters)
+	return tried
 }
 
 // enoughDisk holds all that the replicated state may take.

@@ -65,7 +65,7 @@ func TestAHealthyClusterAtStageZero(t *testing.T) {
 ├─ ? UDP 7947 (from stage 1 on): SWIM does not run on demo-0, demo-1, demo-2, so nobody has tried whether it gets through.
 │  └─ kubectl ringrift doctor --shadow runs it beside what decides now, for a minute, and finds out.
 ├─ ✓ voters (from stage 3 on): 3 voters on 3 nodes in 3 zones.
-├─ ✓ TCP 4321 (from stage 3 on): It gets through between all voters, though Raft does not run yet.
+├─ ✓ TCP 4321 (from stage 3 on): Nothing drops it between the voters. A firewall that rejects it shows only once Raft runs.
 ├─ ✓ disks (from stage 3 on): Each agent has a volume of 1Gi.
 └─ ✓ reads (from stage 3 on): Other pods need the credential to read the replicated state.
 `
@@ -97,6 +97,11 @@ func TestFindings(t *testing.T) {
 			f.Agents[1].Status.SwimRaft.Raft.Message = "TCP port 4321 cannot be bound"
 		}},
 		{"Raft's port between two", "TCP 4321", Trouble, "from demo-0 to demo-2.", func(f *Facts) { f.Agents[0].Reach[1].Port = "silent" }},
+		{"Raft's port rejected", "TCP 4321", Trouble, "from demo-0 to demo-2.", func(f *Facts) { f.Agents[0].Reach[1].Port = "closed" }},
+		{"Raft's port open and mute", "TCP 4321", Trouble, "from demo-0 to demo-1.", func(f *Facts) {
+			f.Agents[0].Status.SwimRaft.Raft.Links.Unreached = []string{"demo-1"}
+		}},
+		{"Raft's port not tried", "TCP 4321", Unknown, "not every voter has tried", func(f *Facts) { f.Agents[0].Reach = nil }},
 		{"Raft apart", "TCP 4321", Trouble, "different leaders", func(f *Facts) { f.Agents[1].Status.SwimRaft.Raft.Leader = "demo-1" }},
 		{"clock", "clocks", Trouble, "demo-1 5 min ahead", func(f *Facts) {
 			ahead := now.Add(5 * time.Minute)

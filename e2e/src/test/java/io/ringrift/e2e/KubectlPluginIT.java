@@ -114,7 +114,7 @@ class KubectlPluginIT {
     @Order(5)
     void walksToAStageOnceNothingIsInTheWay() {
         assertThat(plugin("stage", "ring", "1", "--dry-run").ok())
-                .contains("nothing that is known keeps it from stage 1", "Raft's leader reaches every voter");
+                .contains("nothing that is known keeps it from stage 1", "Every voter reaches every other one");
         assertThat(ring.column("STAGE")).isEqualTo("0");
 
         assertThat(plugin("stage", "ring", "1", "--wait", "--timeout=60s").ok())
