@@ -3,7 +3,9 @@ package io.ringrift.e2e;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -33,12 +35,22 @@ final class Faults {
         filter(pod, "udp dport " + port + " drop");
     }
 
+    /** Drops all that the pod exchanges with the others on a TCP port, on open connections too, until {@link #heal}. */
+    void blockTcp(Pod pod, int port, Pod... others) {
+        String addresses = Arrays.stream(others)
+                .map(other -> other.getStatus().getPodIP())
+                .collect(Collectors.joining(", ", "{ ", " }"));
+        for (String side : List.of("saddr", "daddr")) {
+            filter(pod, "ip " + side + " " + addresses + " tcp dport " + port + " drop");
+        }
+    }
+
     /** Drops everything that the pod sends and receives, beside what stays in the pod, until {@link #heal}. */
     void cutOff(Pod pod) {
         filter(pod, "oifname != \"lo\" drop");
     }
 
-    /** Ends the packet filter of {@link #blockUdp} and {@link #cutOff}. */
+    /** Ends the packet filter of {@link #blockUdp}, {@link #blockTcp} and {@link #cutOff}. */
     void heal(Pod pod) {
         inPodsNetwork(pod, "nft delete table inet fault");
     }

@@ -8,8 +8,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -233,6 +235,18 @@ final class RingRift implements AutoCloseable {
     /** Whether the API server lets that pod go, as far as disruption budgets allow. */
     boolean evict(String pod) {
         return kubernetes.client().pods().inNamespace(namespace).withName(pod).evict();
+    }
+
+    /** Whether an eviction would be allowed now, by a dry run. */
+    boolean mayEvict(String pod) {
+        var eviction = new EvictionBuilder()
+                .withNewMetadata()
+                .withNamespace(namespace)
+                .withName(pod)
+                .endMetadata()
+                .withDeleteOptions(new DeleteOptionsBuilder().withDryRun("All").build())
+                .build();
+        return kubernetes.client().pods().inNamespace(namespace).withName(pod).evict(eviction);
     }
 
     List<Pod> pods() {

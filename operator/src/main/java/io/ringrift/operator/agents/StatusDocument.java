@@ -6,6 +6,7 @@ import io.ringrift.operator.observation.AgentReport.AgentModes;
 import io.ringrift.operator.observation.AgentReport.RaftPeer;
 import io.ringrift.operator.observation.AgentReport.Refusal;
 import io.ringrift.operator.observation.AgentSecurity;
+import io.ringrift.operator.observation.RaftLinks;
 import io.ringrift.operator.observation.RaftStanding;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
@@ -183,11 +184,7 @@ final class StatusDocument {
                 Optional.ofNullable(raft.getString("message")).map(StatusDocument::shorten),
                 Optional.ofNullable(shared(raft.getString("leader"))),
                 raft.getLong("term", 0L),
-                array(raft, "voters").stream()
-                        .limit(MOST_VOTERS)
-                        .map(String::valueOf)
-                        .map(StatusDocument::shared)
-                        .collect(Collectors.toUnmodifiableSet()),
+                voters(raft, "voters"),
                 coarse(number(raft, "commit_index")),
                 coarse(number(raft, "applied_index")),
                 raft.getBoolean("data_lost", false),
@@ -202,7 +199,20 @@ final class StatusDocument {
                         .map(StatusDocument::recovered)
                         .map(StatusDocument::shorten),
                 Optional.ofNullable(object(raft, "disk").getString("room")).map(StatusDocument::shorten),
-                Optional.ofNullable(state.getBoolean("awaits_restore")));
+                Optional.ofNullable(state.getBoolean("awaits_restore")),
+                Optional.ofNullable(raft.getJsonObject("links"))
+                        .map(links -> new RaftLinks(
+                                (int) number(links, "port").orElse(0),
+                                voters(links, "reached"),
+                                voters(links, "unreached"))));
+    }
+
+    private static Set<String> voters(JsonObject parent, String key) {
+        return array(parent, key).stream()
+                .limit(MOST_VOTERS)
+                .map(String::valueOf)
+                .map(StatusDocument::shared)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private static String recovered(JsonObject from) {

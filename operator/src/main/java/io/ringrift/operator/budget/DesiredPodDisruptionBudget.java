@@ -56,7 +56,7 @@ public final class DesiredPodDisruptionBudget {
      *     it is gone already and nothing is kept by the pods that are left. A budget would only block drains then
      */
     public static Optional<PodDisruptionBudgetSpec> spec(Map<String, String> labels, Electorate electorate) {
-        boolean noMajority = electorate.spare() < 0 || !electorate.worked();
+        boolean noMajority = electorate.running().size() < electorate.majority() || !electorate.worked();
         boolean nothingToKeep = electorate.present().isEmpty() || noMajority && !electorate.onlyCopy();
         if (electorate.electors().size() < 3 || nothingToKeep) {
             return Optional.empty();
@@ -74,6 +74,12 @@ public final class DesiredPodDisruptionBudget {
 
     /** Kubernetes counts neither a pod that is not ready nor its eviction, though its agent may be part of the majority. */
     private static PodDisruptionBudgetSpec keeping(LabelSelector members, Electorate electorate) {
+        if (electorate.needsCutOff()) {
+            return budget(
+                    byName(members, "In", electorate.running()),
+                    electorate.running().size(),
+                    UNREADY_STAY);
+        }
         Set<String> unready = electorate.unready();
         LabelSelector electors = electors(members, electorate);
         if (unready.isEmpty() || unready.size() < electorate.spare()) {
@@ -101,11 +107,12 @@ public final class DesiredPodDisruptionBudget {
                 .build();
     }
 
-    /** Whoever comes back without the log is ready before it has it again, and must not be counted until then. */
+    /** Whoever comes back without the log, or is cut off, may be ready, and must not be counted. */
     private static LabelSelector electors(LabelSelector members, Electorate electorate) {
+        boolean presentOnly = electorate.onlyCopy() || !electorate.cutOff().isEmpty();
         return electorate.everybody()
                 ? members
-                : byName(members, "In", electorate.onlyCopy() ? electorate.present() : electorate.electors());
+                : byName(members, "In", presentOnly ? electorate.present() : electorate.electors());
     }
 
     private static LabelSelector byName(LabelSelector among, String operator, Collection<String> pods) {

@@ -47,7 +47,7 @@ public record DrainHold(Set<String> busy, List<String> due) {
 
     /** The pods that the budget selects while some are busy. */
     public Set<String> kept(Electorate electorate) {
-        Set<String> kept = new HashSet<>(electorate.present());
+        Set<String> kept = new HashSet<>(electorate.needsCutOff() ? electorate.running() : electorate.present());
         due.stream()
                 .filter(electorate.present()::contains)
                 .limit(Math.max(0, electorate.spare()))

@@ -9,12 +9,13 @@ import java.util.stream.Stream;
  * Those whose majority makes a leader, and how they stand: what a disruption budget has to protect.
  *
  * @param electors by pod name: Raft's voters where Raft decides, else all members
- * @param absent electors that count for nothing now: without a pod, down, or not yet in Raft's group
+ * @param absent electors that count for nothing now: without a pod, down, cut off, or not yet in Raft's group
  * @param unready electors whose agent takes part though their pod is not ready, because of the workload beside it
  * @param byNode the electors that take part, a list for each node, each in the order in which they should go
  * @param worked some elector's pod is ready, or was: before that there is no leader whom anybody followed
  * @param everybody the electors are all members
  * @param onlyCopy what they agreed on lies in volumes that go with their pods
+ * @param cutOff the absent ones that Kubernetes takes for healthy, because only Raft's port is blocked
  */
 public record Electorate(
         List<String> electors,
@@ -23,12 +24,26 @@ public record Electorate(
         List<List<String>> byNode,
         boolean worked,
         boolean everybody,
-        boolean onlyCopy) {
+        boolean onlyCopy,
+        Set<String> cutOff) {
     public Electorate {
         electors = List.copyOf(electors);
         absent = Set.copyOf(absent);
         unready = Set.copyOf(unready);
         byNode = byNode.stream().map(List::copyOf).toList();
+        cutOff = Set.copyOf(cutOff);
+    }
+
+    /** An electorate in which nobody is cut off. */
+    public Electorate(
+            List<String> electors,
+            Set<String> absent,
+            Set<String> unready,
+            List<List<String>> byNode,
+            boolean worked,
+            boolean everybody,
+            boolean onlyCopy) {
+        this(electors, absent, unready, byNode, worked, everybody, onlyCopy, Set.of());
     }
 
     /** The same once that member's pod is on its way out. */
@@ -47,7 +62,8 @@ public record Electorate(
                         .toList(),
                 worked,
                 everybody,
-                onlyCopy);
+                onlyCopy,
+                cutOff.stream().filter(other -> !other.equals(member)).collect(Collectors.toSet()));
     }
 
     /** So many have to be there for a leader. */
@@ -58,6 +74,18 @@ public record Electorate(
     /** Those that take part now, in the order of the electors. */
     List<String> present() {
         return electors.stream().filter(elector -> !absent.contains(elector)).toList();
+    }
+
+    /** Those that run, whether or not they are cut off. */
+    List<String> running() {
+        return electors.stream()
+                .filter(elector -> !absent.contains(elector) || cutOff.contains(elector))
+                .toList();
+    }
+
+    /** Whether no majority has all its links. A leader may still hold one together, so no voter can be spared. */
+    boolean needsCutOff() {
+        return !cutOff.isEmpty() && spare() < 0;
     }
 
     /** How many of those that take part may go. */

@@ -28,8 +28,11 @@ public final class Electorates {
     /** @param raft whether the budget is for Raft's voters */
     public static Electorate of(ClusterModel model, boolean raft, ClusterObservation seen, Set<String> outdated) {
         List<String> electors = raft ? voters(model, seen) : model.members();
+        Set<String> cutOff = seen.brokenLinks().cutOff(seen.leader()).stream()
+                .filter(voter -> raft && electors.contains(voter) && !isAbsent(voter, raft, seen))
+                .collect(Collectors.toUnmodifiableSet());
         Set<String> absent = electors.stream()
-                .filter(elector -> isAbsent(elector, raft, seen))
+                .filter(elector -> isAbsent(elector, raft, seen) || cutOff.contains(elector))
                 .collect(Collectors.toUnmodifiableSet());
         List<PodObservation> present = electors.stream()
                 .filter(elector -> !absent.contains(elector))
@@ -47,7 +50,8 @@ public final class Electorates {
                 byNode(present, seen, outdated),
                 worked,
                 !raft,
-                raft && !seen.isDurable(model.spec()));
+                raft && !seen.isDurable(model.spec()),
+                cutOff);
     }
 
     /** In the order of a roll, so that the budget does not keep the very pod that is to make way next. */

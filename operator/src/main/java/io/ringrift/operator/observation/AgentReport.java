@@ -114,6 +114,7 @@ public record AgentReport(
      * @param recovered whose log the group was founded from after a recovery, and where that ended, for a sentence
      * @param diskRoom {@code enough}, {@code low}, {@code short} or {@code none}; empty: it runs no peer, or is an agent that does not say
      * @param awaitsRestore its state is new and waits for a backup; empty if the agent is too old for that
+     * @param links empty if it is not one of several voters, or is too old to say
      */
     @RecordBuilder
     public record RaftPeer(
@@ -131,7 +132,8 @@ public record AgentReport(
             Optional<String> lostState,
             Optional<String> recovered,
             Optional<String> diskRoom,
-            Optional<Boolean> awaitsRestore)
+            Optional<Boolean> awaitsRestore,
+            Optional<RaftLinks> links)
             implements AgentReportRaftPeerBuilder.With {
         public RaftPeer {
             voters = Set.copyOf(voters);

@@ -256,6 +256,20 @@ public record ClusterObservation(
         return idle;
     }
 
+    /** Where Raft does not get through between voters whose pods stay. */
+    public BrokenLinks brokenLinks() {
+        Map<String, RaftLinks> evidence = new TreeMap<>();
+        Set<String> withLog = new TreeSet<>();
+        for (AgentReport report : reports()) {
+            Optional<AgentReport.RaftPeer> peer = report.raft().filter(any -> isPresent(report.nodeId()));
+            peer.flatMap(AgentReport.RaftPeer::links).ifPresent(links -> evidence.put(report.nodeId(), links));
+            if (peer.filter(known -> known.appliedIndex().isPresent()).isPresent()) {
+                withLog.add(report.nodeId());
+            }
+        }
+        return BrokenLinks.of(evidence, withLog);
+    }
+
     /** Raft groups whose replicated state went with all disks, as agents say that wait for somebody to note it. */
     public Set<String> lostStates() {
         return raft().flatMap(peer -> peer.lostState().stream()).collect(Collectors.toUnmodifiableSet());

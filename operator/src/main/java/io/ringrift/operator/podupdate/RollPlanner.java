@@ -61,6 +61,8 @@ public final class RollPlanner {
         Optional<RollPod> next = view.outdated().stream()
                 .filter(pod -> !pod.leaving())
                 .min(Comparator.comparing(view::holdsOnlyCopy)
+                        // No other voter could go before it.
+                        .thenComparing(pod -> !view.isCutOff(pod.name()))
                         .thenComparing(pod -> view.work().of(pod.name()).rank())
                         .thenComparing(order(view)));
         return view.held()
@@ -214,8 +216,11 @@ public final class RollPlanner {
         // What was acknowledged has to lie on a majority without this one's disk.
         int electors = view.electors().size();
         boolean enough = electors - 1 - lacking.size() > electors / 2;
-        return enough || pod.down() && view.durable()
-                ? Optional.empty()
+        if (enough || (pod.down() && view.durable())) {
+            return Optional.empty();
+        }
+        return lacking.stream().anyMatch(view::isCutOff)
+                ? Optional.of(pod.name() + " may not go while " + view.broken().describe())
                 : Optional.of(endangered(pod, lacking, "keep up with Raft's leader"));
     }
 
@@ -246,6 +251,7 @@ public final class RollPlanner {
         return pod != null
                 && !pod.leaving()
                 && pod.answers()
+                && !view.isCutOff(elector)
                 && (!view.raft()
                         || view.standings()
                                 .map(known -> known.caughtUp(elector))

@@ -6,6 +6,7 @@ import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Revisions;
 import io.ringrift.operator.model.VolumeRestore;
+import io.ringrift.operator.observation.BrokenLinks;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.workload.TemplateAdditions;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  * @param leader empty: nobody leads
  * @param standings empty: the voters were not asked
  * @param handOverAsked when this leader was asked to hand over; empty: it was not
+ * @param broken where Raft does not get through between voters
  * @param held why no pod that works may be evicted now, as the end of a sentence
  * @param paused the user holds the roll, so that even pods that never worked stay
  * @param templateKnown the StatefulSet's controller has seen the present template; before that a pod that is evicted might be made
@@ -52,6 +54,7 @@ public record RollView(
         Optional<String> leader,
         Optional<Standings> standings,
         Optional<Instant> handOverAsked,
+        BrokenLinks broken,
         Optional<String> held,
         boolean paused,
         boolean templateKnown,
@@ -112,6 +115,7 @@ public record RollView(
                 seen.leader(),
                 Optional.empty(),
                 Optional.empty(),
+                seen.brokenLinks(),
                 held,
                 false,
                 workload.filter(Revisions::isObserved).isPresent(),
@@ -148,6 +152,11 @@ public record RollView(
     /** Whether the replicated state would be lost with that pod, so that it is never evicted. */
     public boolean holdsOnlyCopy(RollPod pod) {
         return kept.contains(pod) || (raft && !durable && electors.equals(Set.of(pod.name())));
+    }
+
+    /** Whether that voter counts for nothing in an election, because Raft's port is blocked. */
+    boolean isCutOff(String member) {
+        return raft && !broken.isEmpty() && broken.cutOff(leader).contains(member);
     }
 
     List<RollPod> outdated() {

@@ -1,6 +1,7 @@
 package io.ringrift.operator.rollout;
 
 import io.ringrift.operator.api.Modes;
+import io.ringrift.operator.observation.RaftLinks;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -41,6 +42,7 @@ public record NodeReport(
      * @param commitIndex empty where this node holds no log
      * @param appliedIndex empty where this node holds no log
      * @param dataLost a majority of the group's disks is gone
+     * @param links empty if it is not one of several voters, or is too old to say
      */
     public record Raft(
             boolean available,
@@ -49,5 +51,18 @@ public record NodeReport(
             Set<String> voters,
             OptionalLong commitIndex,
             OptionalLong appliedIndex,
-            boolean dataLost) {}
+            boolean dataLost,
+            Optional<RaftLinks> links) {
+        /** A peer that says nothing of its links. */
+        public Raft(
+                boolean available,
+                String message,
+                Optional<String> leader,
+                Set<String> voters,
+                OptionalLong commitIndex,
+                OptionalLong appliedIndex,
+                boolean dataLost) {
+            this(available, message, leader, voters, commitIndex, appliedIndex, dataLost, Optional.empty());
+        }
+    }
 }

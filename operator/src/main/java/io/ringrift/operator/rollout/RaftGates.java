@@ -2,6 +2,8 @@ package io.ringrift.operator.rollout;
 
 import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.Modes;
+import io.ringrift.operator.observation.BrokenLinks;
+import io.ringrift.operator.observation.RaftLinks;
 import io.ringrift.operator.rollout.Gate.Name;
 import java.util.Collection;
 import java.util.List;
@@ -66,6 +68,12 @@ final class RaftGates {
     private Gate caughtUp() {
         Map<String, NodeReport.Raft> voters = new TreeMap<>(peers);
         voters.keySet().removeIf(node -> !votes(node) || !needsRaft(node));
+        Map<String, RaftLinks> evidence = new TreeMap<>();
+        voters.forEach((node, raft) -> raft.links().ifPresent(links -> evidence.put(node, links)));
+        BrokenLinks broken = BrokenLinks.of(evidence, withLog(voters));
+        if (!broken.isEmpty()) {
+            return Gate.fail(Name.VOTERS_CAUGHT_UP, broken.describe());
+        }
         for (Map.Entry<String, NodeReport.Raft> voter : voters.entrySet()) {
             Set<String> wanted = Set.copyOf(assignment.settingOf(voter.getKey()).voters());
             if (!voter.getValue().voters().equals(wanted)) {
@@ -87,7 +95,25 @@ final class RaftGates {
                                 + (end - voter.getValue().appliedIndex().getAsLong()) + " entries behind"
                         : voter.getKey() + (voter.getValue().available() ? " holds no log yet" : " takes no part"))
                 .collect(Collectors.joining("; "));
-        return behind.isEmpty() ? Gate.pass(Name.VOTERS_CAUGHT_UP) : Gate.wait(Name.VOTERS_CAUGHT_UP, behind);
+        String missing = behind.isEmpty() ? unproven(evidence, voters.keySet()) : behind;
+        return missing.isEmpty() ? Gate.pass(Name.VOTERS_CAUGHT_UP) : Gate.wait(Name.VOTERS_CAUGHT_UP, missing);
+    }
+
+    private static Set<String> withLog(Map<String, NodeReport.Raft> voters) {
+        return voters.keySet().stream()
+                .filter(node -> voters.get(node).appliedIndex().isPresent())
+                .collect(Collectors.toSet());
+    }
+
+    /** A link must be known to work: a short verification could end before a broken one counts as broken. */
+    private static String unproven(Map<String, RaftLinks> evidence, Set<String> voters) {
+        return evidence.entrySet().stream()
+                .flatMap(from -> voters.stream()
+                        .filter(to -> !to.equals(from.getKey())
+                                && !from.getValue().reached().contains(to))
+                        .map(to -> from.getKey() + " waits for an answer from " + to + " on TCP "
+                                + evidence.getOrDefault(to, from.getValue()).port()))
+                .collect(Collectors.joining("; "));
     }
 
     private Gate dataIntact() {

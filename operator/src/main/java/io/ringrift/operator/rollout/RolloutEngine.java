@@ -1,5 +1,6 @@
 package io.ringrift.operator.rollout;
 
+import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.rollout.Decision.Kind;
 import io.ringrift.operator.rollout.Decision.Transition;
@@ -291,14 +292,18 @@ public final class RolloutEngine {
         return tenth.compareTo(BEARABLE) < 0 ? tenth : BEARABLE;
     }
 
-    /** A group of voters is founded by all of them. */
+    /** A group is founded by all of its voters, and a stage at which Raft decides must survive the loss of one more. */
     private Optional<String> missingVoters(RolloutState state, int stage) {
         boolean founds = spec.ladder().get(stage).raftEnabled()
                 && !spec.ladder().get(stage - 1).raftEnabled();
         List<String> missing =
                 state.voters().stream().filter(spec.absent()::containsKey).toList();
-        return founds && !missing.isEmpty()
-                ? Optional.of("Raft needs every voter to begin; " + UnreachableMembers.describe(missing, spec.absent()))
+        boolean needsSpare = stage >= Ascent.FIRST_STAGE_OF_RAFT
+                && state.voters().size() >= 3
+                && spec.ladder().get(stage).consensus() != ConsensusMode.BULLY;
+        return (founds || needsSpare) && !missing.isEmpty()
+                ? Optional.of("Raft needs every voter " + (founds ? "to begin; " : "to survive the next fault; ")
+                        + UnreachableMembers.describe(missing, spec.absent()))
                 : Optional.empty();
     }
 
@@ -396,7 +401,11 @@ public final class RolloutEngine {
             return fail(seen, failure.get(), answers);
         }
         if (passing && elapsed(judged.passingSince().get(), verify)) {
-            Optional<Gate> withheld = ascent.isLast(judged) ? Optional.empty() : withheld(seen);
+            Optional<Gate> withheld = Optional.of(move.to())
+                    .filter(to -> to > move.from())
+                    .flatMap(to -> missingVoters(seen, to))
+                    .map(why -> Gate.wait(Gate.Name.VOTERS_CAUGHT_UP, why))
+                    .or(() -> ascent.isLast(judged) ? Optional.empty() : withheld(seen));
             if (withheld.isEmpty()) {
                 return advance(seen, judged);
             }

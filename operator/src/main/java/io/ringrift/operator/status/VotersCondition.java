@@ -1,13 +1,15 @@
 package io.ringrift.operator.status;
 
+import io.ringrift.operator.observation.BrokenLinks;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.rollout.UnreachableMembers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** The condition of the voters' Raft peers: false where one does not run. Nothing is missing then, until too many others go as well. */
+/** The condition of the voters' Raft peers: false where one does not run, or does not reach another. Nothing is missing then, until too many others go as well. */
 final class VotersCondition {
     static final String TYPE = "VotersRunning";
 
@@ -17,7 +19,7 @@ final class VotersCondition {
     private VotersCondition() {}
 
     static void put(Conditions conditions, ClusterObservation seen) {
-        if (seen.raftLeader().isEmpty()) {
+        if (seen.raftLeader().isEmpty() && seen.brokenLinks().isEmpty()) {
             // Then none of them can take part, and that has a condition of its own.
             conditions.keep(TYPE);
             return;
@@ -35,6 +37,19 @@ final class VotersCondition {
     }
 
     private static Optional<String> idle(ClusterObservation seen) {
+        return Stream.of(disconnected(seen.brokenLinks()), notRunning(seen))
+                .flatMap(Optional::stream)
+                .reduce((first, second) -> first + " " + second);
+    }
+
+    private static Optional<String> disconnected(BrokenLinks broken) {
+        return broken.isEmpty()
+                ? Optional.empty()
+                : Optional.of(broken.describe() + ", so the loss of a voter may leave no leader."
+                        + " Open that port between all voters, in both directions.");
+    }
+
+    private static Optional<String> notRunning(ClusterObservation seen) {
         Map<String, String> reasons = seen.idleVoters();
         return reasons.isEmpty()
                 ? Optional.empty()

@@ -121,6 +121,7 @@ public final class StateCopies {
         Set<String> voters = Set.copyOf(status.rollout().voters());
         return voters.size() > 1
                 && status.rollout().nextVoters().isEmpty()
+                && seen.brokenLinks().isEmpty()
                 && voters.stream()
                         .allMatch(voter -> seen.isPresent(voter)
                                 && peerWithLog(voter, status, seen)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringrift.operator.observation.AgentFigures;
 import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.RaftLinks;
 import io.ringrift.operator.observation.RaftStanding;
 import java.time.Instant;
 import java.util.List;
@@ -26,7 +27,8 @@ class StatusDocumentTest {
                  "config": {"generation": 12, "refused": {"generation": 13, "problems": ["a", "b"]}},
                  "swim_raft": {"membership_mode": "hybrid", "consensus_mode": "raft",
                    "swim": {"enabled": true, "alive": 3}, "raft": {"enabled": true, "available": false, "message": "Data loss: a majority of the disks is gone", "leader": null, "term": 7,
-                     "role": "follower", "voters": ["demo-0", "demo-1"], "commit_index": 12345, "applied_index": 12001, "data_lost": true, "disk": {"room": "low", "free_bytes": 1}},
+                     "role": "follower", "voters": ["demo-0", "demo-1"], "commit_index": 12345, "applied_index": 12001, "data_lost": true, "disk": {"room": "low", "free_bytes": 1},
+                     "links": {"port": 4321, "reached": [], "unreached": ["demo-0"]}},
                    "hybrid_status": {"swim_fallback_active": true, "raft_fallback_active": false}},
                  "peers": [{"node_id": "demo-0", "state": "ALIVE"}, {"node_id": "demo-2", "state": "SUSPECTED"}]}""");
 
@@ -56,7 +58,8 @@ class StatusDocumentTest {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.of("low"),
-                        Optional.empty()));
+                        Optional.empty(),
+                        Optional.of(new RaftLinks(4321, Set.of(), Set.of("demo-0")))));
         assertThat(report.viewHash()).isEqualTo("abc");
         assertThat(report.view()).isEqualTo(Map.of("demo-0", "ALIVE", "demo-1", "ALIVE", "demo-2", "SUSPECTED"));
     }

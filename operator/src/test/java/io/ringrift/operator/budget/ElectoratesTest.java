@@ -8,11 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.operator.model.Clusters;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.observation.Reports;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A group that has let demo-0 go, whose disk went with its pod. */
 class ElectoratesTest {
@@ -26,6 +29,26 @@ class ElectoratesTest {
     void aVoterThatHasTheLogButNoVoteYetIsAbsent() {
         var electorate = Electorates.of(Clusters.model("{stage: 4, replicas: 3}"), 4, seen(), Set.of());
         assertThat(electorate.absent()).containsExactly("demo-0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', demo-0 demo-1 demo-2, 2",
+        "0>1 0>2 1>0 2>0, demo-1 demo-2, 2",
+        "0>2 2>0, demo-0 demo-1, 2",
+        "0>1 0>2 1>0 1>2 2>0 2>1, demo-0 demo-1 demo-2, 3"
+    })
+    void theBudgetCountsOnlyVotersThatReachEachOther(String blocked, String selected, int stay) {
+        for (String spec : List.of("{stage: 4, replicas: 3}", "{stage: 4, replicas: 3, storage: {size: 1Gi}}")) {
+            var model = Clusters.model(spec);
+            var electorate = Electorates.of(model, 4, Reports.blocked(blocked.split(" ")), Set.of());
+            var budget = DesiredPodDisruptionBudget.spec(model.selector(), electorate)
+                    .orElseThrow();
+            assertThat(budget.getSelector().getMatchExpressions().getFirst().getValues())
+                    .containsExactly(selected.split(" "));
+            assertThat(budget.getMinAvailable().getIntVal()).isEqualTo(stay);
+            assertThat(DrainHold.NONE.kept(electorate)).containsExactlyInAnyOrder(selected.split(" "));
+        }
     }
 
     private static List<String> electors(String spec) {

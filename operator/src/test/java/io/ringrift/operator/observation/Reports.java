@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Reports and pods for tests, from the few things that matter in each. */
 public final class Reports {
@@ -76,7 +77,26 @@ public final class Reports {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
+    }
+
+    /** Three voters with a log, of which demo-1 leads, without the given directions, such as "0>2". */
+    public static ClusterObservation blocked(String... directions) {
+        List<String> voters = List.of("demo-0", "demo-1", "demo-2");
+        return three(voters.stream()
+                .map(from -> {
+                    Map<Boolean, Set<String>> blocked = voters.stream()
+                            .filter(to -> !to.equals(from))
+                            .collect(Collectors.partitioningBy(
+                                    to -> List.of(directions).contains((from + ">" + to).replace("demo-", "")),
+                                    Collectors.toSet()));
+                    AgentReport.RaftPeer peer = peer("demo-1", 3, voters.toArray(String[]::new))
+                            .withAppliedIndex(OptionalLong.of(0))
+                            .withLinks(Optional.of(new RaftLinks(4321, blocked.get(false), blocked.get(true))));
+                    return withRaft(healthy(from, 1, "demo-1", 4), peer).withSource(Optional.of("raft"));
+                })
+                .toArray(AgentReport[]::new));
     }
 
     /** A ready pod, made at the beginning of time. */

@@ -2,6 +2,7 @@ package io.ringrift.operator.podupdate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringrift.operator.observation.BrokenLinks;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -83,6 +84,7 @@ class RollPlannerProperties {
                     Optional.of(new Standings(
                             leader == null ? OptionalLong.empty() : OptionalLong.of(COMMITTED), applied, electors)),
                     Optional.empty(),
+                    BrokenLinks.NONE,
                     Optional.empty(),
                     false,
                     true,

@@ -2,6 +2,7 @@ package io.ringrift.operator.podupdate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringrift.operator.observation.BrokenLinks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ class RollPlannerTest {
     private OptionalLong committed = OptionalLong.of(9);
     private Optional<Instant> asked = Optional.empty();
     private Optional<String> held = Optional.empty();
+    private BrokenLinks broken = BrokenLinks.NONE;
     private boolean led = true;
     private boolean templateKnown = true;
     private Set<String> stranded = Set.of();
@@ -46,6 +48,14 @@ class RollPlannerTest {
     @Test
     void whoHasNoVoteGoesFirstThenVotersTheLeaderLast() {
         assertThat(order()).containsExactly("demo-3", "demo-2", "demo-0", "demo-1 hands over to demo-0", "demo-1");
+    }
+
+    @Test
+    void aVoterThatIsCutOffGoesFirstAndNoOtherVoterWhileItStaysSo() {
+        broken = new BrokenLinks(List.of(new BrokenLinks.Link("demo-2", "demo-0", 4321)));
+        assertThat(order()).containsExactly("demo-0", "demo-3");
+        assertThat(reason())
+                .isEqualTo("demo-2 may not go while Raft does not get through on TCP 4321 from demo-2 to demo-0");
     }
 
     @Test
@@ -316,6 +326,7 @@ class RollPlannerTest {
                 leader,
                 standings,
                 asked,
+                broken,
                 held,
                 false,
                 templateKnown,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.MembershipMode;
 import io.ringrift.operator.api.Modes;
+import io.ringrift.operator.observation.RaftLinks;
 import io.ringrift.operator.rollout.Gate.Name;
 import io.ringrift.operator.rollout.Gate.Verdict;
 import io.ringrift.operator.rollout.RolloutRequest.Directive;
@@ -95,6 +96,23 @@ class GatesTest {
                 "b is 6000 entries behind",
                 raft("b", log(Set.of("a", "b"), OptionalLong.of(3_000))));
         expect(Name.VOTERS_CAUGHT_UP, Verdict.PASS, "", raft("b", log(Set.of("a", "b"), OptionalLong.of(4_000))));
+    }
+
+    @Test
+    void everyVoterThatTellsOfItsLinksHasToReachTheOthers() {
+        expect(Name.VOTERS_CAUGHT_UP, Verdict.PASS, "", raft("b", linked(Set.of("a"), Set.of())));
+        expect(
+                Name.VOTERS_CAUGHT_UP,
+                Verdict.WAIT,
+                "b waits for an answer from a on TCP 4321",
+                raft("b", linked(Set.of(), Set.of())));
+        expect(
+                Name.VOTERS_CAUGHT_UP,
+                Verdict.FAIL,
+                "Raft does not get through on TCP 4321 from b to a",
+                raft("b", linked(Set.of(), Set.of("a"))));
+        // A voter whose pod is being replaced must not restart a soak.
+        expect(Name.VOTERS_CAUGHT_UP, Verdict.PASS, "", raft("b", linked(Set.of("a"), Set.of("gone"))));
     }
 
     @Test
@@ -263,6 +281,18 @@ class GatesTest {
     private static NodeReport.Raft broken(String why) {
         return new NodeReport.Raft(
                 false, why, Optional.empty(), Set.of("a", "b"), OptionalLong.empty(), OptionalLong.empty(), false);
+    }
+
+    private static NodeReport.Raft linked(Set<String> reached, Set<String> unreached) {
+        return new NodeReport.Raft(
+                true,
+                "",
+                FOLLOWS.leader(),
+                FOLLOWS.voters(),
+                FOLLOWS.commitIndex(),
+                FOLLOWS.appliedIndex(),
+                false,
+                Optional.of(new RaftLinks(4321, reached, unreached)));
     }
 
     private static NodeReport.Raft leads(String leader) {

@@ -187,6 +187,25 @@ class RolloutEngineTest {
     }
 
     @Test
+    void stageFourNeitherBeginsNorEndsWithoutEveryVoter() {
+        Map<String, String> away = Map.of("n-1", "has no pod");
+        script.settleAt(3);
+        script.absent = away;
+        script.target = 4;
+        script.untilMessage("Raft needs every voter to survive the next fault; n-1: has no pod");
+        assertThat(script.state.move()).isEmpty();
+        assertThat(script.state.healthySince()).as("the soak goes on").isPresent();
+
+        script.absent = Map.of();
+        script.until(Phase.VERIFYING);
+        script.absent = away;
+        script.untilMessage("Raft needs every voter to survive the next fault");
+        assertThat(script.state.stage()).isEqualTo(3);
+        script.absent = Map.of();
+        script.settleAt(4);
+    }
+
+    @Test
     void aWayDownEndsThoughAnAgentNeverAnswers() {
         script.settleAt(2);
         script.obeying = Set.of("n-0", "n-1", "n-2", "n-3");

@@ -341,6 +341,18 @@ class StatusReportTest {
                 .containsExactly("VotersNotRunning");
     }
 
+    @Test
+    void saysBetweenWhichVotersRaftsPortIsBlocked() {
+        RingRiftClusterStatus before = report(cluster("{stage: 4}", null), Reports.blocked(), NOW, rest(4, 1));
+        assertThat(condition(before, "VotersRunning").getStatus()).isEqualTo("True");
+
+        ClusterObservation seen = Reports.blocked("0>2");
+        RingRiftClusterStatus first = report(cluster("{stage: 4}", before), seen, NOW.plusSeconds(60), rest(4, 1));
+        RingRiftClusterStatus lasting = report(cluster("{stage: 4}", first), seen, NOW.plusSeconds(90), rest(4, 1));
+        assertThat(condition(lasting, "VotersRunning").getStatus()).isEqualTo("False");
+        assertThat(condition(lasting, "Degraded").getMessage()).contains("TCP 4321 from demo-0 to demo-2");
+    }
+
     /** Of three voters demo-2 leads; whether demo-0 takes part. */
     private static ClusterObservation withVoter(boolean available) {
         AgentReport.RaftPeer peer = peer("demo-2", 7, "demo-0", "demo-1", "demo-2");

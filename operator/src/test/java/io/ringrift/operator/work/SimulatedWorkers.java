@@ -5,6 +5,7 @@ import io.ringrift.operator.budget.DrainHold;
 import io.ringrift.operator.budget.Electorate;
 import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.node.NodeState;
+import io.ringrift.operator.observation.BrokenLinks;
 import io.ringrift.operator.observation.Demand;
 import io.ringrift.operator.observation.HeldWork;
 import io.ringrift.operator.observation.QueueObservation;
@@ -311,6 +312,7 @@ final class SimulatedWorkers {
                 .durable(durable)
                 .led(true)
                 .leader(Optional.of("w-0"))
+                .broken(BrokenLinks.NONE)
                 .standings(Optional.of(new Standings(OptionalLong.of(1), applied, voters)))
                 .handOverAsked(Optional.of(Instant.EPOCH))
                 .held(held)

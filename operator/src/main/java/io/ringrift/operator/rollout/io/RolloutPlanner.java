@@ -186,6 +186,7 @@ public final class RolloutPlanner {
                 peer.voters(),
                 peer.commitIndex(),
                 peer.appliedIndex(),
-                peer.dataLost());
+                peer.dataLost(),
+                peer.links());
     }
 }

@@ -1,0 +1,92 @@
+package io.ringrift.operator.observation;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The directions in which Raft does not get through between voters that run. Gates, conditions, rolls and the budget all
+ * go by this. Pure.
+ */
+public record BrokenLinks(List<Link> links) {
+    public static final BrokenLinks NONE = new BrokenLinks(List.of());
+
+    public BrokenLinks {
+        links = List.copyOf(links);
+    }
+
+    /** One direction between two voters. */
+    public record Link(String from, String to, int port) {
+        private boolean touches(String voter) {
+            return from.equals(voter) || to.equals(voter);
+        }
+    }
+
+    /**
+     * Finds the broken links. A voter whose peer does not run is left out, because the network is not to blame for it.
+     *
+     * @param evidence by voter, of those that give any
+     * @param withLog the members whose peer has a log; older agents show only by this that their peer runs
+     */
+    public static BrokenLinks of(Map<String, RaftLinks> evidence, Set<String> withLog) {
+        List<Link> broken = new ArrayList<>();
+        new TreeMap<>(evidence)
+                .forEach((from, own) -> own.unreached().stream()
+                        .filter(to -> evidence.containsKey(to) || withLog.contains(to))
+                        .sorted()
+                        .forEach(to -> broken.add(new Link(
+                                from, to, evidence.getOrDefault(to, own).port()))));
+        return new BrokenLinks(broken);
+    }
+
+    public boolean isEmpty() {
+        return links.isEmpty();
+    }
+
+    /** Names the port and the members, as a clause. There must be a broken link. */
+    public String describe() {
+        String ports = links.stream()
+                .map(link -> Integer.toString(link.port()))
+                .distinct()
+                .collect(Collectors.joining(" and "));
+        String directions = links.stream()
+                .collect(Collectors.groupingBy(
+                        Link::from, TreeMap::new, Collectors.mapping(Link::to, Collectors.joining(" and "))))
+                .entrySet()
+                .stream()
+                .map(from -> "from " + from.getKey() + " to " + from.getValue())
+                .collect(Collectors.joining(", "));
+        return "Raft does not get through on TCP " + ports + " " + directions;
+    }
+
+    /**
+     * The voters that must not be counted on, so that all others reach each other. It picks the one with the most broken
+     * links until none is left. Between equals it spares the leader, and then the one that still answers.
+     */
+    public Set<String> cutOff(Optional<String> leader) {
+        Set<String> cutOff = new TreeSet<>();
+        List<Link> left = new ArrayList<>(links);
+        Comparator<String> worse = Comparator.<String>comparingLong(voter ->
+                        left.stream().filter(link -> link.touches(voter)).count())
+                .thenComparing(voter -> !leader.equals(Optional.of(voter)))
+                .thenComparingLong(voter ->
+                        left.stream().filter(link -> link.to().equals(voter)).count())
+                .thenComparing(Comparator.naturalOrder());
+        while (!left.isEmpty()) {
+            String worst = left.stream()
+                    .flatMap(link -> Stream.of(link.from(), link.to()))
+                    .max(worse)
+                    .orElseThrow();
+            cutOff.add(worst);
+            left.removeIf(link -> link.touches(worst));
+        }
+        return cutOff;
+    }
+}

@@ -1,0 +1,17 @@
+package io.ringrift.operator.observation;
+
+import java.util.Set;
+
+/**
+ * Which other voters one voter gets through to on Raft's port. A voter that is new or late is in neither set.
+ *
+ * @param port its own Raft port
+ * @param reached they answer; at a leader, they also replicate
+ * @param unreached they have not done so for ten seconds
+ */
+public record RaftLinks(int port, Set<String> reached, Set<String> unreached) {
+    public RaftLinks {
+        reached = Set.copyOf(reached);
+        unreached = Set.copyOf(unreached);
+    }
+}
