@@ -632,6 +632,12 @@ spec:
                           rule: "self.matches('^https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?([/?][^\
                             \ #]*)?$')"
                     type: "object"
+                  maxIncidents:
+                    description: "How many incidents a soak tolerates before it restarts.\
+                      \ 5 if unset."
+                    maximum: 50.0
+                    minimum: 0.0
+                    type: "integer"
                   progressDeadline:
                     default: "10m"
                     description: "A step that has not passed its gates in this time\
@@ -651,6 +657,23 @@ spec:
                         \ + 1)).getSeconds())) <= 86400.0 : self.matches('^([0-9]{1,6}(\\\
                         \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) > duration('0s')\
                         \ && duration(self) <= duration('24h')"
+                  prometheus:
+                    description: "Queries of your own metrics. The chart's prometheus.url\
+                      \ must name the server."
+                    properties:
+                      failIf:
+                        description: "A PromQL query. If it returns a series, a step\
+                          \ up fails and a soak restarts."
+                        maxLength: 2000
+                        minLength: 1
+                        type: "string"
+                      holdWhile:
+                        description: "A PromQL query. While it returns a series, no\
+                          \ higher stage begins."
+                        maxLength: 2000
+                        minLength: 1
+                        type: "string"
+                    type: "object"
                   returnWithin:
                     description: "For how long after leaving a stage the cluster returns\
                       \ to it without soaks and canaries. 7d if unset. 0s turns this\
@@ -4815,6 +4838,42 @@ spec:
                   failure:
                     description: "Why the change of stage failed."
                     type: "string"
+                  forecast:
+                    description: "What SWIM and Raft would have done, while they run\
+                      \ in the shadow."
+                    properties:
+                      counts:
+                        description: "The incidents in the shadow, by kind."
+                        items:
+                          properties:
+                            count:
+                              description: "How often it happened."
+                              type: "integer"
+                            kind:
+                              description: "declared-dead, leadership-lost or fallback."
+                              type: "string"
+                            member:
+                              description: "The member to which it happened last."
+                              type: "string"
+                            time:
+                              description: "When it happened last."
+                              type: "string"
+                          type: "object"
+                        type: "array"
+                      notCounted:
+                        description: "True if some agents are too old to report incidents."
+                        type: "boolean"
+                      raftProfile:
+                        description: "Raft's profile, if Raft runs in the shadow."
+                        type: "string"
+                      since:
+                        description: "When the counting began. It begins again if\
+                          \ a profile or a shadow changes."
+                        type: "string"
+                      swimProfile:
+                        description: "SWIM's profile, if SWIM runs in the shadow."
+                        type: "string"
+                    type: "object"
                   formerStages:
                     description: "Higher stages that the cluster has left, and may\
                       \ return to without soaks."
@@ -4861,6 +4920,39 @@ spec:
                   since:
                     description: "When the last configuration was issued."
                     type: "string"
+                  soak:
+                    description: "What the soak has counted. The condition Soaked\
+                      \ sums it up."
+                    properties:
+                      incidents:
+                        description: "The latest incidents, oldest first. Only those\
+                          \ after healthySince count."
+                        items:
+                          properties:
+                            kind:
+                              description: "declared-dead, leadership-lost, fallback\
+                                \ or crashed."
+                              type: "string"
+                            member:
+                              description: "The member to which it happened."
+                              type: "string"
+                            time:
+                              description: "When the incident happened."
+                              type: "string"
+                          type: "object"
+                        type: "array"
+                      plannedUntil:
+                        description: "Until when nothing counts, because of a replaced\
+                          \ pod or a drill."
+                        type: "string"
+                      unhealthyFrom:
+                        description: "When the first trouble in that total began."
+                        type: "string"
+                      unhealthyMillis:
+                        description: "For how many milliseconds in total the gates\
+                          \ did not hold."
+                        type: "integer"
+                    type: "object"
                   soakRestarted:
                     description: "Why the soak restarted."
                     type: "string"

@@ -44,6 +44,15 @@ hooks:
   # CA certificates in PEM that https hooks may chain to, in addition to the public CAs: --set-file hooks.ca=ca.crt
   ca: ""
 
+prometheus:
+  # The server that spec.rollout.prometheus of a RingRiftCluster asks, such as http://prometheus-operated.monitoring:9090. Empty: none.
+  # Whoever may write RingRiftClusters can then run queries there. For https, hooks.ca is trusted too.
+  url: ""
+  # A Secret in the operator's namespace with a bearer token. Restart the operator after changing the token.
+  tokenSecret:
+    name: ""
+    key: token
+
 newClusters:
   # Clusters that are created from now on need the credential for reading their state, unless spec.security.protectReads is false.
   # Existing clusters keep what they have.

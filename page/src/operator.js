@@ -35,8 +35,14 @@ const GATES = Object.entries({
   RaftAvailable: "Raft available",
   VotersCaughtUp: "voters caught up",
   DataIntact: "data intact",
+  FailIf: "failIf",
+  HoldWhile: "holdWhile",
+  PrometheusAnswers: "Prometheus answers",
   Consent: "consent",
 });
+
+/** Few clusters have anybody outside to ask, so these are shown only while they hold the roll-out. */
+const OUTSIDE = ["FailIf", "HoldWhile", "PrometheusAnswers", "Consent"];
 
 /** @param {Brief} cluster */
 export const address = (cluster) => `${cluster.namespace}/${cluster.name}`;
@@ -93,7 +99,7 @@ function detail({ namespace, name, stage: wanted, status, members = [], work = n
     named: members.length > 0,
     explains: false,
     ladder: ladder((stage) => ({ current: stage === status.stage, note: noted(stage, wanted, status) })),
-    progress: rollout.message ?? "",
+    progress: [rollout.message, soak(conditions)].filter(Boolean).join(". "),
     gates: gates(status),
     asked: "as the operator has the agents' answers",
     work,
@@ -104,6 +110,9 @@ function detail({ namespace, name, stage: wanted, status, members = [], work = n
     events: newestFirst([...conditions.map(condition), ...history.map(past)]),
   };
 }
+
+/** What the soak has counted, while it runs. @param {{type: string, reason: string, message: string}[]} conditions */
+const soak = (conditions) => conditions.find(({ type, reason }) => type === "Soaked" && ["Soaking", "Restarted"].includes(reason))?.message;
 
 /** @param {{id: string, state: Member["state"], accusers: string[], silent: string | null}} seen @returns {Member} */
 const member = ({ id, state, accusers, silent }) => ({
@@ -149,8 +158,7 @@ function gates({ membership, rollout: { waitingFor = [], failingSince } = {} }) 
   if (!membership || (failingSince && waitingFor.length === 0)) {
     return [];
   }
-  // Few clusters have anybody outside to ask.
-  return GATES.filter(([word]) => word !== "Consent" || waitingFor.includes(word)).map(([word, name]) => {
+  return GATES.filter(([word]) => !OUTSIDE.includes(word) || waitingFor.includes(word)).map(([word, name]) => {
     const holds = !waitingFor.includes(word);
     return {
       name,

@@ -65,7 +65,7 @@ test("what the operator says is text, and a roll-out with a fault can be followe
   await serving(documents, ({ url }) =>
     visit(browser, url, async (page) => {
       await page.locator("#gates li.fail", { hasText: "no fallback" }).waitFor();
-      assert.match((await page.locator("#progress").textContent()) ?? "", /stage 2, step 1 of 2/);
+      assert.match((await page.locator("#progress").textContent()) ?? "", /stage 2, step 1 of 2.*19 h of 24 h; 2 incidents/);
       assert.match((await page.locator("#ladder li", { hasText: "being tried, step 1" }).textContent()) ?? "", /^2/);
       assert.ok((await page.locator("#cluster").textContent())?.includes(HOSTILE));
       assert.match((await page.locator("#work").textContent()) ?? "", /pending3.*running2/);

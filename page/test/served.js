@@ -101,7 +101,10 @@ export function operatorDocuments(words) {
     membership: { mode: "hybrid", members: 5, alive: 4, suspected: 1, failed: 0 },
     consensus: { leader: "demo-3", epoch: 31, source: "bully" },
     history: [{ stage: 1, from: 0, finished: at, result: "Succeeded", reason: "Verified", message: words }],
-    conditions: [{ type: "Ready", status: "False", reason: "Waiting", message: words, lastTransitionTime: at }],
+    conditions: [
+      { type: "Ready", status: "False", reason: "Waiting", message: words, lastTransitionTime: at },
+      { type: "Soaked", status: "Unknown", reason: "Soaking", message: "Stage 1 has soaked for 19 h of 24 h; 2 incidents.", lastTransitionTime: at },
+    ],
   };
   const calm = {
     stage: 4,

@@ -119,6 +119,7 @@ annotations:
 {{- range $key, $value := include "ringrift.selectedBy" (list . .Values.metrics.podMonitors) | fromYaml -}}
 {{- $labels = append $labels (printf "%s=%s" $key $value) -}}
 {{- end -}}
+{{- $prometheus := default (dict) .Values.prometheus -}}
 {{- $pullSecrets := list -}}
 {{- range .Values.agent.imagePullSecrets -}}
 {{- $pullSecrets = append $pullSecrets .name -}}
@@ -132,6 +133,7 @@ annotations:
       (list "RINGRIFT_NEW_CLUSTERS_PROTECT_READS" (ternary "true" "" (default false (default (dict) .Values.newClusters).protectReads)))
       (list "RINGRIFT_HOOK_HOSTS" (join "," (default (dict) .Values.hooks).hosts))
       (list "RINGRIFT_HOOK_CA" (default (dict) .Values.hooks).ca)
+      (list "RINGRIFT_PROMETHEUS_URL" $prometheus.url)
       (list "RINGRIFT_LEASE_NAME" (include "ringrift.lease" .))
       (list "RINGRIFT_PAGE" (default (dict) .Values.page).access)
       (list "QUARKUS_OPERATOR_SDK_CONTROLLERS_RINGRIFTCLUSTER_NAMESPACES" (join "," .Values.watch.namespaces))
@@ -140,6 +142,12 @@ annotations:
 {{- if index $pair 1 -}}
 {{- $env = append $env (dict "name" (index $pair 0) "value" (index $pair 1)) -}}
 {{- end -}}
+{{- end -}}
+{{- $token := default (dict) $prometheus.tokenSecret -}}
+{{- if $token.name -}}
+{{- /* Optional, because a missing Secret must hold only the roll-outs that ask, not the operator. */ -}}
+{{- $ref := dict "name" $token.name "key" (default "token" $token.key) "optional" true -}}
+{{- $env = append $env (dict "name" "RINGRIFT_PROMETHEUS_TOKEN" "valueFrom" (dict "secretKeyRef" $ref)) -}}
 {{- end -}}
 {{- $extra := dict -}}
 {{- range .Values.extraEnv -}}

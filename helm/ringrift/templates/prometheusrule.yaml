@@ -87,6 +87,18 @@ spec:
             summary: {{ printf "A change of the stage of %s does not get on." $cluster | quote }}
             description: {{ printf "%s has waited for half an hour for something to become healthy. For what: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "a-roll-out-is-stuck") }}
+        - alert: RingRiftSoakFailed
+          expr: |-
+            label_join(
+              max by (namespace, name) (ringrift_cluster_condition{condition="Soaked"}) == 0,
+              "job", "/", "namespace", "name")
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: {{ printf "The stage of %s has failed its soak." $cluster | quote }}
+            description: {{ printf "%s keeps its stage, and soaks again. The condition Soaked says what happened: %s" $cluster $look | quote }}
+            runbook_url: {{ include "ringrift.runbook" (list . "a-soak-failed") }}
         - alert: RingRiftConfigRefused
           # An agent also refuses what is older than what it runs, which may reach it late: then the operator has nothing to complain about.
           expr: |-

@@ -128,6 +128,25 @@ type Rollout struct {
 	WaitingFor []string `json:"waitingFor"`
 	// FormerStages are the higher stages that the cluster may return to without soaks.
 	FormerStages []FormerStage `json:"formerStages"`
+	// Forecast is nil unless a protocol runs in the shadow.
+	Forecast *Forecast `json:"forecast"`
+}
+
+// Forecast is what the protocols in the shadow would have done. A profile is empty if its protocol is not in the shadow.
+type Forecast struct {
+	Since       time.Time       `json:"since"`
+	SwimProfile string          `json:"swimProfile"`
+	RaftProfile string          `json:"raftProfile"`
+	NotCounted  bool            `json:"notCounted"`
+	Counts      []IncidentCount `json:"counts"`
+}
+
+// IncidentCount says how often one kind of incident happened, and to whom and when it happened last.
+type IncidentCount struct {
+	Kind   string    `json:"kind"`
+	Count  int       `json:"count"`
+	Member string    `json:"member"`
+	Time   time.Time `json:"time"`
 }
 
 // Condition is one of the resource's conditions.

@@ -184,16 +184,25 @@ func (a *app) promote() *cobra.Command {
 }
 
 func (a *app) abort() *cobra.Command {
-	return a.clusterCommand("abort", "Gives up the step that is under way: back to the last good stage", "",
+	return a.clusterCommand("abort", "Gives up the way up, in a step or in a soak: the last good stage stays", "",
 		func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
-			if r.Status.Rollout.Direction != "Up" {
+			rollout := r.Status.Rollout
+			waits := r.Status.Stage != nil && *r.Status.Stage < r.Spec.Stage || rollout.Direction == "Down" && rollout.To < r.Spec.Stage
+			if rollout.Direction != "Up" && !waits && rollout.FailedGeneration == nil {
 				a.say("%s is on no way up that could be given up.", r.Name)
 				return nil
 			}
 			if err := a.direct(ctx, server, r, show.Directive("abort", r, unique())); err != nil {
 				return err
 			}
-			a.say("%s goes back to stage %d, and does not try stage %d again until its resource changes, or promote.", r.Name, r.Status.LastGoodStage, r.Spec.Stage)
+			verb, stage := "goes back to", r.Status.LastGoodStage
+			switch rollout.Direction {
+			case "":
+				verb = "stays at"
+			case "Down":
+				stage = rollout.To
+			}
+			a.say("%s %s stage %d, and does not try stage %d again until its resource changes, or promote.", r.Name, verb, stage, r.Spec.Stage)
 			return nil
 		})
 }

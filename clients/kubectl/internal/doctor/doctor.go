@@ -133,6 +133,8 @@ func (e *examination) rollout() {
 			r.Spec.Membership.Mode, r.Spec.Consensus.Mode), "Remove them from the spec.")
 	}
 	e.soak()
+	e.soaked()
+	e.forecast()
 }
 
 func (e *examination) silent() {

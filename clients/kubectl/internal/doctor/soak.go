@@ -31,3 +31,14 @@ func (e *examination) soak() {
 	e.find(1, Good, "soak", fmt.Sprintf("The next stage begins when this one has been healthy for %s, which it has for %s; each stage on the way soaks as long",
 		text.Duration(soak), text.Duration(healthy)), promote)
 }
+
+// soaked repeats what the soak of the present stage has counted.
+func (e *examination) soaked() {
+	switch soaked := e.resource.Condition("Soaked"); {
+	case soaked == nil:
+	case soaked.Status == "False":
+		e.find(0, Warning, "incidents", soaked.Message, "Remove the cause, or lower the stage. Nothing rolls back by itself.")
+	case soaked.Reason == "Soaking" || soaked.Reason == "Passed":
+		e.find(0, Good, "incidents", soaked.Message, "")
+	}
+}

@@ -139,7 +139,7 @@ var badWhileTrue = []string{"Degraded", "DataLoss", "QueueSuspended"}
 var unwatched = []string{"Progressing", "RolledOut", "DataDurable"}
 
 // risks are conditions that warn of a cluster in which nothing is wrong.
-var risks = []string{"VotersSpread", "AgentsCurrent", "ReadsProtected", "CredentialCurrent", "QueueSuspended"}
+var risks = []string{"VotersSpread", "AgentsCurrent", "ReadsProtected", "CredentialCurrent", "Soaked", "QueueSuspended"}
 
 // Troubled says whether anything is wrong, risks apart.
 func (s Summary) Troubled() bool {
@@ -329,17 +329,29 @@ func runs(r *cluster.Resource, stage int, now time.Time) string {
 func step(r *cluster.Resource, now time.Time) []text.Node {
 	rollout := r.Status.Rollout
 	atRest := rollout.Direction == "" && r.Status.Stage != nil && *r.Status.Stage == r.Spec.Stage
-	if atRest || rollout.Message == "" || rollout.Direction == "" && rollout.FailedGeneration != nil {
+	if atRest {
+		return soakEvidence(r)
+	}
+	if rollout.Message == "" || rollout.Direction == "" && rollout.FailedGeneration != nil {
 		return nil // What failed stands among what wants attention.
 	}
 	nodes := []text.Node{text.Say(rollout.Message)}
 	for _, clock := range clocks(r, now) {
 		nodes = append(nodes, text.Line(text.Span{Style: text.Dim, Text: clock}))
 	}
+	nodes = append(nodes, soakEvidence(r)...)
 	if r.Status.Phase == "Verifying" || rollout.Direction == "Up" && len(rollout.WaitingFor) > 0 {
 		nodes = append(nodes, gates(rollout.WaitingFor)...)
 	}
 	return nodes
+}
+
+// soakEvidence is what a running soak has counted. One that has restarted stands among what wants attention.
+func soakEvidence(r *cluster.Resource) []text.Node {
+	if soaked := r.Condition("Soaked"); soaked != nil && soaked.Reason == "Soaking" {
+		return []text.Node{text.Line(text.Span{Style: text.Dim, Text: soaked.Message})}
+	}
+	return nil
 }
 
 func gates(waitingFor []string) []text.Node {

@@ -14,6 +14,7 @@ tests:
       - {series: 'ringrift_members{namespace="games", job="games/demo", pod="demo-0", state="failed"}', values: '0x200'}
       - {series: 'ringrift_config_refused_total{namespace="games", job="games/demo", pod="demo-0"}', values: '7x80 8x119'}
       - {series: 'ringrift_cluster_condition{namespace="games", name="demo", condition="ConfigAccepted"}', values: '1x200'}
+      - {series: 'ringrift_cluster_condition{namespace="games", name="demo", condition="Soaked"}', values: '1x200'}
       - {series: 'ringrift_raft_data_lost{namespace="games", job="games/demo", pod="demo-0"}', values: '0x200'}
       - {series: 'ringrift_raft_disk_low{namespace="games", job="games/demo", pod="demo-0"}', values: '0x200'}
       - {series: 'ringrift_fallback_active{namespace="games", job="games/demo", pod="demo-0", protocol="membership"}', values: '0x200'}
@@ -94,6 +95,7 @@ tests:
       - {series: 'ringrift_cluster_rollout{namespace="games", name="demo", state="waiting", pod="operator-a"}', values: '1x80'}
       - {series: 'ringrift_cluster_rollout{namespace="games", name="back", state="failed", pod="operator-a"}', values: '1x80'}
       - {series: 'ringrift_cluster_condition{namespace="games", name="denied", condition="ObjectsApplied", pod="operator-a"}', values: '0x80'}
+      - {series: 'ringrift_cluster_condition{namespace="games", name="flaps", condition="Soaked", pod="operator-a"}', values: '0x80'}
       - {series: 'ringrift_cluster_condition{namespace="games", name="idle", condition="VotersRunning", pod="operator-a"}', values: '0x80'}
     promql_expr_test:
       - expr: 'ALERTS{alertname=~"RingRiftRollout.*", alertstate="firing"}'
@@ -109,6 +111,7 @@ tests:
           - {labels: 'ALERTS{alertname="RingRiftRolloutFailed", alertstate="firing", severity="warning", namespace="games", name="back", job="games/back"}', value: 1}
           - {labels: 'ALERTS{alertname="RingRiftRolloutStuck", alertstate="firing", severity="warning", namespace="games", name="demo", job="games/demo"}', value: 1}
           - {labels: 'ALERTS{alertname="RingRiftDataLost", alertstate="firing", severity="critical", namespace="games", name="demo", job="games/demo"}', value: 1}
+          - {labels: 'ALERTS{alertname="RingRiftSoakFailed", alertstate="firing", severity="warning", namespace="games", name="flaps", job="games/flaps"}', value: 1}
           - {labels: 'ALERTS{alertname="RingRiftVoterDown", alertstate="firing", severity="warning", namespace="games", name="idle", job="games/idle"}', value: 1}
           - {labels: 'ALERTS{alertname="RingRiftDiskFull", alertstate="firing", severity="critical", namespace="games", name="demo", job="games/demo"}', value: 1}
           - {labels: 'ALERTS{alertname="RingRiftStateFull", alertstate="firing", severity="warning", namespace="games", name="demo", job="games/demo"}', value: 1}

@@ -18,6 +18,7 @@ import io.ringrift.agent.gateway.queue.HostProber;
 import io.ringrift.agent.gateway.queue.LeavingVoter;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
+import io.ringrift.agent.incidents.IncidentLog;
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.membership.swim.io.SwimLoop;
 import io.ringrift.agent.membership.swim.io.SwimTcp;
@@ -61,6 +62,7 @@ final class Agent {
     private final SecureRandom secure = new SecureRandom();
     private final long instance = secure.nextLong();
     private final Vertx vertx = Vertx.vertx(lean());
+    private final IncidentLog incidents = new IncidentLog();
     private final Credential credential;
     private final ConfigControl configuration;
 
@@ -212,7 +214,10 @@ final class Agent {
                 swim::seeds);
         raft = RaftHost.of(config, tls);
         loop.onView(new StartupValidation(log, delay -> vertx.setTimer(delay.toMillis() + 1, fired -> loop.wake()))
-                .andThen(now -> raft.queueConfigured(Course.isOff(now))));
+                .andThen(now -> raft.queueConfigured(Course.isOff(now)))
+                .andThen(incidents::observe));
+        swim.onCameBack(member -> incidents.cameBack(member, loop.now()));
+        raft.localLog().onHandOver(() -> incidents.handingOver(loop.now()));
         swim.subscribe(loop::wake);
         loop.drive(raft);
         loop.counters().observe(metrics);
@@ -241,6 +246,7 @@ final class Agent {
                         state,
                         output,
                         new RaftOperations(vertx, view, raft.localLog(), state, forwards),
+                        incidents::incidents,
                         metrics));
         loop.subscribe(server::publish);
         loop.subscribe(metrics::record);

@@ -41,6 +41,7 @@ class ArchitectureTest {
                     "io.ringrift.agent.election..",
                     "io.ringrift.agent.raft..",
                     "io.ringrift.agent.coordinator..",
+                    "io.ringrift.agent.incidents..",
                     "io.ringrift.agent.state..",
                     "io.ringrift.agent.output..",
                     "io.ringrift.agent.gateway.waits..",

@@ -59,14 +59,22 @@ final class Faults {
      * Kills the agent of the pod at once, without a goodbye, and keeps the kubelet from starting another until {@link #resume}.
      */
     void kill(Pod pod) {
-        onNode(pod, """
-                pkill -STOP -x kubelet
+        onNode(pod, "pkill -STOP -x kubelet\n" + signal(pod, "KILL"));
+    }
+
+    /** Stops the agent of the pod for that long, as a starved or paused process is. */
+    void freeze(Pod pod, int seconds) {
+        onNode(pod, signal(pod, "STOP") + "sleep " + seconds + "\n" + signal(pod, "CONT"));
+    }
+
+    private static String signal(Pod pod, String name) {
+        return """
                 for process in /proc/[0-9]*; do
                   if tr '\\0' '\\n' <$process/environ 2>/dev/null | grep -qx 'RINGRIFT_NODE_ID=%s' \\
-                      && grep -qx java $process/comm; then kill -KILL ${process#/proc/}; found=1; fi
+                      && grep -qx java $process/comm; then kill -%s ${process#/proc/}; found=1; fi
                 done
                 [ -n "$found" ]
-                """.formatted(pod.getMetadata().getName()));
+                """.formatted(pod.getMetadata().getName(), name);
     }
 
     /** Lets the kubelet of the pod's node work again. */

@@ -31,6 +31,7 @@ class OperatorArchitectureTest {
         "io.ringrift.operator.pool",
         "io.ringrift.operator.rollout",
         "io.ringrift.operator.rollout.config",
+        "io.ringrift.operator.rollout.soak",
         "io.ringrift.operator.secrets",
         "io.ringrift.operator.status",
         "io.ringrift.operator.storage",

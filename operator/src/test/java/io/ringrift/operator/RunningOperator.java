@@ -11,6 +11,7 @@ import io.ringrift.operator.node.io.NodeWatch;
 import io.ringrift.operator.pool.io.PoolController;
 import io.ringrift.operator.reconcile.RingRiftClusterReconciler;
 import io.ringrift.operator.rollout.hooks.Hooks;
+import io.ringrift.operator.rollout.hooks.PrometheusServer;
 import io.ringrift.operator.status.io.FormerClusters;
 import io.ringrift.operator.testing.KubeApi;
 import io.vertx.core.Vertx;
@@ -33,6 +34,16 @@ final class RunningOperator implements AutoCloseable {
 
     private RunningOperator(
             KubernetesClient client, String agentImage, Duration period, InstantSource clock, String... namespaces) {
+        this(client, agentImage, period, clock, Optional.empty(), namespaces);
+    }
+
+    private RunningOperator(
+            KubernetesClient client,
+            String agentImage,
+            Duration period,
+            InstantSource clock,
+            Optional<PrometheusServer> prometheus,
+            String... namespaces) {
         this.client = client;
         this.operator = new Operator(
                 configuration -> configuration.withKubernetesClient(client).checkingCRDAndValidateLocalModel(false));
@@ -43,7 +54,7 @@ final class RunningOperator implements AutoCloseable {
                 agents,
                 nodes,
                 new ClusterMetrics(agents::figures),
-                new Hooks(vertx, Set.of("localhost"), Optional.empty(), clock),
+                new Hooks(vertx, Set.of("localhost"), Optional.empty(), prometheus, clock),
                 agentImage,
                 () -> Platform.PLAIN,
                 new FormerClusters(client, namespaces[0], "former-clusters", clock),
@@ -67,6 +78,11 @@ final class RunningOperator implements AutoCloseable {
     static RunningOperator thatRarelyLooks(KubeApi api, String... namespaces) {
         return new RunningOperator(
                 api.newClient(), AGENT_IMAGE, Duration.ofMinutes(10), InstantSource.system(), namespaces);
+    }
+
+    static RunningOperator withPrometheus(PrometheusServer server, KubeApi api, String... namespaces) {
+        return new RunningOperator(
+                api.newClient(), AGENT_IMAGE, OFTEN, InstantSource.system(), Optional.of(server), namespaces);
     }
 
     static RunningOperator withAgent(String image, KubeApi api, String... namespaces) {

@@ -13,6 +13,7 @@ import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.http.validation.Check;
 import io.ringrift.agent.http.validation.Query;
 import io.ringrift.agent.http.validation.Shape;
+import io.ringrift.agent.incidents.Incidents;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsWatch;
 import io.ringrift.agent.telemetry.Metrics;
@@ -49,6 +50,7 @@ final class AgentRoutes {
     private final StateApi state;
     private final Optional<TlsWatch> tls;
     private final Credential credential;
+    private final Supplier<Incidents> incidents;
 
     AgentRoutes(RestServer.Dependencies dependencies, Documents documents, EventStreams events) {
         this.view = dependencies.view();
@@ -62,6 +64,7 @@ final class AgentRoutes {
         this.state = dependencies.state();
         this.tls = dependencies.tls();
         this.credential = dependencies.credential();
+        this.incidents = dependencies.incidents();
     }
 
     List<Route> table() {
@@ -123,6 +126,7 @@ final class AgentRoutes {
                 .put(
                         "limited_tokens_digest",
                         seen.config().security().limitedTokens().digest())
+                .put("incidents", Documents.incidents(incidents.get(), clock.get()))
                 .put("protect_reads", seen.config().security().protectReads())
                 .put(
                         "token_ring",

@@ -5,6 +5,7 @@ import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.http.connections.ListenException;
 import io.ringrift.agent.http.connections.ShutdownGrace;
+import io.ringrift.agent.incidents.Incidents;
 import io.ringrift.agent.output.io.OutputGateway;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsWatch;
@@ -53,6 +54,7 @@ public final class RestServer {
             StateApi state,
             OutputGateway output,
             RaftApi raft,
+            Supplier<Incidents> incidents,
             Metrics metrics) {}
 
     private final Context context;

@@ -30,6 +30,7 @@ public final class LocalLog implements StateLog {
     private final FullDisk fullDisk;
     final QueueMemory queueMemory = new QueueMemory();
     private final List<Runnable> entryListeners = new CopyOnWriteArrayList<>();
+    private volatile Runnable handOverListener = () -> {};
     private volatile WorkObserver workObserver = WorkObserver.NONE;
     private volatile Optional<Long> acting = Optional.empty();
     private volatile DiskUse.Room roomOfMajority = DiskUse.Room.ENOUGH;
@@ -119,8 +120,14 @@ public final class LocalLog implements StateLog {
      * @param best who is taken then
      */
     public CompletionStage<String> handOver(Optional<String> to, Optional<String> best) {
+        handOverListener.run();
         return handOver.begin(peer.get().orElse(null), latest.get(), to, best)
                 .whenComplete((done, failure) -> changed.run());
+    }
+
+    /** Calls the listener before each handover. */
+    public void onHandOver(Runnable listener) {
+        handOverListener = listener;
     }
 
     /** The queue of the running peer, or of the last one that ran in this process. */

@@ -19,6 +19,7 @@ import io.ringrift.agent.gateway.StateGateway;
 import io.ringrift.agent.gateway.admin.RaftOperations;
 import io.ringrift.agent.http.RouteTable;
 import io.ringrift.agent.http.connections.ConnectionGuard;
+import io.ringrift.agent.incidents.Incidents;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.output.io.OutputGateway;
@@ -131,6 +132,7 @@ final class TestAgent implements AutoCloseable {
                 state,
                 new OutputGateway(loop, view::get, now::get, raft.localLog(), state, peers()),
                 new RaftOperations(vertx, view::get, raft.localLog(), state, peers()),
+                () -> Incidents.NONE,
                 metrics);
         server = new RestServer(loop, dependencies);
         orClose(server.start());

@@ -1,6 +1,8 @@
 package io.ringrift.operator.agents;
 
+import io.ringrift.operator.model.Incident;
 import io.ringrift.operator.observation.AgentFigures;
+import io.ringrift.operator.observation.AgentIncidents;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.AgentReport.AgentModes;
 import io.ringrift.operator.observation.AgentReport.RaftPeer;
@@ -13,6 +15,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -115,10 +118,26 @@ final class StatusDocument {
                         .collect(Collectors.toUnmodifiableSet()),
                 status.containsKey("pools"),
                 (int) (poolMembers / 10 * 10),
+                Optional.ofNullable(status.getJsonObject("incidents")).map(StatusDocument::incidents),
                 new AgentSecurity(
                         Optional.ofNullable(status.getBoolean("protect_reads")),
                         Optional.ofNullable(status.getJsonObject("token_ring")).map(StatusDocument::ring),
                         poolMembers > 0));
+    }
+
+    private static AgentIncidents incidents(JsonObject incidents) {
+        Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        return new AgentIncidents(
+                number(incidents, "count").orElse(0),
+                array(incidents, "latest").stream()
+                        .limit(MOST_FEATURES)
+                        .map(JsonObject.class::cast)
+                        .map(incident -> new Incident(
+                                shared(shorten(incident.getString("kind", ""))),
+                                shared(shorten(incident.getString("member", ""))),
+                                incident.getBoolean("shadow", false),
+                                now.minusMillis(Math.max(0, (long) (1000 * incident.getDouble("age_seconds", 0.0))))))
+                        .toList());
     }
 
     private static long livingPoolMembers(JsonObject status) {

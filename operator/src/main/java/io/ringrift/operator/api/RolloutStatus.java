@@ -39,6 +39,8 @@ import java.util.List;
  * @param waitingFor the gates that do not hold, such as {@code OneLeader}; never null, empty: all do
  * @param failedSince when the change first failed; null: it is not retried automatically
  * @param formerStages never null
+ * @param soak null: nothing was counted
+ * @param forecast null: no protocol runs in the shadow
  */
 @RecordBuilder
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -131,7 +133,13 @@ public record RolloutStatus(
         String failedSince,
 
         @JsonPropertyDescription("Higher stages that the cluster has left, and may return to without soaks.")
-        List<FormerStage> formerStages)
+        List<FormerStage> formerStages,
+
+        @JsonPropertyDescription("What the soak has counted. The condition Soaked sums it up.")
+        SoakStatus soak,
+
+        @JsonPropertyDescription("What SWIM and Raft would have done, while they run in the shadow.")
+        ForecastStatus forecast)
         implements RolloutStatusBuilder.With {
     public RolloutStatus {
         voters = voters == null ? List.of() : List.copyOf(voters);

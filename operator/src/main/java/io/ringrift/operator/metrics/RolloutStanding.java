@@ -5,6 +5,7 @@ import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutStatus;
+import io.ringrift.operator.rollout.Gate;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Set;
@@ -71,6 +72,7 @@ enum RolloutStanding {
         return rollout.healthySince() != null
                 && rollout.unhealthySince() == null
                 && (spec.rollout().knownHooks().gate() != null
+                        || rollout.waitingFor().contains(Gate.Name.HOLD_WHILE.word())
                         || now.isBefore(Instant.parse(rollout.healthySince())
                                 .plus(Durations.parse(spec.rollout().soak()))));
     }

@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
  * @param reads what of the replicated state it reads that the first version does not, in words
  * @param knowsPools false for an agent that would count pool members towards a majority
  * @param poolMembers how many live, rounded down to tens, so that not each new pod changes the report
+ * @param incidents empty if the agent is too old to count them
  * @param security whether it protects reads, and which tokens it holds
  */
 @RecordBuilder
@@ -45,6 +46,7 @@ public record AgentReport(
         Set<String> reads,
         boolean knowsPools,
         int poolMembers,
+        Optional<AgentIncidents> incidents,
         AgentSecurity security)
         implements AgentReportBuilder.With {
     private static final Pattern FOREIGN_DISK = Pattern.compile("holds the state of cluster ([A-Za-z0-9._/-]+),");

@@ -29,6 +29,9 @@ final class ClusterActor {
     Outcome act(Observation observed, Plan plan, Context<RingRiftCluster> context) {
         leader.drainIfLeaving(observed.cluster(), observed.seen());
         plan.question().ifPresent(question -> hooks.ask(observed.id(), observed.hooks(), question));
+        if (plan.asksPrometheus(observed)) {
+            hooks.queries().ask(observed.prometheus());
+        }
         drills.act(observed.id(), plan.drill());
         ObjectActor.Result applied = objects.apply(observed, plan, context);
         voters.ask(observed.id(), plan.suspension());

@@ -90,6 +90,7 @@ final class ClusterObserver {
                 agents.written(cluster),
                 highestGeneration(model, seen, context),
                 hooks.consent(id(model), model.spec().rollout().knownHooks()),
+                hooks.queries().results(model.spec().rollout().knownPrometheus()),
                 drills.results(cluster),
                 voters.answers(cluster),
                 secrets,

@@ -9,6 +9,7 @@ import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.podupdate.RollProgress;
+import io.ringrift.operator.rollout.QueryResults;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
 import io.ringrift.operator.rollout.io.RolloutAnnotation;
 import io.ringrift.operator.status.Facts;
@@ -54,6 +55,7 @@ public record LocalReconciliation(
                 writtenGroup,
                 seen.highestGeneration(),
                 Optional.empty(),
+                QueryResults.NONE,
                 ProbeResults.NONE,
                 List.of(),
                 Map::of,

@@ -5,13 +5,17 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.api.HooksSpec;
+import io.ringrift.operator.api.PrometheusSpec;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.drill.ProbeResults;
 import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.observation.Disruptions;
 import io.ringrift.operator.observation.SuspendedWork;
 import io.ringrift.operator.rollout.HookVerdict;
+import io.ringrift.operator.rollout.QueryResults;
+import io.ringrift.operator.rollout.soak.SoakInput;
 import io.ringrift.operator.status.StatusReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,6 +35,7 @@ import java.util.function.Supplier;
  * @param writtenGroup the Raft group that holds state by an agent's event, if the status does not name it yet
  * @param highestGeneration the highest number of a configuration that can be seen anywhere
  * @param verdict what the resource's gate hook says to the next step; empty if it has none
+ * @param queries what Prometheus has answered to the resource's queries
  * @param probes what the agents have answered during a drill
  * @param suspendedWork what the voters have said of a queue that is off
  * @param secrets waits for the cluster's Secrets, which are read in the background while the plan is recorded
@@ -46,6 +51,7 @@ record Observation(
         Optional<String> writtenGroup,
         long highestGeneration,
         Optional<HookVerdict> verdict,
+        QueryResults queries,
         ProbeResults probes,
         List<SuspendedWork> suspendedWork,
         Supplier<Map<String, Secret>> secrets,
@@ -62,6 +68,18 @@ record Observation(
 
     HooksSpec hooks() {
         return model.spec().rollout().knownHooks();
+    }
+
+    PrometheusSpec prometheus() {
+        return model.spec().rollout().knownPrometheus();
+    }
+
+    SoakInput soakInput() {
+        return SoakInput.of(
+                Disruptions.of(pods, seen),
+                cluster.knownStatus().knownDrills(),
+                model.spec().rollout().knownMaxIncidents(),
+                now);
     }
 
     /** How long the status has said that nobody leads. */

@@ -13,6 +13,7 @@ import io.ringrift.operator.drill.DrillView;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.observation.AgentRestarts;
 import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.observation.Disruptions;
 import io.ringrift.operator.podupdate.RollView;
 import io.ringrift.operator.podupdate.io.PodRolls;
 import io.ringrift.operator.rollout.Assignment;
@@ -23,6 +24,9 @@ import io.ringrift.operator.rollout.RolloutRecord;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
 import io.ringrift.operator.rollout.io.RolloutAnnotation;
 import io.ringrift.operator.rollout.io.RolloutPlanner;
+import io.ringrift.operator.rollout.soak.Forecast;
+import io.ringrift.operator.rollout.soak.SoakInput;
+import io.ringrift.operator.rollout.soak.SoakProgress;
 import io.ringrift.operator.status.RolledOutCondition;
 import io.ringrift.operator.status.StateMemory;
 import io.ringrift.operator.status.StatusReport;
@@ -56,8 +60,17 @@ record Plan(
         RingRiftClusterStatus known = remembered(observed);
         ClusterModel model = observed.model().remembering(known.replicatedState());
 
+        SoakInput soak = observed.soakInput();
         Decision staged = RolloutPlanner.decide(
-                cluster, model, seen, observed.complete(), observed.highestGeneration(), observed.verdict(), now);
+                cluster,
+                model,
+                seen,
+                observed.complete(),
+                observed.highestGeneration(),
+                observed.verdict(),
+                soak,
+                observed.queries(),
+                now);
         DrillPlan drill = DrillPlanner.next(new DrillView(
                 cluster,
                 staged,
@@ -84,6 +97,11 @@ record Plan(
         boolean guardsVoters = pods.raft()
                 || (model.spec().consensus().shadow()
                         && !StateCopies.atRisk(cluster, known).isEmpty());
+        if (observed.complete()) {
+            boolean notCounted = Disruptions.areNotCounted(seen);
+            rollout = rollout.withForecast(
+                    Forecast.next(rollout, model.spec(), decision.state().stage(), soak, notCounted, now));
+        }
         RingRiftClusterStatus decided =
                 StatusReport.decided(cluster, decision, rollout, model.state(), seen, observed.agentImage(), now);
         return new Plan(
@@ -131,6 +149,19 @@ record Plan(
 
     Assignment assignment() {
         return decision.assignment();
+    }
+
+    SoakProgress soak(Observation observed) {
+        return new SoakProgress(status.rollout(), observed.model().spec().rollout(), observed.now());
+    }
+
+    /** Whether the resource has queries, and a step up or a soak depends on them. */
+    boolean asksPrometheus(Observation observed) {
+        boolean hasQueries =
+                observed.prometheus().failIf() != null || observed.prometheus().holdWhile() != null;
+        boolean rises = decision.state().stage() < observed.model().spec().stage();
+        boolean soaks = decision.state().move().isEmpty() && !soak(observed).hasPassed();
+        return hasQueries && (rises || soaks);
     }
 
     /** What to ask the resource's gate hook, if the next step or a drill waits for it. */

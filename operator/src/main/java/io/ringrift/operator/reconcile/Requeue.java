@@ -4,6 +4,7 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.events.PodFailures;
 import io.ringrift.operator.injection.io.SidecarInjector;
 import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.rollout.hooks.PrometheusQueries;
 import io.ringrift.operator.status.StatusReport;
 import io.ringrift.operator.suspension.io.VoterPoll;
 import java.time.Duration;
@@ -38,6 +39,10 @@ final class Requeue {
         plan.suspension()
                 .flatMap(suspension -> VoterPoll.recheck(suspension, observed.now()))
                 .ifPresent(due::add);
+        plan.soak(observed).recheck().ifPresent(due::add);
+        if (plan.asksPrometheus(observed)) {
+            due.add(PrometheusQueries.INTERVAL);
+        }
         SidecarInjector.recheck(observed.workload()).ifPresent(due::add);
         outcome.objects().backups().ifPresent(backups -> due.add(backups.recheck()));
         switch (outcome.objects().volumeChange().state()) {

@@ -111,6 +111,7 @@ final class StatusReporter {
         warnings.addAll(PlatformProblems.of(observed.model(), observed.workload()));
         RolloutAnnotation.problem(observed.cluster()).ifPresent(warnings::add);
         hooks.trouble(observed.id(), observed.hooks()).ifPresent(warnings::add);
+        observed.queries().problem().ifPresent(warnings::add);
         warnings.addAll(observer.otherBudgets(observed.model(), context));
         return new Facts(
                 recorded,

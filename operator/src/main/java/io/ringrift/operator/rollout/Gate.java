@@ -29,6 +29,12 @@ public record Gate(Name name, Verdict verdict, String evidence) {
         VOTERS_CAUGHT_UP("VotersCaughtUp"),
         /** No agent finds a majority of Raft's disks gone. */
         DATA_INTACT("DataIntact"),
+        /** The query {@code failIf} returns no series. */
+        FAIL_IF("FailIf"),
+        /** The query {@code holdWhile} returns no series. */
+        HOLD_WHILE("HoldWhile"),
+        /** Prometheus has answered the queries. */
+        PROMETHEUS_ANSWERS("PrometheusAnswers"),
         /** Whoever the resource names agrees to the next step; asked when everything else holds. */
         CONSENT("Consent");
 

@@ -7,6 +7,7 @@ import io.ringrift.operator.rollout.Decision.Transition;
 import io.ringrift.operator.rollout.RolloutRequest.Directive;
 import io.ringrift.operator.rollout.RolloutState.Direction;
 import io.ringrift.operator.rollout.RolloutState.Move;
+import io.ringrift.operator.rollout.soak.SoakInput;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -31,32 +32,38 @@ public final class RolloutEngine {
     /** How often to look again while time alone can change the answer. */
     private static final Duration WATCHFUL = Duration.ofSeconds(1);
 
-    /** So long a soak bears that a gate does not hold, and never more than a tenth of itself: a node starts anew, a leader is followed by the next. */
-    private static final Duration BEARABLE = Duration.ofMinutes(5);
-
-    private static final int TENTH = 10;
-
     private final RolloutRequest spec;
     private final Ascent ascent;
     private final Startup startup;
     private final QuickReturn returns;
+    private final Soak soak;
+    private final QueryResults queries;
     private final Collection<NodeReport> reports;
     private final Instant now;
     private final List<Transition> transitions = new ArrayList<>();
     private boolean directiveDone;
 
-    private RolloutEngine(RolloutRequest spec, Collection<NodeReport> reports, Instant now) {
+    private RolloutEngine(
+            RolloutRequest spec, Collection<NodeReport> reports, SoakInput input, QueryResults queries, Instant now) {
         this.spec = spec;
         this.ascent = new Ascent(spec);
         this.startup = new Startup(spec, reports);
         this.returns = new QuickReturn(spec, now);
+        this.soak = new Soak(spec, input, queries.failure(), now);
+        this.queries = queries;
         this.reports = reports;
         this.now = now;
     }
 
     /** Decides what to do now. */
-    public static Decision next(RolloutState state, RolloutRequest spec, Collection<NodeReport> reports, Instant now) {
-        return new RolloutEngine(spec, reports, now).decide(state);
+    public static Decision next(
+            RolloutState state,
+            RolloutRequest spec,
+            Collection<NodeReport> reports,
+            SoakInput input,
+            QueryResults queries,
+            Instant now) {
+        return new RolloutEngine(spec, reports, input, queries, now).decide(state);
     }
 
     /**
@@ -64,7 +71,7 @@ public final class RolloutEngine {
      * content gets another number even then, because no number may stand for two contents.
      */
     public static Decision hold(RolloutState state, RolloutRequest spec, Instant now) {
-        RolloutEngine engine = new RolloutEngine(spec, List.of(), now);
+        RolloutEngine engine = new RolloutEngine(spec, List.of(), SoakInput.CALM, QueryResults.NONE, now);
         RolloutState current = new Renumbering(spec).follow(state, false);
         return engine.decision(
                 current,
@@ -85,10 +92,7 @@ public final class RolloutEngine {
         }
         if (spec.directive() == Directive.ABORT) {
             directiveDone = true;
-            state = state.withFailedSince(Optional.empty());
-            if (state.goesUp() || state.isStarting()) {
-                state = rollBack(state, "aborted by annotation", Optional.empty());
-            }
+            state = abort(state.withFailedSince(Optional.empty()));
         }
         int target = target(state);
         if (state.isStarting() && target > 0) {
@@ -132,6 +136,20 @@ public final class RolloutEngine {
         // Scaling back can take away the change of voters that failed.
         boolean moot = state.move().isEmpty() && spec.targetStage() <= state.stage() && !votersDiffer(state);
         return same && !once && !moot ? state : state.withoutFailure();
+    }
+
+    /** A step goes back. Between steps the cluster stays where it is, or where it is going down to. */
+    private RolloutState abort(RolloutState state) {
+        String reason = "aborted by annotation";
+        if (state.goesUp() || state.isStarting()) {
+            return rollBack(state, reason, Optional.empty());
+        }
+        boolean wouldGoOn = spec.targetStage() > state.heading() || votersDiffer(state);
+        if (!wouldGoOn || state.failedGeneration().isPresent()) {
+            return state;
+        }
+        transitions.add(new Transition(Kind.FAILED, "RolloutAborted", reason, state.heading(), spec.targetStage()));
+        return state.withFailure(spec, reason, Optional.empty());
     }
 
     private RolloutState followPause(RolloutState state) {
@@ -179,7 +197,7 @@ public final class RolloutEngine {
     private Decision rest(RolloutState state) {
         Assignment assignment = assignment(state);
         Answers answers = ask(assignment);
-        RolloutState seen = followHealth(state, answers);
+        RolloutState seen = soak.follow(state, answers, transitions::add);
         if (state.failedGeneration().isPresent()) {
             return awaitRetry(seen, answers);
         }
@@ -201,8 +219,10 @@ public final class RolloutEngine {
             return climb(changeVoters(state));
         }
         Answers shown = answers;
-        if (mayRetry && next <= spec.targetStage() && missingVoters(state, next).isEmpty()) {
-            Optional<Gate> withheld = withheld(state);
+        if (mayRetry
+                && next <= spec.targetStage()
+                && soak.obstacle(state, answers).isEmpty()) {
+            Optional<Gate> withheld = queries.beforeStage().or(() -> withheld(state));
             if (withheld.isEmpty()) {
                 return climb(goUp(state, next));
             }
@@ -230,30 +250,30 @@ public final class RolloutEngine {
     private Decision soak(RolloutState state, int target) {
         Assignment assignment = assignment(state);
         Answers answers = ask(assignment);
-        RolloutState seen = followHealth(state, answers);
+        RolloutState seen = soak.follow(state, answers, transitions::add);
         if (seen.pausedSince().isPresent()) {
             return held(seen, assignment);
         }
         int next = state.stage() + 1;
-        Optional<String> missing = answers.complaint().or(() -> missingVoters(state, next));
+        Optional<String> missing = soak.obstacle(state, answers);
         if (missing.isPresent()) {
             String message = "stage " + next + " waits for a healthy cluster: " + missing.get();
             return decision(seen, assignment, Phase.SOAKING, message, answers, Optional.of(WATCHFUL));
         }
         boolean promoted = spec.directive() == Directive.PROMOTE;
-        Instant until = seen.healthySince().get().plus(returns.soak(state));
+        // With all gates passing, only failIf keeps the soak from starting.
+        Instant until = seen.healthySince()
+                .map(since -> since.plus(returns.soak(state)))
+                .orElse(now);
         if (promoted || !now.isBefore(until)) {
-            Optional<Gate> withheld = withheld(seen);
+            Optional<Gate> withheld = queries.beforeStage().or(() -> withheld(seen));
             if (withheld.isPresent()) {
                 return waitFor(withheld.get(), next, seen, answers);
             }
             directiveDone |= promoted;
             return climb(goUp(seen, next));
         }
-        String message = "stage " + next + " of " + target + " not before " + wholeSecond(until)
-                + seen.soakRestarted()
-                        .map(why -> "; the soak began anew: " + why)
-                        .orElse("");
+        String message = "stage " + next + " of " + target + " not before " + wholeSecond(until) + soak.history(seen);
         return decision(seen, assignment, Phase.SOAKING, message, answers, Optional.of(Duration.between(now, until)));
     }
 
@@ -265,46 +285,6 @@ public final class RolloutEngine {
     /** What people read needs no fractions. Rounded up, so that it is not said too early. */
     private static Instant wholeSecond(Instant instant) {
         return instant.plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS);
-    }
-
-    private RolloutState followHealth(RolloutState state, Answers answers) {
-        if (answers.passing()) {
-            return state.healthySince().isEmpty()
-                    ? state.withHealthySince(Optional.of(now)).withUnhealthySince(Optional.empty())
-                    : state.withUnhealthySince(Optional.empty());
-        }
-        if (state.healthySince().isEmpty()) {
-            return state;
-        }
-        Instant since = state.unhealthySince().orElse(now);
-        if (!elapsed(since, bearable())) {
-            return state.withUnhealthySince(Optional.of(since));
-        }
-        String why = answers.complaint().orElse("the cluster was not healthy");
-        if (spec.targetStage() > state.stage()) {
-            transitions.add(progress("SoakRestarted", why, state.stage(), state.stage() + 1));
-        }
-        return state.soakingFrom(Optional.empty()).withSoakRestarted(Optional.of(why));
-    }
-
-    private Duration bearable() {
-        Duration tenth = spec.soak().dividedBy(TENTH);
-        return tenth.compareTo(BEARABLE) < 0 ? tenth : BEARABLE;
-    }
-
-    /** A group is founded by all of its voters, and a stage at which Raft decides must survive the loss of one more. */
-    private Optional<String> missingVoters(RolloutState state, int stage) {
-        boolean founds = spec.ladder().get(stage).raftEnabled()
-                && !spec.ladder().get(stage - 1).raftEnabled();
-        List<String> missing =
-                state.voters().stream().filter(spec.absent()::containsKey).toList();
-        boolean needsSpare = stage >= Ascent.FIRST_STAGE_OF_RAFT
-                && state.voters().size() >= 3
-                && spec.ladder().get(stage).consensus() != ConsensusMode.BULLY;
-        return (founds || needsSpare) && !missing.isEmpty()
-                ? Optional.of("Raft needs every voter " + (founds ? "to begin; " : "to survive the next fault; ")
-                        + UnreachableMembers.describe(missing, spec.absent()))
-                : Optional.empty();
     }
 
     // ---------------------------------------------------------------- the start of a new cluster
@@ -403,8 +383,9 @@ public final class RolloutEngine {
         if (passing && elapsed(judged.passingSince().get(), verify)) {
             Optional<Gate> withheld = Optional.of(move.to())
                     .filter(to -> to > move.from())
-                    .flatMap(to -> missingVoters(seen, to))
+                    .flatMap(to -> soak.missingVoters(seen, to))
                     .map(why -> Gate.wait(Gate.Name.VOTERS_CAUGHT_UP, why))
+                    .or(queriesOf(move)::beforeNextStep)
                     .or(() -> ascent.isLast(judged) ? Optional.empty() : withheld(seen));
             if (withheld.isEmpty()) {
                 return advance(seen, judged);
@@ -433,6 +414,11 @@ public final class RolloutEngine {
                 .filter(gate -> gate.verdict() != Gate.Verdict.PASS);
     }
 
+    /** A new cluster has no workload to protect yet, and a change of voters may be a repair. */
+    private QueryResults queriesOf(Move move) {
+        return move.direction() == Direction.START || Ascent.changesVoters(move) ? QueryResults.NONE : queries;
+    }
+
     private Optional<Instant> since(boolean holds, Optional<Instant> before) {
         return holds ? Optional.of(before.orElse(now)) : Optional.empty();
     }
@@ -444,6 +430,11 @@ public final class RolloutEngine {
                 .orElse(false);
         if (answers.refused() || settled) {
             return answers.objection().map(why -> ascent.describe(move) + ": " + why);
+        }
+        QueryResults asked = queriesOf(move);
+        if (asked.beforeNextStep().isPresent()) {
+            // A step that waits for Prometheus has no deadline.
+            return asked.failure().map(why -> ascent.describe(move) + ": " + why);
         }
         boolean late = elapsed(move.stepSince(), spec.progressDeadline())
                 && move.passingSince().isEmpty();
@@ -467,7 +458,9 @@ public final class RolloutEngine {
         transitions.add(new Transition(
                 Kind.SUCCEEDED,
                 voters ? "VotersChanged" : "StageReached",
-                voters ? String.join(", ", move.voters()) + " vote in Raft" : whoRuns(move.to()),
+                voters
+                        ? String.join(", ", move.voters()) + " vote in Raft"
+                        : UnreachableMembers.whoRuns(move.to(), spec),
                 move.from(),
                 move.to()));
         return decide(state.arrived(move).withoutFailure().soakingFrom(Optional.of(now)));
@@ -507,7 +500,7 @@ public final class RolloutEngine {
                 rolledBack ? Kind.ROLLED_BACK : Kind.SUCCEEDED,
                 rolledBack ? "RolledBack" : "StageReached",
                 (answers.reached()
-                                ? whoRuns(move.to())
+                                ? UnreachableMembers.whoRuns(move.to(), spec)
                                 : "stage " + move.to() + " was handed out, and not everybody says to run it")
                         + " (" + move.reason().orElse("") + ")",
                 move.from(),
@@ -527,18 +520,6 @@ public final class RolloutEngine {
     private Answers ask(Assignment assignment) {
         Gates gates = new Gates(assignment, spec, reports);
         return new Answers(gates.ask(), gates.reached());
-    }
-
-    /** Who cannot be reached has the stage in the configuration that is mounted into its pod. */
-    private String whoRuns(int stage) {
-        List<String> absent =
-                spec.nodes().stream().filter(spec.absent()::containsKey).toList();
-        if (absent.isEmpty()) {
-            return "every agent runs stage " + stage;
-        }
-        return (spec.nodes().size() - absent.size()) + " of " + spec.nodes().size() + " agents run stage " + stage
-                + "; " + UnreachableMembers.names(absent)
-                + (absent.size() == 1 ? " gets it when it is back" : " get it when they are back");
     }
 
     private boolean elapsed(Instant since, Duration time) {

@@ -5,6 +5,7 @@ import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutStatus;
 import io.ringrift.operator.rollout.RolloutState.Direction;
 import io.ringrift.operator.rollout.RolloutState.Move;
+import io.ringrift.operator.rollout.soak.SoakLedger;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -47,7 +48,8 @@ public final class RolloutRecord {
                 rollout.voters(),
                 instant(rollout.failedSince()),
                 rollout.formerStages().stream()
-                        .collect(Collectors.toMap(FormerStage::stage, former -> Instant.parse(former.left()))));
+                        .collect(Collectors.toMap(FormerStage::stage, former -> Instant.parse(former.left()))),
+                SoakLedger.read(rollout.soak()));
     }
 
     /**
@@ -99,7 +101,9 @@ public final class RolloutRecord {
                         .entrySet().stream()
                                 .map(former -> new FormerStage(
                                         former.getKey(), former.getValue().toString()))
-                                .toList());
+                                .toList(),
+                state.ledger().write(),
+                before == null ? null : before.forecast());
     }
 
     private static String handedOut(RolloutState state, Integer step, RolloutStatus before, Instant now) {

@@ -1,5 +1,6 @@
 package io.ringrift.operator.rollout;
 
+import io.ringrift.operator.rollout.soak.SoakLedger;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +29,7 @@ import java.util.OptionalLong;
  * @param voters node ids that vote in Raft, or did before the present move; empty: nothing was decided yet
  * @param failedSince when this spec first failed; empty if it is not retried automatically, as after an abort
  * @param formerStages when the cluster left each stage above the present one that it had earned
+ * @param ledger what soaks have counted
  */
 @RecordBuilder
 public record RolloutState(
@@ -45,7 +47,8 @@ public record RolloutState(
         Optional<Instant> pausedSince,
         List<String> voters,
         Optional<Instant> failedSince,
-        Map<Integer, Instant> formerStages)
+        Map<Integer, Instant> formerStages,
+        SoakLedger ledger)
         implements RolloutStateBuilder.With {
     public RolloutState {
         voters = List.copyOf(voters);
@@ -69,7 +72,8 @@ public record RolloutState(
                 Optional.empty(),
                 List.of(),
                 Optional.empty(),
-                Map.of());
+                Map.of(),
+                SoakLedger.EMPTY);
     }
 
     /** The stage that it is at or on its way to. */

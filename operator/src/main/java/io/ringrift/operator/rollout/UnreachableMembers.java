@@ -30,4 +30,16 @@ public final class UnreachableMembers {
                 ? String.join(", ", names)
                 : String.join(", ", names.subList(0, MOST_NAMES)) + " and " + (names.size() - MOST_NAMES) + " more";
     }
+
+    /** Says who runs a stage that was handed out. Who cannot be reached has it in the configuration of its pod. */
+    static String whoRuns(int stage, RolloutRequest spec) {
+        List<String> absent =
+                spec.nodes().stream().filter(spec.absent()::containsKey).toList();
+        if (absent.isEmpty()) {
+            return "every agent runs stage " + stage;
+        }
+        return (spec.nodes().size() - absent.size()) + " of " + spec.nodes().size() + " agents run stage " + stage
+                + "; " + names(absent)
+                + (absent.size() == 1 ? " gets it when it is back" : " get it when they are back");
+    }
 }

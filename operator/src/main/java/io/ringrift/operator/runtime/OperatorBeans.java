@@ -15,6 +15,7 @@ import io.ringrift.operator.model.Platform;
 import io.ringrift.operator.node.io.NodeWatch;
 import io.ringrift.operator.pool.io.PoolController;
 import io.ringrift.operator.rollout.hooks.Hooks;
+import io.ringrift.operator.rollout.hooks.PrometheusServer;
 import io.ringrift.operator.status.io.FormerClusters;
 import io.vertx.core.Vertx;
 import jakarta.enterprise.inject.Disposes;
@@ -89,7 +90,7 @@ final class OperatorBeans {
         Set<String> hosts = config.hookHosts().orElse(List.of()).stream()
                 .map(host -> host.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toUnmodifiableSet());
-        return new Hooks(vertx, hosts, config.hookCa(), Clock.systemUTC());
+        return new Hooks(vertx, hosts, config.hookCa(), PrometheusServer.of(System.getenv()), Clock.systemUTC());
     }
 
     @Produces

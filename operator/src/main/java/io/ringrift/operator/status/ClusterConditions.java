@@ -88,6 +88,7 @@ final class ClusterConditions {
                         VolumeReport.CONDITION,
                         DisksCondition.TYPE,
                         SizeCondition.TYPE,
+                        SoakedCondition.TYPE,
                         VotersCondition.TYPE,
                         MeshCondition.TYPE,
                         SecurityConditions.READS_PROTECTED,
@@ -233,7 +234,10 @@ final class ClusterConditions {
             conditions.put(PROGRESSING, true, pending.getFirst().word(), all(pending));
         }
         if (troubles.isEmpty()) {
-            conditions.put(DEGRADED, false, "AsExpected", "No trouble is known.");
+            String message = SoakedCondition.hasFailed(facts)
+                    ? "Nothing is wrong at the moment, but the soak has restarted; see the condition Soaked."
+                    : "No trouble is known.";
+            conditions.put(DEGRADED, false, "AsExpected", message);
         } else {
             conditions.put(DEGRADED, true, troubles.getFirst().word(), all(troubles));
         }
@@ -284,6 +288,7 @@ final class ClusterConditions {
         DisksCondition.put(conditions, seen);
         SizeCondition.put(conditions, facts.cluster().getSpec().agent(), seen);
         MeshCondition.put(conditions, seen, httpPort());
+        SoakedCondition.put(conditions, facts);
         facts.workload().ifPresent(state -> workloadAccepted());
         if (facts.cluster().getSpec().workloadRef() == null) {
             podsUpdated();

@@ -6,8 +6,8 @@ import io.fabric8.kubernetes.api.model.ContainerStateRunning;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.ringrift.operator.api.SuspensionStatus;
-import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.PodAgent;
+import io.ringrift.operator.observation.Disruptions;
 import io.ringrift.operator.podupdate.RollPlanner;
 import io.ringrift.operator.podupdate.RollPod;
 import io.ringrift.operator.podupdate.RollView;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 public sealed interface AgentUpdate {
     /** Has the agent's restart count before the change, a space, and the new image. */
-    String ANNOTATION = Labels.PREFIX + "agent-updated";
+    String ANNOTATION = Disruptions.AGENT_UPDATED;
 
     /** An agent that has run for a shorter time may still turn out to be broken. */
     Duration MIN_RUNNING = Duration.ofSeconds(10);

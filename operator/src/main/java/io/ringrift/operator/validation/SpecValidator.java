@@ -203,6 +203,10 @@ public final class SpecValidator {
                 .filter(step -> !STEP.matcher(step).matches())
                 .forEach(step -> problems.add("spec.rollout.steps contains " + step
                         + ": a step is a number of pods such as 1, or a percentage from 1% to 100%"));
+        require(
+                spec.knownMaxIncidents() >= 0 && spec.knownMaxIncidents() <= RolloutSpec.MOST_INCIDENTS,
+                "spec.rollout.maxIncidents is " + spec.maxIncidents() + ": it must be from 0 to "
+                        + RolloutSpec.MOST_INCIDENTS);
         hook("spec.rollout.hooks.gate", spec.knownHooks().gate());
         hook("spec.rollout.hooks.events", spec.knownHooks().events());
     }

@@ -20,6 +20,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StatusDocumentTest {
     @Test
+    void anIncidentIsNewsOnlyOnceAlthoughItAges() {
+        String status = """
+                {"node_id": "demo-0", "incidents": {"count": %d, "latest": [
+                  {"kind": "declared-dead", "member": "demo-3", "shadow": true, "age_seconds": %d}]}}""";
+        var report = StatusDocument.read(status.formatted(1, 3600)).report();
+        assertThat(report.incidents().orElseThrow().latest()).singleElement().satisfies(incident -> {
+            assertThat(incident.describe()).startsWith("demo-3 was declared dead at ");
+            assertThat(incident.shadow()).isTrue();
+            assertThat(incident.time()).isBefore(Instant.now().minusSeconds(3599));
+        });
+        assertThat(StatusDocument.read(status.formatted(1, 3602)).report()).isEqualTo(report);
+        assertThat(StatusDocument.read(status.formatted(2, 1)).report()).isNotEqualTo(report);
+        assertThat(StatusDocument.read("{\"node_id\": \"old\"}").report().incidents())
+                .isEmpty();
+    }
+
+    @Test
     void readsAllThatMatters() {
         AgentReport report = report("""
                 {"node_id": "demo-1", "uptime_seconds": 3.5, "view_hash": "abc",

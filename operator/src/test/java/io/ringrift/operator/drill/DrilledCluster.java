@@ -15,9 +15,11 @@ import io.ringrift.operator.observation.Reports;
 import io.ringrift.operator.rollout.Assignment;
 import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.rollout.HookVerdict;
+import io.ringrift.operator.rollout.QueryResults;
 import io.ringrift.operator.rollout.RolloutRecord;
 import io.ringrift.operator.rollout.Setting;
 import io.ringrift.operator.rollout.io.RolloutPlanner;
+import io.ringrift.operator.rollout.soak.SoakInput;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -102,7 +104,8 @@ final class DrilledCluster {
     private void reconcile() {
         ClusterModel model = ClusterModel.of(cluster, Clusters.IMAGE);
         ClusterObservation seen = observe(model);
-        Decision decision = RolloutPlanner.decide(cluster, model, seen, complete, 0, verdict, now);
+        Decision decision = RolloutPlanner.decide(
+                cluster, model, seen, complete, 0, verdict, SoakInput.CALM, QueryResults.NONE, now);
         plan = DrillPlanner.next(
                 new DrillView(cluster, decision, seen, complete, verdict, probes, restarts, Clusters.IMAGE, now));
         RingRiftClusterStatus before = cluster.knownStatus();

@@ -44,6 +44,7 @@ public final class Reports {
                 Set.of(),
                 true,
                 0,
+                Optional.empty(),
                 AgentSecurity.UNKNOWN);
     }
 

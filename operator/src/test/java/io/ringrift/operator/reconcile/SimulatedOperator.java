@@ -29,6 +29,7 @@ import io.ringrift.operator.podupdate.RollProgress;
 import io.ringrift.operator.podupdate.RollStep;
 import io.ringrift.operator.podupdate.RollView;
 import io.ringrift.operator.podupdate.io.PodRolls;
+import io.ringrift.operator.rollout.QueryResults;
 import io.ringrift.operator.rollout.Setting;
 import io.ringrift.operator.status.Facts;
 import io.ringrift.operator.status.QueueConditions;
@@ -193,6 +194,7 @@ final class SimulatedOperator {
                 Optional.empty(),
                 0,
                 Optional.empty(),
+                QueryResults.NONE,
                 ProbeResults.NONE,
                 asked ? world.suspendedWork() : List.of(),
                 Map::of,

@@ -8,6 +8,7 @@ import io.ringrift.operator.rollout.Gate.Verdict;
 import io.ringrift.operator.rollout.RolloutRequest.Directive;
 import io.ringrift.operator.rollout.RolloutState.Direction;
 import io.ringrift.operator.rollout.RolloutState.Move;
+import io.ringrift.operator.rollout.soak.SoakInput;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -136,7 +137,8 @@ class RolloutEngineProperties {
                 record(operator);
             } else {
                 List<NodeReport> reports = NODES.stream().map(agents::report).toList();
-                operator.decided = Optional.of(RolloutEngine.next(recorded, request(), reports, now));
+                operator.decided = Optional.of(
+                        RolloutEngine.next(recorded, request(), reports, SoakInput.CALM, QueryResults.NONE, now));
                 operator.readVersion = version;
                 operator.decidedAt = now;
             }

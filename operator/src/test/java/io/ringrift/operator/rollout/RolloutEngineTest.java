@@ -8,6 +8,7 @@ import io.ringrift.operator.api.MembershipMode;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.rollout.RolloutRequest.Directive;
+import io.ringrift.operator.rollout.soak.SoakInput;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -421,7 +422,13 @@ class RolloutEngineTest {
         script.target = 4;
         for (int i = 0; i < 400; i++) {
             Decision decision = script.step();
-            Decision again = RolloutEngine.next(decision.state(), script.spec(), script.lastReports, script.asked);
+            Decision again = RolloutEngine.next(
+                    decision.state(),
+                    script.spec(),
+                    script.lastReports,
+                    SoakInput.CALM,
+                    QueryResults.NONE,
+                    script.asked);
             assertThat(again.state()).isEqualTo(decision.state());
             assertThat(again.transitions()).isEmpty();
         }

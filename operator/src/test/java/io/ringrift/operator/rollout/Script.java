@@ -3,7 +3,9 @@ package io.ringrift.operator.rollout;
 import static io.ringrift.operator.rollout.SimulatedAgents.NODES;
 
 import io.ringrift.operator.api.Phase;
+import io.ringrift.operator.model.Incident;
 import io.ringrift.operator.rollout.RolloutRequest.Directive;
+import io.ringrift.operator.rollout.soak.SoakInput;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,6 +35,9 @@ final class Script {
     boolean automaticRollback = true;
     Directive directive = Directive.NONE;
     Optional<HookVerdict> consent = Optional.empty();
+    final List<Incident> incidents = new ArrayList<>();
+    final List<Instant> planned = new ArrayList<>();
+    QueryResults queries = QueryResults.NONE;
     Decision last;
     List<NodeReport> lastReports = List.of();
     final List<String> story = new ArrayList<>();
@@ -69,7 +74,7 @@ final class Script {
                 .map(agents::report)
                 .toList();
         asked = now;
-        last = RolloutEngine.next(state, spec(), lastReports, now);
+        last = RolloutEngine.next(state, spec(), lastReports, new SoakInput(incidents, planned, 5), queries, now);
         state = last.state();
         neverRan &= state.stage() == 0
                 && state.failure().isEmpty()

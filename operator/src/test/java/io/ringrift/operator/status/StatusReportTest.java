@@ -33,6 +33,7 @@ import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.rollout.RolloutRecord;
 import io.ringrift.operator.rollout.RolloutState;
 import io.ringrift.operator.rollout.Setting;
+import io.ringrift.operator.rollout.soak.SoakLedger;
 import io.ringrift.operator.workload.PodTemplate;
 import java.time.Instant;
 import java.util.List;
@@ -796,7 +797,8 @@ class StatusReportTest {
                 Optional.empty(),
                 VOTERS,
                 Optional.empty(),
-                Map.of());
+                Map.of(),
+                SoakLedger.EMPTY);
         return new Decision(state, assignment, phase, 3, message, List.of(), List.of(), false, Optional.empty());
     }
 

@@ -86,7 +86,7 @@ class StageNeverRestartsPropertyTest {
                         membership,
                         consensus,
                         shape.storage(),
-                        new RolloutSpec(soak, null, null, null, null, null, null),
+                        new RolloutSpec(soak, null, null, null, null, null, null, null, null),
                         shape.security(),
                         shape.ports(),
                         shape.disruptionBudget(),

@@ -7,6 +7,7 @@ import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.coordinator.AgentView.RaftPeer;
 import io.ringrift.agent.coordinator.FallbackState;
 import io.ringrift.agent.election.Leadership;
+import io.ringrift.agent.incidents.Incidents;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.raft.DiskUse;
@@ -126,6 +127,21 @@ public record Documents(WallClock times, String version) {
         return new JsonObject()
                 .put("generation", orNull(status.generation()))
                 .put("refused", status.refused().map(Documents::refusal).orElse(null));
+    }
+
+    /** Gives ages, so that a reader need not trust this machine's clock. */
+    public static JsonObject incidents(Incidents incidents, Duration now) {
+        return new JsonObject()
+                .put("count", incidents.count())
+                .put("latest", list(incidents.latest(), incident -> incident(incident, now)));
+    }
+
+    private static JsonObject incident(Incidents.Incident incident, Duration now) {
+        return new JsonObject()
+                .put("kind", incident.kind().token())
+                .put("member", incident.member())
+                .put("shadow", incident.shadow())
+                .put("age_seconds", now.minus(incident.at()).toMillis() / 1000.0);
     }
 
     public static JsonObject tokenRing(TokenUsage.Report report) {

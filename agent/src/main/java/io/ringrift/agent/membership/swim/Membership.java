@@ -135,7 +135,7 @@ final class Membership {
                         suspectedFor);
                 enter(said, MemberState.ALIVE, SwimEffect.Change.REFUTED, "refuted the suspicion");
             }
-            case FAILED -> enter(said, MemberState.ALIVE, SwimEffect.Change.JOINED, "came back");
+            case FAILED -> enter(said, MemberState.ALIVE, SwimEffect.Change.JOINED, SwimEffect.MemberChanged.CAME_BACK);
             case LEFT -> throw new IllegalStateException("excluded above");
         }
         dissemination.spread(new Update.Alive(said));

@@ -36,7 +36,14 @@ public sealed interface SwimEffect {
     record Watch(List<MemberRecord> members) implements SwimEffect {}
 
     /** Tell whoever listens that a member changed. */
-    record MemberChanged(Change change, Member member, String reason) implements SwimEffect {}
+    record MemberChanged(Change change, Member member, String reason) implements SwimEffect {
+        static final String CAME_BACK = "came back";
+
+        /** Whether the very process that was held to be dead has answered. */
+        public boolean disprovesDeath() {
+            return CAME_BACK.equals(reason);
+        }
+    }
 
     /**
      * Nobody answers this node: the fault is probably here, nobody is accused, and the view is as old as this state. Ends

@@ -5,6 +5,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.json.JsonObject;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 final class HookCalls {
     private static final int TIMEOUT_MILLIS = 5_000;
     private static final int MOST_WAITING = 100;
+    private static final int LONGEST_REPLY = 64 * 1024;
 
     private final HttpClient http;
     private final Set<String> hosts;
@@ -52,6 +54,37 @@ final class HookCalls {
     /** The same, with something to read. */
     Future<Optional<String>> post(String url, JsonObject document) {
         return call(HttpMethod.POST, url, document.toBuffer());
+    }
+
+    /** The status code and the body of an answer. */
+    record Reply(int code, Buffer body) {}
+
+    /** Posts to a URL that the administrator has named, not a resource, and reads a short answer. */
+    Future<Reply> postForm(String url, Optional<String> token, Buffer form) {
+        return Future.succeededFuture(new RequestOptions())
+                .map(options -> {
+                    token.ifPresent(bearer -> options.putHeader("Authorization", "Bearer " + bearer));
+                    return options.setAbsoluteURI(url)
+                            .setMethod(HttpMethod.POST)
+                            .setFollowRedirects(false)
+                            .setIdleTimeout(TIMEOUT_MILLIS)
+                            .putHeader("Content-Type", "application/x-www-form-urlencoded");
+                })
+                .compose(http::request)
+                .compose(request -> request.send(form).compose(HookCalls::read))
+                .timeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static Future<Reply> read(HttpClientResponse response) {
+        Buffer body = Buffer.buffer();
+        response.handler(part -> {
+            if (body.length() + part.length() > LONGEST_REPLY) {
+                response.request().reset();
+            } else {
+                body.appendBuffer(part);
+            }
+        });
+        return response.end().map(end -> new Reply(response.statusCode(), body));
     }
 
     private Future<Optional<String>> call(HttpMethod method, String url, Buffer body) {
@@ -81,7 +114,8 @@ final class HookCalls {
                 .otherwise(failure -> Optional.of(explain(host, failure)));
     }
 
-    private String explain(String host, Throwable failure) {
+    /** Why a request has failed, for a sentence. */
+    String explain(String host, Throwable failure) {
         boolean untrusted = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .anyMatch(CertificateException.class::isInstance);
         if (!untrusted) {

@@ -23,6 +23,7 @@ public final class Hooks {
 
     private final Supplier<HookCalls> calls;
     private final InstantSource clock;
+    private final PrometheusQueries queries;
     private final Map<ResourceID, Asked> gates = remembered();
     private final Map<ResourceID, String> troubles = remembered();
 
@@ -33,7 +34,12 @@ public final class Hooks {
      * @param hosts that may be called, in lower case
      * @param privateCas certificates in PEM that are trusted beside the public CAs
      */
-    public Hooks(Vertx vertx, Set<String> hosts, Optional<String> privateCas, InstantSource clock) {
+    public Hooks(
+            Vertx vertx,
+            Set<String> hosts,
+            Optional<String> privateCas,
+            Optional<PrometheusServer> prometheus,
+            InstantSource clock) {
         this.calls = new Supplier<>() {
             private HookCalls made;
 
@@ -45,6 +51,12 @@ public final class Hooks {
             }
         };
         this.clock = clock;
+        this.queries = new PrometheusQueries(prometheus, calls, clock);
+    }
+
+    /** The queries of {@code spec.rollout.prometheus}, which share the hooks' client and CAs. */
+    public PrometheusQueries queries() {
+        return queries;
     }
 
     /** What is known of the gate's opinion; empty where the resource names none. */
@@ -111,12 +123,13 @@ public final class Hooks {
                 .map(why -> "spec.rollout.hooks.events did not take the last Event: " + why);
     }
 
-    private static <V> Map<ResourceID, V> remembered() {
+    /** A map that forgets its oldest entries. */
+    static <K, V> Map<K, V> remembered() {
         return new LinkedHashMap<>() {
             private static final long serialVersionUID = 1;
 
             @Override
-            protected boolean removeEldestEntry(Map.Entry<ResourceID, V> eldest) {
+            protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
                 return size() > MOST_REMEMBERED;
             }
         };

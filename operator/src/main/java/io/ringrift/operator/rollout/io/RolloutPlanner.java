@@ -15,6 +15,7 @@ import io.ringrift.operator.rollout.Assignment;
 import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.rollout.HookVerdict;
 import io.ringrift.operator.rollout.NodeReport;
+import io.ringrift.operator.rollout.QueryResults;
 import io.ringrift.operator.rollout.RolloutEngine;
 import io.ringrift.operator.rollout.RolloutRecord;
 import io.ringrift.operator.rollout.RolloutRequest;
@@ -23,6 +24,7 @@ import io.ringrift.operator.rollout.Setting;
 import io.ringrift.operator.rollout.Step;
 import io.ringrift.operator.rollout.config.RuntimeConfig;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
+import io.ringrift.operator.rollout.soak.SoakInput;
 import io.ringrift.operator.workload.TemplateDigest;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,6 +53,8 @@ public final class RolloutPlanner {
             boolean asked,
             long highestSeen,
             Optional<HookVerdict> consent,
+            SoakInput soak,
+            QueryResults queries,
             Instant now) {
         RolloutState state = RolloutRecord.read(cluster.knownStatus(), highestSeen);
         RolloutRequest request = request(cluster, model, seen, consent);
@@ -62,6 +66,9 @@ public final class RolloutPlanner {
                 state,
                 request,
                 seen.reports().stream().map(RolloutPlanner::report).toList(),
+                soak,
+                // Nothing may strand a drill at the lower stage.
+                request.drill() ? QueryResults.NONE : queries,
                 now);
     }
 

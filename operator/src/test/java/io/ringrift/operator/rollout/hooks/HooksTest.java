@@ -50,7 +50,7 @@ class HooksTest {
             .toCompletableFuture()
             .join();
     private Instant now = Instant.parse("2026-01-01T12:00:00Z");
-    private Hooks hooks = new Hooks(vertx, Set.of("localhost"), Optional.empty(), () -> now);
+    private Hooks hooks = new Hooks(vertx, Set.of("localhost"), Optional.empty(), Optional.empty(), () -> now);
 
     @AfterEach
     void close() {
@@ -74,7 +74,7 @@ class HooksTest {
                 var misnamed = new TlsHook("ci.example.com");
                 var stranger = new TlsHook("localhost")) {
             String bundle = "# the first\n" + misnamed.ca() + "\n# the second\n" + good.ca();
-            hooks = new Hooks(vertx, Set.of("localhost"), Optional.of(bundle), () -> now);
+            hooks = new Hooks(vertx, Set.of("localhost"), Optional.of(bundle), Optional.empty(), () -> now);
 
             assertThat(objection(good)).isEmpty();
             for (TlsHook refused : List.of(misnamed, stranger)) {
@@ -88,7 +88,7 @@ class HooksTest {
     @Test
     void aPrivateCaThatCannotBeReadIsNamedAndBreaksNothingElse() {
         try (var hook = new TlsHook("localhost")) {
-            hooks = new Hooks(vertx, Set.of("localhost"), Optional.of("/etc/ssl/ca.crt"), () -> now);
+            hooks = new Hooks(vertx, Set.of("localhost"), Optional.of("/etc/ssl/ca.crt"), Optional.empty(), () -> now);
             assertThat(objection(hook).orElseThrow()).contains("hooks.ca", "not a list of certificates in PEM");
             assertThat(answer(gate("/plain"), "1").objection()).isEmpty();
         }

@@ -7,6 +7,7 @@ import io.ringrift.agent.coordinator.Effect;
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.membership.FailureDetector;
+import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.Member.Modes;
 import io.ringrift.agent.membership.Verdict;
 import io.ringrift.agent.membership.swim.Endpoint;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -63,6 +65,7 @@ public final class SwimLoop implements FailureDetector {
     private volatile Published published =
             new Published(Optional.of("SWIM is off"), 0, List.of(), OptionalLong.empty());
     private volatile Runnable listener = () -> {};
+    private volatile Consumer<Member> cameBack = member -> {};
 
     private AgentConfig config;
     private Optional<SwimRun> run = Optional.empty();
@@ -107,6 +110,11 @@ public final class SwimLoop implements FailureDetector {
     /** Calls {@code changed} whenever what this detector says may have changed; from its own thread, so return quickly. */
     public void subscribe(Runnable changed) {
         listener = changed;
+    }
+
+    /** Names each member that was wrongly held to be dead, from its own thread. Call it before {@link #configure}. */
+    public void onCameBack(Consumer<Member> told) {
+        cameBack = told;
     }
 
     /** Lets the metrics read what is counted here. */
@@ -282,7 +290,8 @@ public final class SwimLoop implements FailureDetector {
                 counters,
                 new Hearing(network.swimPort(), clock.get()),
                 limited,
-                this::publish));
+                this::publish,
+                cameBack));
         run = Optional.of(started);
         bindFailure = Optional.empty();
         log.log(Level.INFO, "[SWIM] Listening on UDP port {0}", Integer.toString(network.swimPort()));

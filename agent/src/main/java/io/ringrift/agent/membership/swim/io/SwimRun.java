@@ -52,6 +52,7 @@ final class SwimRun {
     private final Hearing hearing;
     private final RateLimitedLog log;
     private final Runnable changed;
+    private final Consumer<Member> cameBack;
     private final int clusterTag;
     private final Promise<Void> left = Promise.promise();
     private SwimSettings settings;
@@ -68,6 +69,7 @@ final class SwimRun {
      * What a run is made of.
      *
      * @param changed called when {@link #verdicts} or {@link #trouble} may say another thing
+     * @param cameBack called with a member that was wrongly held to be dead
      */
     record Parts(
             Vertx vertx,
@@ -81,7 +83,8 @@ final class SwimRun {
             SwimCounters counters,
             Hearing hearing,
             RateLimitedLog log,
-            Runnable changed) {}
+            Runnable changed,
+            Consumer<Member> cameBack) {}
 
     SwimRun(Parts parts) {
         vertx = parts.vertx;
@@ -96,6 +99,7 @@ final class SwimRun {
         hearing = parts.hearing;
         log = parts.log;
         changed = parts.changed;
+        cameBack = parts.cameBack;
         connections = new WatchConnections(vertx, tcp, instance -> input(now -> core.connectionBroke(now, instance)));
         counted = core.status();
         schedule();
@@ -244,7 +248,12 @@ final class SwimRun {
             case SwimEffect.TcpProbe probe -> probe(probe);
             case SwimEffect.Sync sync -> sync(sync);
             case SwimEffect.Watch watch -> connections.watch(watch.members());
-            case SwimEffect.MemberChanged _ -> dirty = true;
+            case SwimEffect.MemberChanged change -> {
+                dirty = true;
+                if (change.disprovesDeath()) {
+                    cameBack.accept(change.member());
+                }
+            }
             case SwimEffect.Isolated(boolean now) -> isolated = now;
             case SwimEffect.PartitionSuspected(int suspected, int members) ->
                 log.log(

@@ -1,0 +1,44 @@
+package io.ringrift.operator.api;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import java.util.List;
+
+/** What the protocols in the shadow would have done. Times are in RFC 3339. */
+@JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_EMPTY)
+public record ForecastStatus(
+        @JsonPropertyDescription("When the counting began. It begins again if a profile or a shadow changes.")
+        String since,
+
+        @JsonPropertyDescription("SWIM's profile, if SWIM runs in the shadow.")
+        String swimProfile,
+
+        @JsonPropertyDescription("Raft's profile, if Raft runs in the shadow.")
+        String raftProfile,
+
+        @JsonPropertyDescription("True if some agents are too old to report incidents.")
+        Boolean notCounted,
+
+        @JsonPropertyDescription("The incidents in the shadow, by kind.")
+        List<Count> counts) {
+    public ForecastStatus {
+        counts = counts == null ? List.of() : List.copyOf(counts);
+    }
+
+    /** The incidents of one kind. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Count(
+            @JsonPropertyDescription("declared-dead, leadership-lost or fallback.")
+            String kind,
+
+            @JsonPropertyDescription("How often it happened.")
+            Integer count,
+
+            @JsonPropertyDescription("The member to which it happened last.")
+            String member,
+
+            @JsonPropertyDescription("When it happened last.")
+            String time) {}
+}

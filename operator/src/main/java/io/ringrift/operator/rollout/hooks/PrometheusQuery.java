@@ -1,0 +1,94 @@
+package io.ringrift.operator.rollout.hooks;
+
+import io.ringrift.operator.rollout.QueryResults.Outcome;
+import io.ringrift.operator.rollout.QueryResults.Result;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * One query of a resource, as it is sent and as its answer is read. Whoever edits a resource queries with the
+ * operator's token, so only the number of series and the names of alerts are shown.
+ *
+ * @param field its name in {@code spec.rollout.prometheus}
+ */
+record PrometheusQuery(String field, String expression) {
+    private static final int MOST_NAMES = 5;
+    private static final int LONGEST_NAME = 100;
+    private static final int LONGEST_ERROR = 300;
+
+    /** The server does the counting, so the answer is small. The line break ends a comment in the expression. */
+    Buffer form() {
+        String counted = "topk(" + MOST_NAMES + ", count by (alertname) (" + expression + "\n))";
+        return Buffer.buffer("timeout=4s&query=" + URLEncoder.encode(counted, StandardCharsets.UTF_8));
+    }
+
+    Result pending() {
+        return result(Outcome.PENDING, "is being asked");
+    }
+
+    Result error(String why) {
+        return result(Outcome.ERROR, "has no answer, so the stage is not raised: " + why);
+    }
+
+    Result read(int code, Buffer body) {
+        try {
+            JsonObject answer = new JsonObject(body);
+            if (code == 200 && answer.getValue("data") instanceof JsonObject data && data.containsKey("result")) {
+                return series(data.getJsonArray("result"));
+            }
+            // Other errors may quote series. The position refers to the text that was sent, not to the user's.
+            if (code == 400 && answer.getValue("error") instanceof String error) {
+                return error(
+                        "Prometheus refused it: " + shorten(error.replaceFirst("^.*?\\d+:\\d+: ", ""), LONGEST_ERROR));
+            }
+            return error(unexpected(code));
+        } catch (DecodeException | ClassCastException | NumberFormatException | IndexOutOfBoundsException e) {
+            return error(unexpected(code));
+        }
+    }
+
+    private static String unexpected(int code) {
+        return "Prometheus answered " + code
+                + switch (code) {
+                    case 401, 403 -> "; check the chart's prometheus.tokenSecret";
+                    case 422, 503 -> "; try the query there";
+                    default -> " without a result; check the chart's prometheus.url";
+                };
+    }
+
+    private Result series(JsonArray result) {
+        List<JsonObject> groups =
+                result.stream().limit(MOST_NAMES).map(JsonObject.class::cast).toList();
+        if (groups.isEmpty()) {
+            return Result.EMPTY;
+        }
+        long count = groups.stream()
+                .map(group -> group.getJsonArray("value", new JsonArray()).getString(1))
+                .mapToLong(value -> (long) Double.parseDouble(value))
+                .sum();
+        List<String> names = groups.stream()
+                .map(group -> group.getJsonObject("metric", new JsonObject()).getString("alertname"))
+                .filter(Objects::nonNull)
+                .map(name -> shorten(name, LONGEST_NAME))
+                .sorted()
+                .toList();
+        return result(
+                Outcome.SERIES,
+                "returns " + (groups.size() == MOST_NAMES ? "at least " : "") + count + " series"
+                        + (names.isEmpty() ? "" : " (" + String.join(", ", names) + ")"));
+    }
+
+    private Result result(Outcome outcome, String words) {
+        return new Result(outcome, "spec.rollout.prometheus." + field + " " + words);
+    }
+
+    private static String shorten(String text, int longest) {
+        return text.length() <= longest ? text : text.substring(0, longest) + "...";
+    }
+}

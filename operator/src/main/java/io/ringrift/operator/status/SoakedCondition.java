@@ -1,0 +1,47 @@
+package io.ringrift.operator.status;
+
+import io.ringrift.operator.api.RolloutStatus;
+import io.ringrift.operator.observation.Disruptions;
+import io.ringrift.operator.rollout.soak.SoakProgress;
+
+/** Whether the present stage has passed its soak. It is False from a restart until the new soak has passed. */
+final class SoakedCondition {
+    static final String TYPE = "Soaked";
+
+    private SoakedCondition() {}
+
+    static void put(Conditions conditions, Facts facts) {
+        RolloutStatus rollout = facts.rollout();
+        SoakProgress progress = progress(facts);
+        if (facts.stage() == null || changesStage(rollout)) {
+            conditions.put(TYPE, null, "StageChanging", "The soak starts when the stage is reached.");
+        } else if (progress.isOff()) {
+            conditions.put(TYPE, true, "NoSoak", "spec.rollout.soak is 0s.");
+        } else {
+            String evidence = "Stage " + facts.stage() + " has soaked for "
+                    + progress.evidence(Disruptions.areNotCounted(facts.observation())) + ".";
+            if (hasFailed(facts)) {
+                String why = ClusterConditions.sentence(rollout.soakRestarted());
+                conditions.put(TYPE, false, "Restarted", evidence + " The soak restarted: " + why);
+            } else if (progress.hasPassed()) {
+                conditions.put(TYPE, true, "Passed", evidence);
+            } else {
+                conditions.put(TYPE, null, "Soaking", evidence);
+            }
+        }
+    }
+
+    static boolean hasFailed(Facts facts) {
+        return facts.rollout().soakRestarted() != null
+                && !changesStage(facts.rollout())
+                && !progress(facts).hasPassed();
+    }
+
+    private static boolean changesStage(RolloutStatus rollout) {
+        return rollout.direction() != null;
+    }
+
+    private static SoakProgress progress(Facts facts) {
+        return new SoakProgress(facts.rollout(), facts.cluster().getSpec().rollout(), facts.now());
+    }
+}

@@ -1,0 +1,184 @@
+package io.ringrift.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ringrift.operator.api.Phase;
+import io.ringrift.operator.api.PrometheusSpec;
+import io.ringrift.operator.rollout.QueryResults.Outcome;
+import io.ringrift.operator.rollout.QueryResults.Result;
+import io.ringrift.operator.rollout.hooks.Hooks;
+import io.ringrift.operator.rollout.hooks.PrometheusQueries;
+import io.ringrift.operator.rollout.hooks.PrometheusServer;
+import io.ringrift.operator.testing.KubeApi;
+import io.ringrift.operator.testing.SharedKubeApi;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code spec.rollout.prometheus}, with a real Prometheus in which one alert always fires. */
+@ExtendWith(SharedKubeApi.class)
+class PrometheusQueriesIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String FIRING = "ALERTS{alertstate=\"firing\"}";
+    private static final String QUIET = "ALERTS{alertname=\"Other\"}";
+
+    private static Vertx vertx;
+    private static Process process;
+    private static String url;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        Files.writeString(
+                directory.resolve("rules.yaml"),
+                "groups: [{name: a, rules: [{alert: LossIsNaN, expr: vector(1), labels: {team: secret}}]}]");
+        Path config = Files.writeString(
+                directory.resolve("prometheus.yaml"), "{global: {evaluation_interval: 1s}, rule_files: [rules.yaml]}");
+        Process finder = new ProcessBuilder("../hack/prometheus")
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        String programs = new String(finder.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        String address = "127.0.0.1:" + freePort();
+        url = "http://" + address;
+        vertx = Vertx.vertx();
+        process = new ProcessBuilder(
+                        programs + "/prometheus",
+                        "--config.file=" + config,
+                        "--storage.tsdb.path=" + directory.resolve("data"),
+                        "--web.listen-address=" + address)
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("log").toFile())
+                .start();
+        await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+            try (var alerts =
+                    URI.create(url + "/api/v1/query?query=ALERTS").toURL().openStream()) {
+                return new String(alerts.readAllBytes(), StandardCharsets.UTF_8).contains("firing");
+            }
+        });
+    }
+
+    @AfterAll
+    static void stop() throws InterruptedException {
+        if (process != null) {
+            process.destroyForcibly().waitFor();
+        }
+        vertx.close().toCompletionStage().toCompletableFuture().join();
+    }
+
+    @Test
+    void anySeriesIsAnObjectionAndOnlyCountAndAlertNamesAreShown() {
+        assertThat(ask(url, FIRING))
+                .isEqualTo(new Result(Outcome.SERIES, "spec.rollout.prometheus.failIf returns 1 series (LossIsNaN)"));
+        assertThat(ask(url, QUIET + " # a comment")).isEqualTo(Result.EMPTY);
+        assertThat(ask(url, "vector(0) / 0").outcome()).isEqualTo(Outcome.SERIES);
+        assertThat(ask(url, "hour() < 8 or hour() >= 8").outcome()).isEqualTo(Outcome.SERIES);
+        String many = IntStream.range(0, 20)
+                .mapToObj(n -> "label_replace(vector(1), 'alertname', 'a" + n + "', '', '')")
+                .collect(Collectors.joining(" or "));
+        assertThat(ask(url, many).words()).contains("at least 5 series");
+    }
+
+    @Test
+    void whatCannotBeAnsweredSaysWhy() throws IOException {
+        assertError(ask(url, "up{"), "Prometheus refused it: parse error");
+        assertError(ask(url, "1 + 1"), "expected type instant vector");
+        assertError(ask(url + "/wrong", QUIET), "answered 404");
+        assertError(ask("http://127.0.0.1:" + freePort(), QUIET), "Prometheus did not answer");
+        assertError(queries(Optional.empty()).results(failIf(QUIET)).failIf(), "the chart's prometheus.url");
+    }
+
+    @Test
+    void theTokenIsSentAndAnEndlessAnswerIsCutOff() {
+        var authorization = new CompletableFuture<String>();
+        int port = vertx.createHttpServer()
+                .requestHandler(request -> {
+                    authorization.complete(request.getHeader("Authorization"));
+                    request.response().setChunked(true).write("x".repeat(1 << 20));
+                })
+                .listen(0, "127.0.0.1")
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join()
+                .actualPort();
+        assertError(ask("http://127.0.0.1:" + port, QUIET), "Prometheus did not answer");
+        assertThat(authorization).isCompletedWithValue("Bearer token");
+    }
+
+    @Test
+    void theQueriesHoldAndFailARollout(KubeApi api) {
+        String namespace = api.newNamespace();
+        try (var _ = RunningOperator.withPrometheus(new PrometheusServer(url, Optional.empty()), api, namespace);
+                var cluster = new TestCluster(api.client(), namespace, "queries")
+                        .create("{stage: 0, replicas: 3, rollout: {soak: 0s, verify: 5m}}")
+                        .run(3)) {
+            cluster.awaitCondition("Ready", "True");
+            edit(cluster, QUIET, "up{");
+            awaitMessage(cluster, "stage 1 waits: spec.rollout.prometheus.holdWhile has no answer");
+            cluster.awaitCondition("Degraded", "True");
+
+            edit(cluster, QUIET, FIRING);
+            awaitMessage(cluster, "stage 1 waits: spec.rollout.prometheus.holdWhile returns 1 series");
+
+            edit(cluster, QUIET, QUIET);
+            cluster.awaitStatus("the canary", status -> status.phase() == Phase.VERIFYING);
+            edit(cluster, FIRING, QUIET);
+            cluster.awaitStatus("the rollback", status -> status.phase() == Phase.DEGRADED);
+            assertThat(cluster.status().stage()).isZero();
+            assertThat(cluster.status().rollout().failure()).contains("failIf returns 1 series (LossIsNaN)");
+        }
+    }
+
+    private static void edit(TestCluster cluster, String failIf, String holdWhile) {
+        JsonObject queries = new JsonObject().put("failIf", failIf).put("holdWhile", holdWhile);
+        cluster.edit(
+                "{stage: 1, rollout: {prometheus: " + queries.encodePrettily().replace('\n', ' ') + "}}");
+    }
+
+    private static void awaitMessage(TestCluster cluster, String words) {
+        cluster.awaitStatus(words, status -> status.rollout().message().contains(words));
+    }
+
+    private static void assertError(Result result, String words) {
+        assertThat(result.outcome()).isEqualTo(Outcome.ERROR);
+        assertThat(result.words()).contains(words);
+    }
+
+    private static Result ask(String server, String query) {
+        PrometheusQueries queries = queries(Optional.of(new PrometheusServer(server, Optional.of("token"))));
+        queries.ask(failIf(query));
+        return await().atMost(PATIENCE)
+                .until(() -> queries.results(failIf(query)).failIf(), result -> result.outcome() != Outcome.PENDING);
+    }
+
+    private static PrometheusSpec failIf(String query) {
+        return new PrometheusSpec(query, null);
+    }
+
+    private static PrometheusQueries queries(Optional<PrometheusServer> server) {
+        return new Hooks(vertx, Set.of(), Optional.empty(), server, InstantSource.system()).queries();
+    }
+
+    private static int freePort() throws IOException {
+        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+}
