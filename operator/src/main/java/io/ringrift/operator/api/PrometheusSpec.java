@@ -10,11 +10,9 @@ import io.fabric8.generator.annotation.Size;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PrometheusSpec(
         @JsonPropertyDescription("A PromQL query. If it returns a series, a step up fails and a soak restarts.")
-        @Size(min = 1, max = 2000)
-        String failIf,
+        @Size(min = 1, max = 2000) String failIf,
 
         @JsonPropertyDescription("A PromQL query. While it returns a series, no higher stage begins.")
-        @Size(min = 1, max = 2000)
-        String holdWhile) {
+        @Size(min = 1, max = 2000) String holdWhile) {
     static final PrometheusSpec UNSET = new PrometheusSpec(null, null);
 }

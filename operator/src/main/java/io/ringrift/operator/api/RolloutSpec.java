@@ -28,27 +28,23 @@ public record RolloutSpec(
         @JsonPropertyDescription(
                 "How long the current stage must be healthy before the next one starts. 0s means no wait. At"
                         + " most 30d.")
-        @Size(max = 24)
-        @Default("24h")
+        @Size(max = 24) @Default("24h")
         @ValidationRule(value = Rules.SOAK, message = Rules.SOAK_MESSAGE)
         String soak,
 
         @JsonPropertyDescription("How long all gates must pass after each step. Must be less than progressDeadline.")
-        @Size(max = 24)
-        @Default("30s")
+        @Size(max = 24) @Default("30s")
         @ValidationRule(value = Rules.VERIFY, message = Rules.VERIFY_MESSAGE)
         String verify,
 
         @JsonPropertyDescription(
                 "The total number of switched pods after each step: numbers from 1 to 9999, or percentages"
                         + " from 1% to 100%. All pods are switched in the end.")
-        @Size(min = 1, max = 20)
-        @Default("[\"1\", \"50%\", \"100%\"]")
+        @Size(min = 1, max = 20) @Default("[\"1\", \"50%\", \"100%\"]")
         List<@Size(min = 1, max = 5) String> steps,
 
         @JsonPropertyDescription("A step that has not passed its gates in this time is rolled back. At most 24h.")
-        @Size(max = 24)
-        @Default("10m")
+        @Size(max = 24) @Default("10m")
         @ValidationRule(value = Rules.PROGRESS_DEADLINE, message = Rules.PROGRESS_DEADLINE_MESSAGE)
         String progressDeadline,
 
@@ -66,16 +62,13 @@ public record RolloutSpec(
         @JsonPropertyDescription(
                 "For how long after leaving a stage the cluster returns to it without soaks and canaries. 7d if"
                         + " unset. 0s turns this off. At most 30d.")
-        @Size(max = 24)
-        @ValidationRule(value = Rules.SOAK, message = Rules.RETURN_WITHIN_MESSAGE)
+        @Size(max = 24) @ValidationRule(value = Rules.SOAK, message = Rules.RETURN_WITHIN_MESSAGE)
         // A default in the schema would change the spec's digest, and so retry an aborted roll-out at an upgrade.
         @JsonInclude(JsonInclude.Include.NON_NULL)
         String returnWithin,
 
         @JsonPropertyDescription("How many incidents a soak tolerates before it restarts. 5 if unset.")
-        @Min(0)
-        @Max(RolloutSpec.MOST_INCIDENTS)
-        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Min(0) @Max(RolloutSpec.MOST_INCIDENTS) @JsonInclude(JsonInclude.Include.NON_NULL)
         Integer maxIncidents,
 
         @JsonPropertyDescription("Queries of your own metrics. The chart's prometheus.url must name the server.")

@@ -1,6 +1,5 @@
 package io.ringrift.operator.rollout;
 
-import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.rollout.Decision.Kind;
 import io.ringrift.operator.rollout.Decision.Transition;
