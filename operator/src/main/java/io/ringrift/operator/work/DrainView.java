@@ -107,7 +107,7 @@ public record DrainView(
      * that would hold up its repair.
      */
     boolean mayBeBusy(RollPod pod) {
-        return queue instanceof QueueObservation.Read || isSuspended() ? queue.mayBeBusy(pod.name()) : !pod.down();
+        return (queue instanceof QueueObservation.Read || isSuspended()) ? queue.mayBeBusy(pod.name()) : !pod.down();
     }
 
     /** Whether the pod takes new work if the operator does not cordon it. */
