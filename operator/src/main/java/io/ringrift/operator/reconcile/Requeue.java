@@ -1,6 +1,7 @@
 package io.ringrift.operator.reconcile;
 
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.WorkSpec;
 import io.ringrift.operator.events.PodFailures;
 import io.ringrift.operator.injection.io.SidecarInjector;
 import io.ringrift.operator.observation.ClusterObservation;
@@ -26,6 +27,9 @@ final class Requeue {
     /** Why a pod does not start may show only in Events, which are not watched either. */
     private static final Duration FOR_PODS = Duration.ofSeconds(3);
 
+    /** Only the polls of a running queue tell of a drained node, or of a job that has become worth protecting. */
+    private static final Duration FOR_NODES = Duration.ofSeconds(3);
+
     private Requeue() {}
 
     /** Returns the earliest time that anything asks for; empty if the cluster is at rest. */
@@ -39,6 +43,10 @@ final class Requeue {
         plan.suspension()
                 .flatMap(suspension -> VoterPoll.recheck(suspension, observed.now()))
                 .ifPresent(due::add);
+        WorkSpec work = observed.model().spec().knownWork();
+        if (plan.suspension().isPresent() && (work.holdsDrains() || work.protect())) {
+            due.add(FOR_NODES);
+        }
         plan.soak(observed).recheck().ifPresent(due::add);
         if (plan.asksPrometheus(observed)) {
             due.add(PrometheusQueries.INTERVAL);

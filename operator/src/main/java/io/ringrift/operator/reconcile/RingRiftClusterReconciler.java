@@ -197,7 +197,10 @@ public final class RingRiftClusterReconciler
                     : upkeep.run(cluster, problems, foreign, context);
             apiErrorLog.over(stored);
             metrics.failing(ResourceID.fromResource(stored), false);
-            return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(next.orElse(agents.rest()));
+            // Secrets are not watched, so a soak that is due in an hour must not put off the next look.
+            Duration rest = agents.rest();
+            return UpdateControl.<RingRiftCluster>noUpdate()
+                    .rescheduleAfter(next.filter(due -> due.compareTo(rest) < 0).orElse(rest));
         } catch (StaleException | OwnerCheck.DeletedException e) {
             return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(Requeue.FOR_NEWER_VERSION);
         } catch (UnansweredException e) {
