@@ -120,7 +120,7 @@ class DrillsIT {
 
     private static void rehearseRollback() {
         JsonNode generation = ring.resource().at("/metadata/generation");
-        assertThat(drill("rollback", "--to=0").ok())
+        assertThat(drillWhenAtRest("rollback", "--to=0"))
                 .contains("all agents run the lower stage", "keys, work and locks are back", "The drill passed.");
 
         assertThat(ring.resource().at("/metadata/generation")).isEqualTo(generation);
@@ -132,7 +132,7 @@ class DrillsIT {
 
     private static void rehearseFailover() {
         long epoch = ring.epoch();
-        assertThat(drill("failover").ok())
+        assertThat(drillWhenAtRest("failover"))
                 .contains("a new leader is elected", "the leader's label has moved", "The drill passed.");
 
         assertThat(ring.epoch()).isGreaterThan(epoch);
@@ -146,6 +146,14 @@ class DrillsIT {
                                 > 0)
                         .extracting(pod -> pod.getMetadata().getName())
                         .containsExactly(crashed));
+    }
+
+    /** The first write gives the agents a new configuration, and no drill starts until they have it. */
+    private static String drillWhenAtRest(String... arguments) {
+        return await().atMost(PATIENCE.multipliedBy(2))
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> drill(arguments), result -> !result.err().contains("No drill was started"))
+                .ok();
     }
 
     private static Command.Result drill(String... arguments) {

@@ -81,8 +81,10 @@ class SidecarIT {
                         .contains("started"));
 
         var seen = new CopyOnWriteArrayList<Pod>();
-        String uid = trainer.pods().getFirst().getMetadata().getUid();
-        try (var watch = kubernetes.client().pods().inNamespace("trainer").watch(new Recorder(uid, seen))) {
+        var before = trainer.pods().getFirst().getMetadata();
+        // On an older etcd, some API servers refuse a watch that names no version.
+        var pods = kubernetes.client().pods().inNamespace("trainer").withResourceVersion(before.getResourceVersion());
+        try (var watch = pods.watch(new Recorder(before.getUid(), seen))) {
             trainer.kubectl("delete", "pod", "trainer-0", "--timeout=40s").ok();
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> assertThat(seen)
