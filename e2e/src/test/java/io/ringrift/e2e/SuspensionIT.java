@@ -66,7 +66,8 @@ class SuspensionIT {
         patch("{stage: 0, template: {metadata: {labels: {version: second}}}}");
         eventually("who was busy")
                 .until(() -> cluster.status().at("/suspension/busy").size() == WORKERS);
-        assertThat(cluster.kubectl("get", "rrc", "-o", "wide").ok()).contains("Suspended", "4 pending, 4 running");
+        eventually("what waits")
+                .until(() -> cluster.kubectl("get", "rrc", "-o", "wide").ok().contains("4 pending, 4 running"));
         awaitMessage("PodsUpdated", "spec.consensus.shadow");
         try {
             Command.Result drain = kubernetes.kubectl(

@@ -427,7 +427,8 @@ public final class KubeApi implements AutoCloseable {
     }
 
     private static String clientProgram(String program) {
-        return output(List.of(PROJECT + "/e2e/kube/kube", "clients")).strip() + "/" + program;
+        String clients = output(List.of(PROJECT + "/e2e/kube/kube", "clients")).strip();
+        return Path.of(clients).resolve(program).toString();
     }
 
     private static Path home() {
