@@ -40,7 +40,7 @@ test("what an agent says is text, whatever it contains", async () => {
       cluster: HOSTILE,
       leader: { id: HOSTILE, epoch: 3, source: HOSTILE },
       config: { generation: 1, refused: { generation: 2, problems: [HOSTILE] } },
-      swim_raft: { ...status.swim_raft, raft: { enabled: true, available: true, message: HOSTILE, data_lost: true } },
+      swim_raft: { ...status.swim_raft, consensus_mode: "raft", raft: { enabled: true, available: true, message: HOSTILE, data_lost: true } },
     },
     [`/members/${encodeURIComponent(HOSTILE)}/why`]: why(HOSTILE, "SUSPECTED", [`${HOSTILE}2`, HOSTILE]),
     "/work/stats": { [HOSTILE]: 1 },
