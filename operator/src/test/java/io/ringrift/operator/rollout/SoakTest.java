@@ -26,7 +26,7 @@ class SoakTest {
 
     @BeforeEach
     void settle() {
-        script.soak = Duration.ofSeconds(300);
+        script.soak = Duration.ofMinutes(5);
         script.settle();
         start = script.state.healthySince().orElseThrow();
         script.target = 1;
