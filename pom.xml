@@ -31,16 +31,19 @@
     <quarkus.version>3.33.2</quarkus.version>
     <quarkus-operator-sdk.version>7.7.3</quarkus-operator-sdk.version>
     <vertx.version>5.2.3</vertx.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.17.3</micrometer.version>
     <ratis.version>3.3.0</ratis.version>
     <fabric8.version>7.5.2</fabric8.version>
-    <!-- Of the Java client; the one that Quarkus brings as well. -->
-    <jackson.version>2.21.2</jackson.version>
+    <!-- Newer than those of Quarkus 3.33.2, for their security fixes. Remove the first two when Quarkus is updated. -->
+    <operator.netty.version>4.1.140.Final</operator.netty.version>
+    <operator.vertx.version>4.5.36</operator.vertx.version>
+    <!-- Of the operator and the Java client. -->
+    <jackson.version>2.21.8</jackson.version>
     <helm-java.version>0.0.21</helm-java.version>
     <prometheus.version>1.7.0</prometheus.version>
     <!-- Writes the copies of records with another value in one place. Only the compiler needs it. -->
     <record-builder.version>47</record-builder.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <junit.version>6.0.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>

@@ -18,11 +18,32 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- The order matters, the first import wins: JUnit as in the agent, then our Quarkus, then the operator SDK, whose parent imports another Quarkus. -->
+      <!-- The order matters, the first import wins: JUnit as in the agent, the patched libraries, then our Quarkus, then the operator SDK, whose parent imports another Quarkus. -->
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
         <version>${junit.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${operator.netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-dependencies</artifactId>
+        <version>${operator.vertx.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
