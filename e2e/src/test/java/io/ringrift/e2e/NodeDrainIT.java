@@ -53,6 +53,7 @@ class NodeDrainIT {
         for (String node : nodes) {
             kubernetes.kubectl("uncordon", node).ok();
             kubernetes.kubectl("taint", "node", node, "karpenter.sh/disrupted-");
+            kubernetes.kubectl("label", "node", node, "karpenter.sh/capacity-type-");
         }
     }
 
@@ -97,12 +98,23 @@ class NodeDrainIT {
     @Tag("long")
     @Test
     @Order(2)
-    void aNodeWithANoticeWaitsForNothing() {
+    void karpentersDrainWaitsForJobsUnlessTheNodeIsSpot() {
         occupyAllWorkers();
         String node = nodeOfAPoolPod();
         List<String> warned = itemsOn(node);
         kubernetes
                 .kubectl("taint", "node", node, "karpenter.sh/disrupted:NoSchedule")
+                .ok();
+        awaitInStatus(warned);
+        warned.forEach(this::awaitCordonOfItsPod);
+        assertThat(warned)
+                .map(fleet::runnerOf)
+                .allMatch(pod -> !pod.isMarkedForDeletion()
+                        && pod.getMetadata().getAnnotations().containsKey("karpenter.sh/do-not-disrupt"));
+        assertThat(fleet.events("WorkInterrupted")).isEmpty();
+
+        kubernetes
+                .kubectl("label", "node", node, "karpenter.sh/capacity-type=spot")
                 .ok();
         awaitInterruptionOf(warned);
     }
@@ -167,11 +179,7 @@ class NodeDrainIT {
     private void drainWhileJobsFinish(String node) {
         List<String> awaited = itemsOn(node);
         CompletableFuture<Command.Result> drain = drain(node);
-        eventually("the work in the status")
-                .untilAsserted(() -> assertThat(
-                                draining().map(pod -> pod.path("work").asText()))
-                        .containsAll(awaited));
-        assertThat(draining().filter(pod -> pod.has("work"))).allMatch(pod -> pod.has("deadline"));
+        awaitInStatus(awaited);
         assertThat(drain.isDone() && !awaited.isEmpty()).isFalse();
 
         // Work that is waiting must not go to the pods of this node when they become idle.
@@ -183,6 +191,14 @@ class NodeDrainIT {
         drain.join().ok();
         kubernetes.kubectl("uncordon", node).ok();
         fleet.cluster.awaitReadyWith(3);
+    }
+
+    private void awaitInStatus(List<String> awaited) {
+        eventually("the work in the status")
+                .untilAsserted(() -> assertThat(
+                                draining().map(pod -> pod.path("work").asText()))
+                        .containsAll(awaited));
+        assertThat(draining().filter(pod -> pod.has("work"))).allMatch(pod -> pod.has("deadline"));
     }
 
     private void submitForAllWorkers() {

@@ -11,7 +11,7 @@ import java.util.Set;
 public enum NodeState {
     SCHEDULABLE,
 
-    /** It is cordoned, or the cluster autoscaler is about to drain it. */
+    /** It is cordoned, or an autoscaler drains it. */
     DRAINING,
 
     /** A spot node that is cordoned. Termination handlers may pass on the notice in no other way. */
@@ -20,9 +20,15 @@ public enum NodeState {
     /** It goes whether or not its pods do. */
     TERMINATING;
 
+    /** Karpenter puts one of these on every node that it drains, for an upgrade as for a spot notice. */
+    private static final Set<String> KARPENTER_TAINTS = Set.of("karpenter.sh/disrupted", "karpenter.sh/disruption");
+
+    /** It keeps a deleted node until Karpenter has drained it. */
+    private static final String KARPENTER_FINALIZER = "karpenter.sh/termination";
+
+    private static final Set<String> KARPENTER_LABELS = Set.of("karpenter.sh/nodepool", "karpenter.sh/capacity-type");
+
     private static final Set<String> TERMINATION_TAINTS = Set.of(
-            "karpenter.sh/disrupted",
-            "karpenter.sh/disruption",
             "aws-node-termination-handler/spot-itn",
             "aws-node-termination-handler/asg-lifecycle-termination",
             "aws-node-termination-handler/scheduled-maintenance",
@@ -41,15 +47,30 @@ public enum NodeState {
     public static NodeState of(Node node) {
         NodeSpec spec = Objects.requireNonNullElseGet(node.getSpec(), NodeSpec::new);
         List<String> taints = spec.getTaints().stream().map(Taint::getKey).toList();
-        if (node.isMarkedForDeletion() || taints.stream().anyMatch(TERMINATION_TAINTS::contains)) {
+        if (taints.stream().anyMatch(TERMINATION_TAINTS::contains)) {
+            return TERMINATING;
+        }
+        if (taints.stream().anyMatch(KARPENTER_TAINTS::contains)
+                || (node.isMarkedForDeletion() && isKarpenters(node))) {
+            return isSpot(node) ? TERMINATING : DRAINING;
+        }
+        if (node.isMarkedForDeletion()) {
             return TERMINATING;
         }
         if (!Boolean.TRUE.equals(spec.getUnschedulable())) {
             return taints.contains("ToBeDeletedByClusterAutoscaler") ? DRAINING : SCHEDULABLE;
         }
-        boolean spot = node.getMetadata().getLabels().entrySet().stream()
+        return isSpot(node) ? MAYBE_TERMINATING : DRAINING;
+    }
+
+    private static boolean isKarpenters(Node node) {
+        return node.hasFinalizer(KARPENTER_FINALIZER)
+                || node.getMetadata().getLabels().keySet().stream().anyMatch(KARPENTER_LABELS::contains);
+    }
+
+    private static boolean isSpot(Node node) {
+        return node.getMetadata().getLabels().entrySet().stream()
                 .anyMatch(label -> SPOT_LABELS.contains(label.getKey() + "=" + label.getValue()));
-        return spot ? MAYBE_TERMINATING : DRAINING;
     }
 
     /** If so, budgets and annotations must not hold off an eviction: it is the only warning that a job gets. */

@@ -30,6 +30,23 @@ class NodeViewTest {
         assertThat(view.mayHold(NODE, BEFORE)).isEqualTo(mayHold);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            labels: {}                                      | false | karpenter.sh/disrupted            | DRAINING
+            labels: {karpenter.sh/capacity-type: on-demand} | true  | karpenter.sh/disruption           | DRAINING
+            labels: {karpenter.sh/nodepool: default}        | true  | other                             | DRAINING
+            finalizers: [karpenter.sh/termination]          | true  | other                             | DRAINING
+            finalizers: [karpenter.sh/termination]          | false | other                             | SCHEDULABLE
+            finalizers: [karpenter.sh/termination]          | true  | node.kubernetes.io/out-of-service | TERMINATING
+            labels: {karpenter.sh/capacity-type: spot}      | false | karpenter.sh/disrupted            | TERMINATING
+            labels: {karpenter.sh/capacity-type: spot}      | true  | other                             | TERMINATING
+            """)
+    void karpentersDrainWaitsExceptOnSpotNodes(String metadata, boolean deleted, String taint, NodeState state) {
+        Node node = node(metadata, "taints: [{key: " + taint + "}]");
+        node.getMetadata().setDeletionTimestamp(deleted ? CORDONED.toString() : null);
+        assertThat(NodeState.of(node)).isEqualTo(state);
+    }
+
     @Test
     void aPodThatToleratesTheCordonIsNeitherMovedNorHeld() {
         Node node = node("labels: {}", "unschedulable: true");
