@@ -42,6 +42,11 @@ public record Modes(boolean swimEnabled, MembershipMode membership, boolean raft
                 : Optional.of(new Modes(swimEnabled, membershipMode, raftEnabled, consensusMode));
     }
 
+    /** Whether Raft decides leadership, and so keeps the queue, keys and locks. */
+    public boolean raftDecides() {
+        return consensus != ConsensusMode.BULLY;
+    }
+
     /** The same with the resource's own modes, which win over the stage's, and its shadows, which decide nothing. */
     Modes overriddenBy(MembershipSpec membershipSpec, ConsensusSpec consensusSpec) {
         MembershipMode membershipMode = membershipSpec.mode() == null ? membership : membershipSpec.mode();

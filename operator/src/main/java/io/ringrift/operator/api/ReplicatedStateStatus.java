@@ -35,6 +35,11 @@ public record ReplicatedStateStatus(
         LostState lost)
         implements ReplicatedStateStatusBuilder.With {
 
+    /** Whether anything was stored, and is not known to be lost. The status may be null. */
+    public static boolean isHeld(ReplicatedStateStatus status) {
+        return status != null && status.heldSince != null;
+    }
+
     /** Whether that Raft group is known to hold state, or to have lost it. */
     public boolean names(String raftGroup) {
         return raftGroup.equals(group) || (lost != null && raftGroup.equals(lost.group()));

@@ -96,9 +96,8 @@ public record RingRiftClusterStatus(
             null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
             null, null, null);
 
-    /** Whether anything was stored in the replicated state, and is not known to be lost. */
     public boolean holdsState() {
-        return replicatedState != null && replicatedState.heldSince() != null;
+        return ReplicatedStateStatus.isHeld(replicatedState);
     }
 
     /** Whether this resource has run the queue that holds state, and has not only inherited the memory of it. */

@@ -3,7 +3,6 @@ package io.ringrift.operator.backup;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.ringrift.operator.api.BackupStatus;
-import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
@@ -208,7 +207,7 @@ public final class BackupPlanner {
 
     private boolean hasState() {
         return recorded.stage() != null
-                && model.spec().modesAt(recorded.stage()).consensus() != ConsensusMode.BULLY;
+                && model.spec().modesAt(recorded.stage()).raftDecides();
     }
 
     private BackupStatus before() {

@@ -1,6 +1,5 @@
 package io.ringrift.operator.budget;
 
-import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.ClusterObservation;
@@ -22,7 +21,7 @@ public final class Electorates {
      * @param outdated members whose pod a roll is going to replace
      */
     public static Electorate of(ClusterModel model, int stage, ClusterObservation seen, Set<String> outdated) {
-        return of(model, model.spec().modesAt(stage).consensus() != ConsensusMode.BULLY, seen, outdated);
+        return of(model, model.spec().modesAt(stage).raftDecides(), seen, outdated);
     }
 
     /** @param raft whether the budget is for Raft's voters */

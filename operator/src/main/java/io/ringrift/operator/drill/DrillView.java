@@ -1,6 +1,5 @@
 package io.ringrift.operator.drill;
 
-import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.Durations;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterSpec;
@@ -40,7 +39,7 @@ public record DrillView(
 
     /** Whether Raft decides at that stage, so that there are keys, work and locks. */
     boolean hasQueue(int stage) {
-        return spec().modesAt(stage).consensus() != ConsensusMode.BULLY;
+        return spec().modesAt(stage).raftDecides();
     }
 
     /** Whether the cluster rests at that stage. */

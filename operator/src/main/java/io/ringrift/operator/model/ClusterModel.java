@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.OutsideSpec;
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.RingRiftCluster;
@@ -229,7 +228,7 @@ public record ClusterModel(
 
     /** Whose majority makes a leader at that stage: with Bully alone all members, else Raft's voters. */
     public List<String> electors(int stage) {
-        return spec.modesAt(stage).consensus() == ConsensusMode.BULLY ? members : voters;
+        return spec.modesAt(stage).raftDecides() ? voters : members;
     }
 
     /** What the cluster's pods are found by; nothing else carries this label. */

@@ -2,7 +2,6 @@ package io.ringrift.operator.podupdate;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Revisions;
 import io.ringrift.operator.model.VolumeRestore;
@@ -108,7 +107,7 @@ public record RollView(
                 model.members(),
                 pods,
                 Set.copyOf(model.electors(stage)),
-                model.spec().modesAt(stage).consensus() != ConsensusMode.BULLY,
+                model.spec().modesAt(stage).raftDecides(),
                 seen.isDurable(model.spec()),
                 seen.leadership().filter(leadership -> leadership.epoch() > 0).isPresent()
                         && (model.state() != null || !seen.stateIsEmpty()),

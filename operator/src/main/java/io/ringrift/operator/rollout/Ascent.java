@@ -1,5 +1,6 @@
 package io.ringrift.operator.rollout;
 
+import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.rollout.RolloutState.Direction;
 import io.ringrift.operator.rollout.RolloutState.Move;
 import java.time.Duration;
@@ -24,7 +25,6 @@ final class Ascent {
     /** A Raft group is founded within 10 s; its leader takes over from one of Bully's after 10 s, and that one's lease may run for 11 s. */
     private static final Duration SETTLE_CONSENSUS = Duration.ofSeconds(45);
 
-    static final int FIRST_STAGE_OF_RAFT = 3;
     private static final int PREPARE = 0;
     private static final int PHASES = 2;
 
@@ -113,7 +113,7 @@ final class Ascent {
     }
 
     private static boolean isTwoPhase(Move move) {
-        return changesVoters(move) || move.to() >= FIRST_STAGE_OF_RAFT;
+        return changesVoters(move) || move.to() >= Modes.FIRST_RAFT_STAGE;
     }
 
     /** Where the last step is smaller than the cluster, the rest follows as one more. */

@@ -1,5 +1,6 @@
 package io.ringrift.operator.rollout;
 
+import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.rollout.RolloutState.Direction;
 import io.ringrift.operator.rollout.RolloutState.Move;
 import java.time.Duration;
@@ -39,7 +40,7 @@ final class QuickReturn {
         if (move.to() < earned) {
             former.put(earned, now);
         }
-        boolean skipsCanary = isReturn(state, move) && move.to() < Ascent.FIRST_STAGE_OF_RAFT;
+        boolean skipsCanary = isReturn(state, move) && move.to() < Modes.FIRST_RAFT_STAGE;
         return state.withFormerStages(former)
                 .withMove(Optional.of(skipsCanary ? move.withStep(spec.steps().size()) : move));
     }

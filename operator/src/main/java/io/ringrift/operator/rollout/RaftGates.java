@@ -1,6 +1,5 @@
 package io.ringrift.operator.rollout;
 
-import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.observation.BrokenLinks;
 import io.ringrift.operator.observation.RaftLinks;
@@ -128,7 +127,7 @@ final class RaftGates {
     /** Before Raft decides, members that do not vote have no part in it. */
     private boolean needsRaft(String node) {
         Modes modes = assignment.settingOf(node).modes(ladder);
-        return modes.raftEnabled() && (votes(node) || modes.consensus() != ConsensusMode.BULLY);
+        return modes.raftEnabled() && (votes(node) || modes.raftDecides());
     }
 
     private boolean votes(String node) {

@@ -41,7 +41,7 @@ public final class Resumption {
         if (isCanary(stage, shown)) {
             state = climbing(state, stage, spec.steps().size());
         } else if (isPrepared(newest)) {
-            state = climbing(state, Ascent.FIRST_STAGE_OF_RAFT, 0);
+            state = climbing(state, Modes.FIRST_RAFT_STAGE, 0);
         }
         return decision(state, "resumes stage " + state.stage() + ", as shown by " + newest.source());
     }
@@ -57,15 +57,15 @@ public final class Resumption {
     }
 
     private boolean isCanary(int stage, List<RunningConfig> shown) {
-        return stage < Ascent.FIRST_STAGE_OF_RAFT
+        return stage < Modes.FIRST_RAFT_STAGE
                 && stage <= spec.targetStage()
                 && shown.stream().anyMatch(other -> stageOf(other.modes()) == stage - 1);
     }
 
     private boolean isPrepared(RunningConfig config) {
         Modes prepared =
-                Setting.prepared(Ascent.FIRST_STAGE_OF_RAFT, config.voters()).modes(spec.ladder());
-        return spec.targetStage() >= Ascent.FIRST_STAGE_OF_RAFT
+                Setting.prepared(Modes.FIRST_RAFT_STAGE, config.voters()).modes(spec.ladder());
+        return spec.targetStage() >= Modes.FIRST_RAFT_STAGE
                 && config.modes().equals(prepared)
                 && !spec.ladder().contains(prepared);
     }

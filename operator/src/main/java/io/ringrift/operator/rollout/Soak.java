@@ -1,6 +1,6 @@
 package io.ringrift.operator.rollout;
 
-import io.ringrift.operator.api.ConsensusMode;
+import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.model.Incident;
 import io.ringrift.operator.rollout.Decision.Kind;
 import io.ringrift.operator.rollout.Decision.Transition;
@@ -133,9 +133,9 @@ final class Soak {
                 && !spec.ladder().get(stage - 1).raftEnabled();
         List<String> missing =
                 state.voters().stream().filter(spec.absent()::containsKey).toList();
-        boolean needsSpare = stage >= Ascent.FIRST_STAGE_OF_RAFT
+        boolean needsSpare = stage >= Modes.FIRST_RAFT_STAGE
                 && state.voters().size() >= 3
-                && spec.ladder().get(stage).consensus() != ConsensusMode.BULLY;
+                && spec.ladder().get(stage).raftDecides();
         return (founds || needsSpare) && !missing.isEmpty()
                 ? Optional.of("Raft needs every voter " + (founds ? "to begin; " : "to survive the next fault; ")
                         + UnreachableMembers.describe(missing, spec.absent()))

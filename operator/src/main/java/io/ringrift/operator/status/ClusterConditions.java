@@ -1,7 +1,6 @@
 package io.ringrift.operator.status;
 
 import io.fabric8.kubernetes.api.model.Condition;
-import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftCluster;
@@ -311,7 +310,7 @@ final class ClusterConditions {
 
     private boolean raftDecides() {
         int stage = facts.decision().assignment().decidingStage();
-        return facts.cluster().getSpec().modesAt(stage).consensus() != ConsensusMode.BULLY;
+        return facts.cluster().getSpec().modesAt(stage).raftDecides();
     }
 
     /** It says nothing of members that do not vote. */

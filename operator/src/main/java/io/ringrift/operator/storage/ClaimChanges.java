@@ -5,6 +5,7 @@ import static io.ringrift.operator.storage.ClaimTemplates.name;
 import static io.ringrift.operator.storage.ClaimTemplates.size;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.PodAgent;
 import java.util.List;
@@ -49,7 +50,7 @@ public final class ClaimChanges {
             return Optional.of("spec.storage cannot be added while volumes of an earlier cluster exist: delete the"
                     + " PersistentVolumeClaims " + names(claims) + ", or remove spec.storage");
         }
-        if (!raftRuns && model.state() != null && model.state().heldSince() != null) {
+        if (!raftRuns && ReplicatedStateStatus.isHeld(model.state())) {
             return Optional.of("spec.storage cannot be added while Raft is off, because nobody would copy the"
                     + " replicated state out of the emptyDirs: set spec.stage to 3 or 4, set spec.consensus.shadow to"
                     + " true, or remove spec.storage");

@@ -58,7 +58,7 @@ public enum Cause {
     }
 
     private static boolean hasQueue(RingRiftClusterSpec spec, int stage) {
-        return spec.modesAt(stage).consensus() != ConsensusMode.BULLY;
+        return spec.modesAt(stage).raftDecides();
     }
 
     /** As the status and the condition's reason have it. */

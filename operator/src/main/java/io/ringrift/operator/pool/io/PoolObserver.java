@@ -8,7 +8,6 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.agents.AgentSync;
 import io.ringrift.operator.agents.QueueClient;
-import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterSpec;
@@ -213,7 +212,7 @@ final class PoolObserver {
                 || Stream.of(spec.stage(), cluster.knownStatus().stage())
                         .filter(Objects::nonNull)
                         .map(stage -> spec.modesAt(Math.clamp(stage, 0, Modes.LAST_STAGE)))
-                        .anyMatch(modes -> modes.consensus() != ConsensusMode.BULLY);
+                        .anyMatch(modes -> modes.raftDecides());
     }
 
     private static String namespace(RingRiftPool pool) {

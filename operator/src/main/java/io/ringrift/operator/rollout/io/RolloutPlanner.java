@@ -4,6 +4,7 @@ import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.api.DrillStatus;
 import io.ringrift.operator.api.Durations;
 import io.ringrift.operator.api.Modes;
+import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutSpec;
@@ -146,7 +147,7 @@ public final class RolloutPlanner {
 
     /** Who raises the recovery generation has a group founded from whatever is left, or from nothing. */
     private static boolean raftHasRun(RingRiftCluster cluster, ClusterModel model) {
-        boolean holdsState = model.state() != null && model.state().heldSince() != null;
+        boolean holdsState = ReplicatedStateStatus.isHeld(model.state());
         boolean recovers = model.spec().consensus().recoveryGeneration() > 0;
         return holdsState
                 || !recovers

@@ -1,6 +1,5 @@
 package io.ringrift.operator.rollout.soak;
 
-import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.ForecastStatus;
 import io.ringrift.operator.api.ForecastStatus.Count;
 import io.ringrift.operator.api.MembershipMode;
@@ -40,7 +39,7 @@ public final class Forecast {
         String swim = modes.swimEnabled() && modes.membership() == MembershipMode.HTTP
                 ? spec.membership().profile().token()
                 : null;
-        String raft = modes.raftEnabled() && modes.consensus() == ConsensusMode.BULLY
+        String raft = modes.raftEnabled() && !modes.raftDecides()
                 ? spec.consensus().profile().token()
                 : null;
         if (swim == null && raft == null) {

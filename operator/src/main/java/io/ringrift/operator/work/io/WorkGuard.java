@@ -3,7 +3,6 @@ package io.ringrift.operator.work.io;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
-import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.DrainingPod;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.WorkSpec;
@@ -190,7 +189,7 @@ public final class WorkGuard {
     }
 
     private static boolean hasQueue(ClusterModel model, int stage) {
-        return model.spec().modesAt(stage).consensus() != ConsensusMode.BULLY;
+        return model.spec().modesAt(stage).raftDecides();
     }
 
     private static ResourceID id(ClusterModel model) {
