@@ -290,8 +290,10 @@ def _from_pandas(value: Any, path: tuple[str | int, ...]) -> Any:
 
 
 def _by_own_method(value: Any, path: tuple[str | int, ...]) -> Any:
-    kind = getattr(getattr(value, "dtype", None), "kind", None)
-    if kind in ("M", "m"):  # NumPy's `tolist` would turn these times into bare nanoseconds.
+    dtype = getattr(value, "dtype", None)
+    if fields := getattr(dtype, "names", None):  # NumPy's `tolist` would drop the names of a record's fields.
+        return list(value) if value.ndim else {name: value[name] for name in fields}
+    if getattr(dtype, "kind", None) in ("M", "m"):  # NumPy's `tolist` would turn these times into bare nanoseconds.
         return value.astype(str).tolist()
     if isinstance(value, numbers.Real):
         return int(value) if isinstance(value, numbers.Integral) else float(value)
