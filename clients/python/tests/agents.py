@@ -114,10 +114,12 @@ class Agent:
 class Cluster:
     """Agents at stage 4, each a voter."""
 
-    def __init__(self, directory: Path, size: int, other_jars: Sequence[Path] = (), profile: str = "steady") -> None:
+    def __init__(
+        self, directory: Path, size: int, other_jars: Sequence[Path] = (), profile: str = "steady", name: str = "n"
+    ) -> None:
         """:param other_jars: what the last of them run instead"""
         jars = [JAR] * (size - len(other_jars)) + list(other_jars)
-        nodes = [f"n-{i}" for i in range(size)]
+        nodes = [f"{name}-{i}" for i in range(size)]
         ports = [free_ports(3) for _ in nodes]
         shared = {
             "RINGRIFT_PEERS": ",".join(f"{node}=127.0.0.1:{own[0]}" for node, own in zip(nodes, ports, strict=True)),

@@ -19,7 +19,8 @@ from .programs import MARK, RINGRIFT, Program, working
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    with Cluster(tmp_path_factory.mktemp("tokens"), 1).running() as running:
+    """Its member is pod--0, which looks like a node of a token."""
+    with Cluster(tmp_path_factory.mktemp("tokens"), 1, name="pod-").running() as running:
         yield running
 
 
@@ -107,6 +108,14 @@ def test_a_worker_claims_only_its_types_as_its_own_nodes(cluster, client, tokens
     assert list(send(cluster.urls, token, "GET /work/stats?by=type")[1]["types"]) == [work_type]
 
 
+def test_a_worker_never_acts_as_a_member(cluster, tokens, work_type):
+    token = tokens.create("pod", "worker", work_type)
+
+    answers = [send(cluster.urls, token, "POST /work/claim", {"node_id": node})[0] for node in ("pod--0", "pod--1")]
+
+    assert answers == [403, 200]
+
+
 def test_a_worker_reads_inputs_only_while_it_holds_their_dependant(client, tokens, work_type):
     first = client.work.submit(f"{work_type}-first")
     unrelated = client.work.submit(f"{work_type}-first")
@@ -170,6 +179,42 @@ def test_idempotency_keys_are_kept_apart(cluster, tokens, work_type):
     ids = [answer["items"][0]["work_id"] for _, answer in answers]
     assert len(set(ids)) == 3
     assert ids[:3] == ids[3:]
+
+
+def test_a_repeated_delete_gets_its_first_answer(cluster, client, tokens, work_type):
+    token = tokens.create("tidy", "submit")
+    send(cluster.urls, token, "POST /work", {"work_id": work_type, "work_type": work_type})
+
+    def delete(key):
+        return send(cluster.urls, token, f"DELETE /work/{work_type}", Idempotency_Key=key)[0]
+
+    assert [delete("first"), delete("first"), delete("second"), delete("second")] == [200, 200, 404, 404]
+    client.work.submit(work_type, work_id=work_type)
+    assert delete("second") == 403
+
+
+def test_only_its_own_worker_frees_the_place_of_a_job_that_timed_out(cluster, client, tokens, work_type):
+    secrets = {name: tokens.create(name, "worker") for name in ("slow", "other")}
+
+    def post(name, path, **body):
+        return send(cluster.urls, secrets[name], f"POST {path}", {"node_id": f"{name}--1", **body})
+
+    def claim():
+        return post("slow", "/work/claim", work_types=[work_type])[1]["items"]
+
+    client.work.limit(work_type, 1)
+    late = {"work_id": work_type, "work_type": work_type, "timeout_seconds": 2, "max_attempts": 1}
+    send(cluster.urls, TOKEN, "POST /work", [late, {"work_type": work_type}])
+    assert claim()
+    post("slow", f"/work/{work_type}/start")
+    assert client.work.wait(work_type, 60).status == "failed"
+
+    reports = {"complete": {}, "fail": {}, "release": {"progress": 1}, "postpone": {"after_seconds": 1}}
+    for report, fields in reports.items():
+        assert post("other", f"/work/{work_type}/{report}", attempt=1, **fields)[0] == 409
+        assert not claim(), report
+    assert post("slow", f"/work/{work_type}/fail", attempt=1)[0] == 409
+    assert claim()
 
 
 def test_a_revocation_ends_a_waiting_claim(cluster, tokens, work_type):

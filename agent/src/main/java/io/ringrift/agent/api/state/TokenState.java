@@ -11,12 +11,15 @@ import io.ringrift.agent.state.model.QueueCommands.Filter;
 import io.ringrift.agent.state.model.QueueCommands.Scope;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.StateRequest.Once;
+import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.tables.StateUse;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Function;
 
 /** The replicated state as one limited token sees it. A command that is not listed here is refused. */
@@ -62,7 +65,12 @@ public record TokenState(StateApi state, LimitedToken token) implements StateApi
         return switch (command) {
             case Command.CancelWork(var id) -> requireOwn(id).compose(checked -> sender.apply(own));
             case Command.RetryWork(var id) -> requireOwn(id).compose(checked -> sender.apply(own));
-            case Command.DeleteWork(var id) -> requireOwn(id).compose(checked -> sender.apply(own));
+            case Command.DeleteWork(var id) ->
+                requireOwn(id).recover(refusal -> requireRepeat(own, refusal)).compose(checked -> sender.apply(own));
+            case Command.CompleteWork end -> report(own, end.id(), end.node(), end.attempt(), sender);
+            case Command.FailWork end -> report(own, end.id(), end.node(), end.attempt(), sender);
+            case Command.InterruptWork end -> report(own, end.id(), end.node(), OptionalInt.of(end.attempt()), sender);
+            case QueueCommands.Postpone end -> report(own, end.id(), end.node(), OptionalInt.of(end.attempt()), sender);
             case Command.GetWork _ -> sender.apply(own).map(this::ofReadableType);
             case QueueCommands.ReadAsWorker read -> sender.apply(own).map(answer -> readByWorker(read.id(), answer));
             default -> sender.apply(own);
@@ -132,19 +140,65 @@ public record TokenState(StateApi state, LimitedToken token) implements StateApi
                 : once;
     }
 
-    private Future<?> requireOwn(String id) {
-        return state.ask(StateRequest.of(new Command.GetWork(id)))
+    private Future<Answer> find(String id) {
+        return state.ask(StateRequest.of(new Command.GetWork(id))).map(StateDocuments::answer);
+    }
+
+    private Future<Answer> requireOwn(String id) {
+        return find(id).map(answer -> {
+            if (answer instanceof Answer.Refusal refusal) {
+                throw StateDocuments.exception(refusal);
+            }
+            if (!(answer instanceof Answer.Work(var item) && changeable().contains(item))) {
+                throw forbidden(token, "did not submit the work item " + id + ", so it may not change it.");
+            }
+            return answer;
+        });
+    }
+
+    /**
+     * A deleted item has no owner to check, but a repeated request must get its first answer. A probe with the stale
+     * epoch 0 is never applied or remembered, and its refusal shows whether the key is known. If so, the request cannot
+     * be applied either.
+     */
+    private Future<Answer> requireRepeat(StateRequest request, Throwable refusal) {
+        boolean isGone = refusal instanceof ApiException error && error.code() == ErrorCode.NOT_FOUND;
+        if (!isGone || request.once().isEmpty()) {
+            return Future.failedFuture(refusal);
+        }
+        return state.ask(new StateRequest(request.once(), OptionalLong.of(0), request.command()))
                 .map(StateDocuments::answer)
-                .map(answer -> {
-                    if (answer instanceof Answer.Refusal refusal) {
-                        throw StateDocuments.exception(refusal);
-                    }
-                    if (!(answer instanceof Answer.Work(var item)
-                            && changeable().contains(item))) {
-                        throw forbidden(token, "did not submit the work item " + id + ", so it may not change it.");
-                    }
-                    return answer;
-                });
+                .compose(answer -> answer instanceof Answer.Refusal probe && probe.code() == Answer.Code.KEY_REUSED
+                        ? Future.succeededFuture(answer)
+                        : Future.failedFuture(refusal));
+    }
+
+    /**
+     * Even a refused report frees the place of a timed-out attempt in its type's limit, and logged entries must keep that
+     * outcome. So a report on another node's attempt is sent as a heartbeat, which gets the same refusal and frees nothing.
+     */
+    private Future<byte[]> report(
+            StateRequest request,
+            String id,
+            String node,
+            OptionalInt attempt,
+            Function<StateRequest, Future<byte[]>> sender) {
+        if (attempt.isEmpty()) {
+            return sender.apply(request);
+        }
+        Command heartbeat = new Command.HeartbeatWork(id, node, attempt, Optional.empty());
+        return find(id).compose(found -> sender.apply(
+                found instanceof Answer.Work(var item) && ranElsewhere(item, attempt.getAsInt(), node)
+                        ? new StateRequest(request.once(), request.epoch(), heartbeat)
+                        : request));
+    }
+
+    private static boolean ranElsewhere(WorkItem item, int attempt, String node) {
+        return item.status().isHeld() && item.attempt() == attempt
+                ? !item.claimant().equals(Optional.of(node))
+                : item.history().stream()
+                        .anyMatch(
+                                past -> past.number() == attempt && !past.node().equals(node));
     }
 
     private byte[] ofReadableType(byte[] answer) {
