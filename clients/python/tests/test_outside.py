@@ -12,7 +12,9 @@ import ssl
 import subprocess
 import sys
 import time
-from contextlib import closing, contextmanager
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, closing, contextmanager, suppress
+from itertools import cycle
 from pathlib import Path
 
 import pytest
@@ -123,6 +125,7 @@ def test_the_credential_is_refused_and_failed_logins_lock_out_no_valid_token(clu
         for wrong in (None, TOKEN, token[:-8] + "0" * 8):
             for route in ("GET /status", "GET /work", "GET /no-such-path", "POST /raft/restore"):
                 assert ask(connection, wrong, route) == 401
+        assert ask(connection, TOKEN, "GET /health/live") == 401
         until("the limit", lambda: ask(connection, TOKEN, "GET /work") == 429)
         assert connection.sock is None
         assert ask(connection, token, "GET /work") == 200
@@ -136,27 +139,78 @@ def test_a_token_that_floods_leaves_room_for_others(cluster, tokens):
         assert ask(connection, modest, "GET /health/live") == 200
 
 
-def test_connections_over_the_limit_are_closed_before_their_handshake(cluster, tokens):
-    token = tokens.create("calm", "read")
-    silent = [socket.create_connection(("127.0.0.1", cluster.ports[0]), 4, ("127.0.1.3", 0)) for _ in range(150)]
-    try:
-        # Those that were admitted have five seconds for their handshake.
-        ended = sum(is_closed(connection) for connection in reversed(silent[-10:]))
-        assert ended >= 5
-        assert cluster.agents[0].get("/status")
-        with connect(cluster, "127.0.1.4") as connection:
-            assert ask(connection, token, "GET /work") == 200
-    finally:
-        for connection in silent:
-            connection.close()
+def ask_anew(cluster, source: str, token: str | None, route: str) -> int | None:
+    """Asks on a new connection. Returns None if the handshake is refused."""
+    with connect(cluster, source) as connection:
+        try:
+            connection.connect()
+        except (ssl.SSLError, ConnectionError):
+            return None
+        return ask(connection, token, route)
 
 
-def is_closed(connection: socket.socket) -> bool:
-    connection.settimeout(1)
-    try:
-        return connection.recv(1) == b""
-    except TimeoutError:
-        return False
+def client_hello() -> bytes:
+    sent = ssl.MemoryBIO()
+    with pytest.raises(ssl.SSLWantReadError):
+        ssl.create_default_context().wrap_bio(ssl.MemoryBIO(), sent, server_hostname="localhost").do_handshake()
+    return sent.read()
+
+
+def open_socket(cluster, source: str) -> socket.socket:
+    return socket.create_connection(("127.0.0.1", cluster.ports[0]), 60, (source, 0))
+
+
+def test_handshakes_over_the_limit_are_refused(cluster, tokens):
+    token, hello = tokens.create("calm", "read"), client_hello()
+    began, answered = time.monotonic(), 0
+
+    for _ in range(300):
+        with open_socket(cluster, "127.0.1.3") as connection, suppress(ConnectionError):
+            connection.sendall(hello)
+            answered += connection.recv(1) != b""
+
+    assert 50 <= answered <= 50 + 10 * (time.monotonic() - began)
+    assert ask_anew(cluster, "127.0.1.4", token, "GET /work") == 200
+
+
+def test_a_proxy_may_connect_for_each_request(cluster, tokens):
+    token = tokens.create("proxied", "read")
+
+    with ThreadPoolExecutor(70) as threads:
+        answers = set(threads.map(lambda _: ask_anew(cluster, "127.0.1.5", token, "GET /health/live"), range(140)))
+
+    assert answers == {200}
+
+
+def test_health_checks_from_200_nodes_pass_and_keep_no_worker_out(cluster, tokens):
+    token = tokens.create("checked", "read")
+    checks = cycle(["GET /", "HEAD /", "GET /health/live", "HEAD /health/live"])
+
+    for node, check in zip(range(1, 201), checks, strict=False):
+        open_socket(cluster, f"127.0.2.{node}").close()
+        assert ask_anew(cluster, f"127.0.2.{node}", None, check) == 200
+
+    assert ask_anew(cluster, "127.0.1.6", token, "GET /work") == 200
+    assert cluster.agents[0].get("/") == {"status": "live"}
+
+
+def test_health_checks_over_the_limit_are_answered_and_closed(cluster):
+    with connect(cluster, "127.0.1.7") as connection:
+        assert any(ask(connection, None, "GET /") == 200 and connection.sock is None for _ in range(2_000))
+
+
+@pytest.mark.long
+def test_the_connection_that_is_idle_longest_makes_room(cluster, tokens):
+    token = tokens.create("many", "read")
+
+    with ExitStack() as opened:
+        # A heap of 64 MiB allows at most 256.
+        connections = [opened.enter_context(connect(cluster, "127.0.1.8")) for _ in range(257)]
+        assert {ask(connection, token, "GET /") for connection in connections} == {200}
+
+        with pytest.raises((ConnectionError, ssl.SSLError)):
+            ask(connections[0], token, "GET /")
+        assert ask(connections[-100], token, "GET /") == 200
 
 
 def test_the_client_checks_the_ca_and_the_name(cluster, tokens, tmp_path, monkeypatch):
@@ -175,6 +229,23 @@ def test_the_client_checks_the_ca_and_the_name(cluster, tokens, tmp_path, monkey
             stats(**wrong)
     with pytest.raises(ringrift.ConfigurationError, match="RINGRIFT_CA_FILE=/dev/null"):
         stats(RINGRIFT_CA_FILE="/dev/null")
+
+
+def test_rafts_port_takes_only_certificates_of_the_clusters_ca(cluster, tmp_path):
+    issue(tmp_path)
+    address = ("127.0.0.1", int(cluster.agents[0]._environment["RINGRIFT_RAFT_PORT"]))
+    tls = ssl.create_default_context(cafile=cluster.directory / "ca.crt")
+
+    def assert_refused():
+        with tls.wrap_socket(socket.create_connection(address, 60), server_hostname=SERVER_NAME) as peer:
+            assert peer.version() == "TLSv1.3"
+            # In TLS 1.3 the refusal follows the handshake.
+            with pytest.raises(ssl.SSLError, match=r"ALERT_.*(CERTIFICATE|UNKNOWN_CA)"):
+                peer.recv(1)
+
+    assert_refused()
+    tls.load_cert_chain(tmp_path / "tls.crt", tmp_path / "tls.key")
+    assert_refused()
 
 
 @contextmanager

@@ -80,7 +80,9 @@ final class AgentRoutes {
                         "/metrics",
                         request -> new Reply.Document(200, Metrics.CONTENT_TYPE, Buffer.buffer(metrics.scrape()))),
                 // Live and started: the process answers. Never quorum: a restart would not bring it back.
-                document("/health/live", seen -> new JsonObject().put("status", "live")),
+                document("/health/live", seen -> live()),
+                // Load balancers check this path by default.
+                document("/", seen -> live()),
                 document("/health/startup", seen -> new JsonObject().put("status", "started")),
                 document("/health/ready", AgentRoutes::ready),
                 Route.read("/openapi.json", request -> new Reply.Document(200, "application/json", openApi())),
@@ -95,6 +97,10 @@ final class AgentRoutes {
                         new Body.Json(Shape.anyObject(), true),
                         Query.ANY,
                         this::receive));
+    }
+
+    static JsonObject live() {
+        return new JsonObject().put("status", "live");
     }
 
     /** The document as it is served. */

@@ -12,14 +12,14 @@ import io.ringrift.agent.http.connections.ConnectionGuard;
 import io.ringrift.agent.http.connections.HandshakeGate;
 import io.ringrift.agent.http.connections.HttpListeners;
 import io.ringrift.agent.http.connections.Listener;
-import io.ringrift.agent.http.connections.RateLimit;
-import io.ringrift.agent.http.connections.RateLimit.Rate;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
+import io.ringrift.agent.http.message.Reply;
 import io.ringrift.agent.telemetry.RateLimitedLog;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
@@ -27,6 +27,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -34,12 +35,13 @@ import java.util.function.Supplier;
  * members out. It opens and closes with the configuration. On the REST server's event loop only.
  */
 final class OutsidePort {
-    private final RateLimit handshakes = new RateLimit(new Rate(10, 50), new Rate(20, 100));
-    private final RateLimit failedLogins = new RateLimit(new Rate(1, 20), new Rate(20, 100));
-    private final RateLimit requests = new RateLimit(new Rate(200, 400), new Rate(500, 1_000));
+    private static final Set<String> HEALTH_PATHS = Set.of("/", "/health/live");
+    private static final Set<HttpMethod> HEALTH_METHODS = Set.of(HttpMethod.GET, HttpMethod.HEAD);
 
+    private final OutsideLimits limits = new OutsideLimits();
     private final Supplier<Duration> clock;
     private final TokenAccess tokens;
+    private final HandshakeGate handshakes;
     private final ConnectionGuard guard;
     private final Responder responder;
     private final Dispatcher dispatcher;
@@ -64,12 +66,13 @@ final class OutsidePort {
         dispatcher = new Dispatcher(access, tokens, responder, guard, clock, log);
         router = routes.router(vertx, dispatcher);
         limited = new RateLimitedLog(log, clock, 5);
-        listeners = new HttpListeners(vertx, dependencies.tls(), this::handle, log)
-                .behind(new HandshakeGate(address -> handshakes.admits(address, clock.get())));
+        handshakes = new HandshakeGate(limits.handshakes, clock);
+        listeners = new HttpListeners(vertx, dependencies.tls(), this::handle, log).behind(handshakes);
     }
 
     /** To be called about once a second. A port that is taken is tried again. */
     void tick(AgentConfig config) {
+        handshakes.decide();
         guard.look();
         dispatcher.look();
         Optional<Integer> wanted = config.security().outsidePort();
@@ -111,6 +114,10 @@ final class OutsidePort {
 
     /** The token comes first, so that a stranger learns nothing of the routes. */
     private void accept(HttpServerRequest request) {
+        if (isHealthCheck(request)) {
+            answerHealthCheck(request);
+            return;
+        }
         LimitedToken token;
         try {
             token = tokens.identify(request.headers()).orElseThrow();
@@ -118,23 +125,51 @@ final class OutsidePort {
             refuseLogin(request, unauthorized);
             return;
         }
-        if (requests.admits(token.name(), clock.get())) {
+        boolean admitted = limits.requests.admits(token.name(), clock.get());
+        handshakes.requested(request.connection(), admitted);
+        if (admitted) {
             dispatcher.accept(request, router);
         } else {
             refuseRate(request, "requests with the token " + token.name() + ", or with all tokens together");
         }
     }
 
+    private static boolean isHealthCheck(HttpServerRequest request) {
+        return HEALTH_METHODS.contains(request.method())
+                && request.path() != null
+                && HEALTH_PATHS.contains(request.path())
+                && !request.headers().contains(HttpHeaders.AUTHORIZATION);
+    }
+
+    /** One over the limit passes too, because a refusal would take this agent out of the load balancer. */
+    private void answerHealthCheck(HttpServerRequest request) {
+        boolean admitted = limits.healthChecks.admits(address(request), clock.get());
+        handshakes.requested(request.connection(), admitted);
+        if (!admitted) {
+            closeAfterAnswer(request);
+        }
+        dispatcher.answer(request, request.path(), Reply.ok(AgentRoutes.live()));
+    }
+
     /** A valid token is never locked out, because many machines may share an address behind NAT. */
     private void refuseLogin(HttpServerRequest request, ApiException unauthorized) {
-        if (failedLogins.admits(request.connection().remoteAddress().hostAddress(), clock.get())) {
+        handshakes.requested(request.connection(), false);
+        if (limits.failedLogins.admits(address(request), clock.get())) {
             dispatcher.refuse(request, unauthorized);
             return;
         }
-        // The next try then needs a handshake, and those are limited too.
+        closeAfterAnswer(request);
+        refuseRate(request, "requests without a valid token");
+    }
+
+    /** The next request then needs a handshake, and those are limited too. */
+    private void closeAfterAnswer(HttpServerRequest request) {
         request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         request.response().bodyEndHandler(sent -> guard.cut(request.connection()));
-        refuseRate(request, "requests without a valid token");
+    }
+
+    private static String address(HttpServerRequest request) {
+        return request.connection().remoteAddress().hostAddress();
     }
 
     private void refuseRate(HttpServerRequest request, String what) {

@@ -149,6 +149,11 @@ public final class Dispatcher {
         responder.fail(begin(request, Exchange.UNMATCHED), error);
     }
 
+    /** Answers a request without its route's checks. @param template as in the table of routes */
+    public void answer(HttpServerRequest request, String template, Reply reply) {
+        responder.answer(begin(request, template), reply);
+    }
+
     /** A request came in: to the router, unless that could do nothing with it. */
     public void accept(HttpServerRequest request, Handler<HttpServerRequest> router) {
         String path = request.path();

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ProtectedReadsTest {
     /** SECURITY.md lists these. None may show a key, a work item, a job or a lock. */
     private static final Set<String> OPEN = Set.of(
+            "/",
             "/status",
             "/members",
             "/members/{id}/why",

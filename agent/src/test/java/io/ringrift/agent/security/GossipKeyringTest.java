@@ -25,6 +25,8 @@ class GossipKeyringTest {
                 .hasNoCause();
         assertThatThrownBy(() -> GossipKeyring.parse("\n#\n"))
                 .hasMessage("gossip keys: 0 keys in the file, allowed are 1-16");
+        assertThatThrownBy(() -> GossipKeyring.parse((KEY + "\n").repeat(17)))
+                .hasMessage("gossip keys: 17 keys in the file, allowed are 1-16");
         assertThatThrownBy(() -> GossipKeyring.parse(KEY + "\n" + KEY))
                 .hasMessage("gossip keys: the same key stands there twice");
     }

@@ -31,6 +31,7 @@ final class RoleTable {
             new Row(
                     Set.of(WORKER, SUBMIT, READ),
                     Subject.WORK,
+                    "GET /",
                     "GET /health/live",
                     "GET /work/stats",
                     "GET /work/{id}"),

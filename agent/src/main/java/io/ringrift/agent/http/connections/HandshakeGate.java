@@ -1,98 +1,111 @@
 package io.ringrift.agent.http.connections;
 
-import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.ssl.DelegatingSslContext;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslProvider;
-import io.vertx.core.net.SSLEngineOptions;
-import io.vertx.core.spi.tls.SslContextFactory;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+import io.netty.util.ReferenceCountUtil;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.net.InetSocketAddress;
-import java.util.Set;
-import java.util.concurrent.Executor;
-import java.util.function.Predicate;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Supplier;
 
 /**
- * Closes unwanted connections before their TLS handshake, which is the expensive part. Vert.x reports a connection
- * only after the handshake, so this hooks into the making of its TLS handler.
+ * Limits TLS handshakes, which are the expensive part of a connection. It holds back the first bytes of each connection
+ * until {@link HandshakeQueue} admits it. On the server's event loop only.
  */
 public final class HandshakeGate {
-    private static final int MAX_SESSIONS = 256;
+    private final HandshakeQueue<Connection> queue;
+    private final Supplier<Duration> clock;
 
-    private final Predicate<String> admits;
-
-    /** @param admits is asked with the address of each new connection, on the server's event loop */
-    public HandshakeGate(Predicate<String> admits) {
-        this.admits = admits;
+    public HandshakeGate(RateLimit limit, Supplier<Duration> clock) {
+        this.queue = new HandshakeQueue<>(limit);
+        this.clock = clock;
     }
 
-    /** A named subclass would make annotation processors look for Vert.x's code generator, which is not there. */
-    SSLEngineOptions engine() {
-        return new SSLEngineOptions() {
-            @Override
-            public SSLEngineOptions copy() {
-                return engine();
+    /** Returns the handler for one new connection. It belongs before the TLS handler. */
+    ChannelHandler newHandler() {
+        return new Connection();
+    }
+
+    /**
+     * To be called for each request. Only a connection's first one counts.
+     *
+     * @param refund whether the handshake is to cost nothing
+     */
+    public void requested(HttpConnection connection, boolean refund) {
+        ChannelPipeline pipeline =
+                ((ConnectionBase) connection).channelHandlerContext().pipeline();
+        Connection first = pipeline.get(Connection.class);
+        if (first != null) {
+            queue.settle(first, refund);
+            pipeline.remove(first);
+        }
+    }
+
+    /** To be called about once a second, because time makes room too. */
+    public void decide() {
+        HandshakeQueue.Decisions<Connection> decisions = queue.decide(clock.get());
+        decisions.close().forEach(Connection::close);
+        decisions.admit().forEach(Connection::admit);
+    }
+
+    private final class Connection extends ChannelInboundHandlerAdapter {
+        private final Queue<Object> held = new ArrayDeque<>(1);
+        private ChannelHandlerContext context;
+        private boolean admitted;
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext added) {
+            context = added;
+            queue.opened(this).ifPresent(Connection::close);
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext unused, Object bytes) {
+            if (admitted) {
+                context.fireChannelRead(bytes);
+                return;
             }
+            held.add(bytes);
+            context.channel().config().setAutoRead(false);
+            InetSocketAddress remote = (InetSocketAddress) context.channel().remoteAddress();
+            queue.sentFirstBytes(this, remote.getAddress().getHostAddress());
+            decide();
+        }
 
-            @Override
-            public SslContextFactory sslContextFactory() {
-                return new Factory();
+        /** The TLS handler would ask for more bytes. */
+        @Override
+        public void channelReadComplete(ChannelHandlerContext unused) {
+            if (admitted) {
+                context.fireChannelReadComplete();
             }
-        };
-    }
-
-    private final class Factory implements SslContextFactory {
-        private KeyManagerFactory keys;
-        private Set<String> protocols;
-
-        @Override
-        public SslContextFactory keyMananagerFactory(KeyManagerFactory given) {
-            keys = given;
-            return this;
         }
 
+        /** Netty also calls this once the connection is closed. */
         @Override
-        public SslContextFactory enabledProtocols(Set<String> given) {
-            protocols = given;
-            return this;
+        public void handlerRemoved(ChannelHandlerContext unused) {
+            held.forEach(ReferenceCountUtil::release);
+            held.clear();
+            queue.settle(this, false);
+            decide();
         }
 
-        @Override
-        public SslContext create() throws SSLException {
-            return new GatedContext(SslContextBuilder.forServer(keys)
-                    .sslProvider(SslProvider.JDK)
-                    .protocols(protocols)
-                    .sessionCacheSize(MAX_SESSIONS)
-                    .build());
-        }
-    }
-
-    private final class GatedContext extends DelegatingSslContext {
-        GatedContext(SslContext context) {
-            super(context);
+        void admit() {
+            admitted = true;
+            context.channel().config().setAutoRead(true);
+            while (!held.isEmpty()) {
+                context.fireChannelRead(held.remove());
+            }
+            context.fireChannelReadComplete();
         }
 
-        @Override
-        protected void initEngine(SSLEngine engine) {}
-
-        @Override
-        protected SslHandler newHandler(ByteBufAllocator allocator, boolean startTls, Executor executor) {
-            return new SslHandler(newEngine(allocator), startTls, executor) {
-                @Override
-                public void handlerAdded(ChannelHandlerContext context) throws Exception {
-                    super.handlerAdded(context);
-                    if (!(context.channel().remoteAddress() instanceof InetSocketAddress remote
-                            && admits.test(remote.getAddress().getHostAddress()))) {
-                        // Starting here skips this handler's own goodbye.
-                        var _ = context.close();
-                    }
-                }
-            };
+        /** Starting here skips the TLS handler's close_notify. */
+        void close() {
+            var _ = context.close();
         }
     }
 }

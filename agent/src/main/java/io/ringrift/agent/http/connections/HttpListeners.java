@@ -112,7 +112,7 @@ public final class HttpListeners {
             options.setSsl(true)
                     .setKeyCertOptions(server.getKeyCertOptions())
                     .setEnabledSecureTransportProtocols(server.getEnabledSecureTransportProtocols());
-            gate.map(HandshakeGate::engine).ifPresent(options::setSslEngineOptions);
+            gate.ifPresent(handshakes -> options.setSslEngineOptions(BeforeTls.engine(handshakes::newHandler)));
         }
         return options;
     }

@@ -20,14 +20,25 @@ public final class RateLimit {
         this.all = new Bucket(together);
     }
 
-    /** A sender over its own limit takes nothing from the others. */
+    /** A sender over its own limit takes nothing from the others, and a refusal costs nothing. */
     public boolean admits(String sender, Duration now) {
         Bucket own = bySender.getOrDefault(sender, new Bucket(each));
         bySender.putLast(sender, own);
         if (bySender.size() > MAX_SENDERS) {
             bySender.pollFirstEntry();
         }
-        return own.take(now) && all.take(now);
+        if (!own.hasOne(now) || !all.hasOne(now)) {
+            return false;
+        }
+        own.add(-1);
+        all.add(-1);
+        return true;
+    }
+
+    /** Undoes one admission. */
+    void refund(String sender) {
+        bySender.getOrDefault(sender, new Bucket(each)).add(1);
+        all.add(1);
     }
 
     private static final class Bucket {
@@ -40,14 +51,14 @@ public final class RateLimit {
             this.left = rate.burst();
         }
 
-        boolean take(Duration now) {
-            left = Math.min(rate.burst(), left + now.minus(filledAt).toNanos() / 1e9 * rate.perSecond());
+        boolean hasOne(Duration now) {
+            add(now.minus(filledAt).toNanos() / 1e9 * rate.perSecond());
             filledAt = now;
-            if (left < 1) {
-                return false;
-            }
-            left--;
-            return true;
+            return left >= 1;
+        }
+
+        void add(double amount) {
+            left = Math.min(rate.burst(), left + amount);
         }
     }
 }
