@@ -6,14 +6,18 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
 
 	"ringrift.io/kubectl-ringrift/internal/cluster"
 	"ringrift.io/kubectl-ringrift/internal/kube"
 	"ringrift.io/kubectl-ringrift/internal/problem"
 	"ringrift.io/kubectl-ringrift/internal/tokens"
 )
+
+const addressPoll = 500 * time.Millisecond
 
 func (a *app) join() *cobra.Command {
 	command := &cobra.Command{
@@ -30,10 +34,14 @@ ringrift run works on any machine that can call the cluster's outside port (spec
 	command.Flags().StringVar(&flags.role, "role", "worker", "worker, submit or read")
 	address := command.Flags().String("url", "", "The address that the machine calls, such as an ingress; by default the Service's")
 	public := command.Flags().Bool("public-ca", false, "An ingress at --url has a public certificate, so the cluster's CA is left out")
+	timeout := command.Flags().Duration("timeout", 5*time.Minute, "How long to wait for the load balancer's address; 0 for as long as it takes")
 	command.RunE = func(command *cobra.Command, words []string) error {
 		ctx := command.Context()
 		if parsed, err := url.Parse(*address); (*address != "" || *public) && (err != nil || parsed.Scheme != "https" || parsed.Hostname() == "") {
 			return problem.New(problem.Usage, "--url is %q: allowed is an address like https://work.example.com", *address)
+		}
+		if *timeout < 0 {
+			return problem.New(problem.Usage, "--timeout is %s: it must not be negative.", *timeout)
 		}
 		of, name := a.joinNames(ctx, words)
 		token, secret, err := flags.issue(name)
@@ -46,7 +54,7 @@ ringrift run works on any machine that can call the cluster's outside port (spec
 			}
 			join := tokens.Join{URLs: []string{*address}, Secret: secret, HostNames: r.Spec.Outside.HostNames, ServerName: r.Name + "." + server.Namespace + ".svc"}
 			if *address == "" {
-				if join.URLs, err = a.outsideAddresses(ctx, server, r); err != nil {
+				if join.URLs, err = a.outsideAddresses(ctx, server, r, *timeout); err != nil {
 					return err
 				}
 			}
@@ -84,16 +92,42 @@ func (a *app) joinNames(ctx context.Context, words []string) (string, string) {
 	return "", words[0]
 }
 
-func (a *app) outsideAddresses(ctx context.Context, server *kube.Server, r *cluster.Resource) ([]string, error) {
-	service, err := server.OutsideService(ctx, r)
+// awaitOutsideService waits until the Service exists and has its address.
+func (a *app) awaitOutsideService(ctx context.Context, server *kube.Server, r *cluster.Resource, timeout time.Duration) (*corev1.Service, error) {
+	for began, noted := time.Now(), false; ; noted = true {
+		service, err := server.OutsideService(ctx, r)
+		late := timeout > 0 && time.Since(began) >= timeout
+		switch {
+		case err != nil:
+			return nil, problem.New(problem.Attention, "The Service %s-outside cannot be read: %v Give the address with --url.", r.Name, err)
+		case service != nil && !tokens.AwaitsLoadBalancer(service, r.Spec.Outside.HostNames, time.Since(began)):
+			return service, nil
+		case late && service == nil:
+			return nil, problem.New(problem.Attention, "The Service %s-outside does not exist after %s, so no token was created. See kubectl ringrift status %s.", r.Name, timeout, r.Name)
+		case late:
+			return nil, problem.New(problem.Attention, "The load balancer has no address after %s, so no token was created. See kubectl describe service %s -n %s, and run this again, or give --url.",
+				timeout, service.Name, server.Namespace)
+		case !noted:
+			a.note("Waiting for the address of the Service %s-outside.", r.Name)
+		}
+		select {
+		case <-ctx.Done():
+			return nil, problem.New(problem.Failed, "Interrupted. No token was created.")
+		case <-time.After(addressPoll):
+		}
+	}
+}
+
+func (a *app) outsideAddresses(ctx context.Context, server *kube.Server, r *cluster.Resource, timeout time.Duration) ([]string, error) {
+	service, err := a.awaitOutsideService(ctx, server, r, timeout)
 	if err != nil {
-		return nil, problem.New(problem.Attention, "The Service %s-outside cannot be read: %v If spec.outside is new, try again in a moment; else see kubectl ringrift status %s.", r.Name, err, r.Name)
+		return nil, err
 	}
 	// Nodes are only the last resort, and many users may not list them.
 	nodes, _ := server.Nodes(ctx)
 	urls, warning := tokens.Addresses(service, r.Spec.Outside.HostNames, nodes)
 	if len(urls) == 0 {
-		return nil, problem.New(problem.Attention, "The Service %s has no address yet. Wait for its load balancer, or give one with --url.", service.Name)
+		return nil, problem.New(problem.Attention, "The Service %s has a node port, but no node's address could be read. Give one with --url.", service.Name)
 	}
 	if warning != "" {
 		a.note("%s --url gives another address.", warning)

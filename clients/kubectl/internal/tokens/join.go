@@ -8,12 +8,24 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 )
 
 // maxNodes is enough to outlast the replacement of a node.
 const maxNodes = 3
+
+// ControllerTime is how long a load balancer's controller may take to notice a Service.
+const ControllerTime = 30 * time.Second
+
+// AwaitsLoadBalancer says whether the Service's address is still to come. A cloud's firewall usually closes the node
+// ports, so they are the fallback only if no controller has marked the Service, as in a cluster without load balancers.
+func AwaitsLoadBalancer(service *corev1.Service, hostNames []string, waited time.Duration) bool {
+	pending := service.Spec.Type == corev1.ServiceTypeLoadBalancer && len(hostNames) == 0 && len(service.Status.LoadBalancer.Ingress) == 0
+	marked := len(service.Finalizers) > 0 || service.Spec.LoadBalancerClass != nil
+	return pending && (marked || waited < ControllerTime)
+}
 
 // Addresses returns the URLs at which a machine may reach the outside port, and a warning if that is doubtful.
 func Addresses(service *corev1.Service, hostNames []string, nodes []corev1.Node) (urls []string, warning string) {

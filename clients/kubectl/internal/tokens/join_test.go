@@ -3,6 +3,7 @@ package tokens
 import (
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 )
@@ -27,6 +28,24 @@ func TestTheAddressIsTheMostStableOneThatThereIs(t *testing.T) {
 	service.Status.LoadBalancer.Ingress = []corev1.LoadBalancerIngress{{IP: "192.0.2.1"}}
 	expect("https://192.0.2.1:8771", false)
 	expect("https://work.example.com:8771", false, "work.example.com")
+}
+
+func TestNodePortsReplaceALoadBalancerOnlyIfNoControllerMakesOne(t *testing.T) {
+	service := &corev1.Service{Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeLoadBalancer}}
+	expect := func(want bool, waited time.Duration, hostNames ...string) {
+		t.Helper()
+		if AwaitsLoadBalancer(service, hostNames, waited) != want {
+			t.Errorf("after %s, want %t", waited, want)
+		}
+	}
+
+	expect(true, 0)
+	expect(false, 0, "work.example.com")
+	expect(false, ControllerTime)
+	service.Finalizers = []string{"service.kubernetes.io/load-balancer-cleanup"}
+	expect(true, time.Hour)
+	service.Status.LoadBalancer.Ingress = []corev1.LoadBalancerIngress{{IP: "192.0.2.1"}}
+	expect(false, 0)
 }
 
 func TestTheServerNameIsSetOnlyIfTheCertificateLacksTheHost(t *testing.T) {

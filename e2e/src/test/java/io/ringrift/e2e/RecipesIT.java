@@ -129,7 +129,9 @@ class RecipesIT {
         String pods = "kubectl get pods worker-0 worker-1 worker-2 -o jsonpath='{.items[*].metadata.uid}'";
         String before = shell(pods).ok();
         String[] recipe = blocks("rented-machine.md", "sh").split("(?m)^(?=\\. \\./join)");
-        shell(recipe[0]).ok();
+        // This cluster has no load balancers, and join would wait half a minute for one.
+        shell(recipe[0].replace("\"outside\":{}", "\"outside\":{\"serviceType\":\"NodePort\"}"))
+                .ok();
         startOnMachineBesideTheNodes(recipe[1]);
         shell(CONNECT + """
                 timeout 120 ringrift work add train '{}' --id rented-1 --wait

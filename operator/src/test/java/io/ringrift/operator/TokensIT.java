@@ -20,6 +20,7 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -148,6 +149,33 @@ class TokensIT {
                     .matches("export RINGRIFT_URL='https://192.0.2.1:8771' RINGRIFT_CLUSTER_AUTH_TOKEN=rrt_outside-.*"
                             + "SERVER_NAME=join." + namespace + ".svc .*CA_DATA=LS0t\\S+");
             assertThat(plugin("join", "join", "gpu").output()).contains("cluster IP", ":8771'", "rrt_gpu_");
+        }
+    }
+
+    @Test
+    void joinCreatesItsTokenOnlyOnceTheLoadBalancerHasAnAddress() {
+        assumeTrue(Files.exists(PLUGIN), "hack/plugin builds the plugin");
+        try (var _ =
+                new TestCluster(client, namespace, "cloud").create("{stage: 0, security: {tls: true}, outside: {}}")) {
+            var service = client.services().inNamespace(namespace).withName("cloud-outside");
+            await().atMost(TIMEOUT).until(() -> service.get() != null);
+
+            var early = plugin("join", "cloud", "gpu", "--timeout=1ms");
+            assertThat(early.status()).isEqualTo(3);
+            assertThat(early.output()).contains("no token was created").doesNotContain("rrt_");
+
+            var again = CompletableFuture.supplyAsync(() -> plugin("join", "cloud", "gpu"));
+            await().during(Duration.ofSeconds(1)).until(() -> !again.isDone());
+            service.editStatus(pending -> pending.edit()
+                    .withNewStatus()
+                    .withNewLoadBalancer()
+                    .addNewIngress()
+                    .withHostname("lb.example.com")
+                    .endIngress()
+                    .endLoadBalancer()
+                    .endStatus()
+                    .build());
+            assertThat(again.join().output()).contains("RINGRIFT_URL='https://lb.example.com:8771'", "rrt_gpu_");
         }
     }
 
