@@ -171,7 +171,7 @@ spec:
             severity: warning
           annotations:
             summary: {{ printf "The replicated state of %s is nearly full." $cluster | quote }}
-            description: {{ printf "Keys, locks and work that is not finished take {{ $value | humanizePercentage }} of what %s may hold. Beyond that new ones are refused with 507." $cluster | quote }}
+            description: {{ printf "Keys, locks, unfinished work and unacknowledged results take {{ $value | humanizePercentage }} of what %s may hold. Beyond that new ones are refused with 507." $cluster | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "the-replicated-state-is-nearly-full") }}
         - alert: RingRiftMembershipFallback
           expr: |-

@@ -3,6 +3,7 @@ package io.ringrift.agent;
 import io.ringrift.agent.config.io.ConfigLoader;
 import io.ringrift.agent.config.parser.ConfigStart;
 import io.ringrift.agent.telemetry.Logs;
+import io.ringrift.agent.telemetry.OutOfMemoryExit;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -32,6 +33,7 @@ public final class Main {
     }
 
     private static void run(ConfigStart.Started started) {
+        OutOfMemoryExit.install();
         Logs logs = Logs.configure(started.state().config().logging(), System.out);
         System.Logger log = System.getLogger(Main.class.getName());
         started.warnings().forEach(warning -> log.log(System.Logger.Level.WARNING, "[Config] {0}", warning));

@@ -1,6 +1,9 @@
 package io.ringrift.agent.gateway;
 
+import io.ringrift.agent.gateway.load.AnswerLimit;
+import io.ringrift.agent.gateway.load.LargeResults;
 import io.ringrift.agent.gateway.restore.RestoreGate;
+import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.Answer;
@@ -21,7 +24,7 @@ import java.util.function.Supplier;
 
 /**
  * Stands before the leader's log. It answers overviews without the log, and delays a request for a free lock until
- * those who have waited longer have had their turn. On one event loop only.
+ * those who have waited longer have had their turn. It refuses what has no room. On one event loop only.
  */
 final class Admission {
     /** The longest delay. It is well below the timeout of a forwarded request. */
@@ -34,6 +37,8 @@ final class Admission {
     private final StateLog log;
     private final Intake intake;
     private final Waiters waiters;
+    private final AnswerLimit answers;
+    private final LargeResults results;
     private final Predicate<byte[]> awaitsRestore;
     /** The number of releases of each lock that are on their way through the log. */
     private final Map<String, Integer> releases = new HashMap<>();
@@ -44,12 +49,16 @@ final class Admission {
             StateLog log,
             Intake intake,
             Waiters waiters,
+            AnswerLimit answers,
+            LargeResults results,
             Predicate<byte[]> awaitsRestore) {
         this.vertx = vertx;
         this.clock = clock;
         this.log = log;
         this.intake = intake;
         this.waiters = waiters;
+        this.answers = answers;
+        this.results = results;
         this.awaitsRestore = awaitsRestore;
     }
 
@@ -58,15 +67,25 @@ final class Admission {
         if (awaitsRestore.test(encoded)) {
             return Future.failedFuture(RestoreGate.refusal());
         }
-        // Most requests need not be decoded here.
-        if (StateRequest.kind(encoded) < EntryKinds.CORDONS && !waiters.followsRequests()) {
-            return intake.submit(encoded);
-        }
         StateRequest request;
         try {
             request = StateRequest.decode(encoded);
         } catch (IOException unreadable) {
             // The log refuses it in the words that the sender expects.
+            return intake.submit(encoded);
+        }
+        if (encoded.length <= Body.MEDIUM_BYTES) {
+            return answers.admit(request.command(), () -> submit(request, encoded));
+        }
+        // The limits on bodies bound these requests, and with them their answers.
+        return request.command() instanceof Command.CompleteWork complete
+                ? results.admit(complete, () -> intake.submit(encoded))
+                : submit(request, encoded);
+    }
+
+    private Future<byte[]> submit(StateRequest request, byte[] encoded) {
+        // Most requests concern no waiter.
+        if (StateRequest.kind(encoded) < EntryKinds.CORDONS && !waiters.followsRequests()) {
             return intake.submit(encoded);
         }
         return switch (request.command()) {

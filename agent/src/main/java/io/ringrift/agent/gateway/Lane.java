@@ -49,7 +49,7 @@ final class Lane {
     private record Waiting(Item item, Promise<byte[]> answer) {}
 
     /**
-     * @param wait how long a message may wait there for what is awaited
+     * @param wait how long a message may wait there, to be read or for what is awaited
      * @param idle called when nothing is on its way any more
      * @param unreachable called if no connection could be made, or one was closed without an answer
      */

@@ -2,6 +2,7 @@ package io.ringrift.agent.gateway;
 
 import io.ringrift.agent.gateway.waits.Feed;
 import io.ringrift.agent.gateway.waits.WaitList;
+import io.ringrift.agent.state.AnswerSize;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.forward.LongPollResult;
 import io.ringrift.agent.state.model.Command;
@@ -13,6 +14,9 @@ import java.util.Optional;
 final class LongPollAnswers {
     /** A message to another agent has a size limit. So once this much has been read, the rest are told to ask. */
     private static final int MAX_READ_BYTES = 256 << 10;
+
+    /** Whoever waits for a larger answer asks for it, and so meets the limit on large answers. */
+    private static final int MAX_ANSWER_BYTES = 32 << 10;
 
     private final ReplicatedState state;
     private final WaitList<?> waiting;
@@ -51,7 +55,9 @@ final class LongPollAnswers {
 
     /** The result for a request that may get something now. A read gets its answer, which saves a round trip. */
     LongPollResult called(StateRequest request) {
-        if (request.command() instanceof Command.Read read && readBytes < MAX_READ_BYTES) {
+        if (request.command() instanceof Command.Read read
+                && readBytes < MAX_READ_BYTES
+                && AnswerSize.of(read, state) <= MAX_ANSWER_BYTES) {
             byte[] answer = state.read(read, request.epoch(), stateMillis).encode();
             readBytes += answer.length;
             return new LongPollResult.Answered(answer);

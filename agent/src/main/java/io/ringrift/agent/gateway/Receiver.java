@@ -1,6 +1,7 @@
 package io.ringrift.agent.gateway;
 
 import io.ringrift.agent.gateway.Waiters.Wanted;
+import io.ringrift.agent.gateway.load.AnswerLimit;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.LongPollBatch;
 import io.ringrift.agent.state.forward.LongPollResult;
@@ -33,15 +34,23 @@ final class Receiver {
     private final StateLog log;
     private final Admission admission;
     private final Waiters waiters;
+    private final AnswerLimit answers;
     private final LapsedLeaseQueue lease;
     /** By agent: ends the message of it that waits here. */
     private final Map<String, Promise<Void>> waits = new HashMap<>();
 
-    Receiver(Vertx vertx, Supplier<Duration> clock, StateLog log, Admission admission, Waiters waiters) {
+    Receiver(
+            Vertx vertx,
+            Supplier<Duration> clock,
+            StateLog log,
+            Admission admission,
+            Waiters waiters,
+            AnswerLimit answers) {
         this.vertx = vertx;
         this.log = log;
         this.admission = admission;
         this.waiters = waiters;
+        this.answers = answers;
         this.lease = new LapsedLeaseQueue(
                 log::isLeaseLapsed, clock, (after, step) -> vertx.setTimer(after.toMillis(), fired -> step.run()));
     }
@@ -102,10 +111,17 @@ final class Receiver {
         return over.future();
     }
 
-    /** From what was applied here. @throws StateLogException where nothing is */
-    byte[] read(StateRequest request) {
+    /** From what was applied here. Fails with {@link StateLogException} where nothing is. */
+    Future<byte[]> read(StateRequest request) {
         Command.Read read = (Command.Read) request.command();
-        return log.readLocal(state -> state.read(read, request.epoch())).encode();
+        return answers.admit(read, () -> {
+            try {
+                return Future.succeededFuture(log.readLocal(state -> state.read(read, request.epoch()))
+                        .encode());
+            } catch (StateLogException noPeerHere) {
+                return Future.failedFuture(noPeerHere);
+            }
+        });
     }
 
     /** Whether it says that there is nothing to be had now, but may be later. */
@@ -140,8 +156,8 @@ final class Receiver {
                                 : Future.succeededFuture(answer));
             case STALE -> {
                 try {
-                    yield Future.succeededFuture(read(StateRequest.decode(item.request())));
-                } catch (IOException | StateLogException | ClassCastException failed) {
+                    yield read(StateRequest.decode(item.request()));
+                } catch (IOException | ClassCastException failed) {
                     yield Future.failedFuture(failed);
                 }
             }

@@ -4,10 +4,14 @@ import io.ringrift.agent.api.state.StateApi;
 import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.gateway.leader.LeaderFinder;
+import io.ringrift.agent.gateway.load.AnswerLimit;
+import io.ringrift.agent.gateway.load.LargeResults;
+import io.ringrift.agent.gateway.load.RoomRelay;
 import io.ringrift.agent.gateway.queue.WorkMetrics;
 import io.ringrift.agent.gateway.restore.RestoreGate;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
+import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.state.ReplicatedState;
@@ -55,6 +59,9 @@ public final class StateGateway implements StateApi {
     private static final Duration REMOTE_WAIT = Duration.ofMillis(300);
     private static final int MESSAGES = 4;
     private static final int WAITING_MESSAGES = 4;
+    private static final int LARGE_MESSAGES = 2;
+    /** The leader lets a large message wait this long before it reads it. */
+    private static final Duration LARGE_WAIT = Duration.ofSeconds(2);
 
     private final Vertx vertx;
     private final Supplier<AgentView> view;
@@ -77,11 +84,15 @@ public final class StateGateway implements StateApi {
     private final LeaderFinder leaderFinder;
     private final UndeliveredClaims untaken;
     private final Intake intake;
+    private final AnswerLimit answers;
+    private final LargeResults results;
+    private final RoomRelay roomRelay;
     private final Admission admission;
     private final Receiver here;
     private final StateLimitUpdater limits;
     private final Map<Address, Lane> lanes = new HashMap<>();
     private final Map<Address, Lane> waitingLanes = new HashMap<>();
+    private final Map<Address, Lane> largeLanes = new HashMap<>();
     private List<Delivery> held = new ArrayList<>();
     private boolean scheduled;
 
@@ -121,8 +132,12 @@ public final class StateGateway implements StateApi {
                 (how, request) -> round(how, request, waitingAttempts));
         this.untaken = new UndeliveredClaims(vertx, clock, request -> deliver(How.COMMITTED, request.encode()));
         this.intake = new Intake(vertx, log);
-        this.admission = new Admission(vertx, clock, log, intake, waiters, new RestoreGate(view, log)::blocks);
-        this.here = new Receiver(vertx, clock, log, admission, waiters);
+        this.answers = new AnswerLimit(vertx, clock, log);
+        this.results = new LargeResults(log);
+        this.roomRelay = new RoomRelay(transport);
+        this.admission =
+                new Admission(vertx, clock, log, intake, waiters, answers, results, new RestoreGate(view, log)::blocks);
+        this.here = new Receiver(vertx, clock, log, admission, waiters, answers);
         this.limits = new StateLimitUpdater(vertx, clock, log, new VoterMemoryQuery(view, transport));
         news.missed(Duration.ZERO);
     }
@@ -166,11 +181,19 @@ public final class StateGateway implements StateApi {
 
     @Override
     public Future<byte[]> askStale(StateRequest request) {
-        try {
-            return Future.succeededFuture(here.read(request));
-        } catch (StateLogException noPeerHere) {
-            return elsewhere(request);
-        }
+        Duration until = clock.get().plus(LeaderWaitTimeout.LONGEST);
+        return answers.retried(until, () -> here.read(request))
+                .recover(failure ->
+                        failure instanceof StateLogException noPeerHere && noPeerHere.kind() != Kind.OVERLOADED
+                                ? elsewhere(request, until)
+                                : refused(failure));
+    }
+
+    @Override
+    public Future<Optional<Answer>> refusalOfResult(String id, String node, int bytes, boolean mayRelay) {
+        return mayRelay && course() instanceof Course.There(Address leader)
+                ? roomRelay.ask(leader, id, node, bytes).map(Optional.empty())
+                : Future.succeededFuture(results.refusal(id, node, bytes));
     }
 
     @Override
@@ -247,7 +270,7 @@ public final class StateGateway implements StateApi {
         Course now = course();
         if (now instanceof Course.Here || now instanceof Course.There) {
             Predicate<Address> former = address -> !now.equals(new Course.There(address));
-            Stream.of(lanes, waitingLanes)
+            Stream.of(lanes, waitingLanes, largeLanes)
                     .flatMap(of -> of.entrySet().stream())
                     .filter(lane -> former.test(lane.getKey()))
                     .map(Map.Entry::getValue)
@@ -269,13 +292,15 @@ public final class StateGateway implements StateApi {
         switch (intake.isCollecting() ? new Course.Here() : course()) {
             case Course.Here() -> {
                 counters.here.increment();
-                admission.submit(delivery.request).onComplete(settled);
+                answers.retried(delivery.latest, () -> admission.submit(delivery.request))
+                        .onComplete(settled);
             }
             case Course.There(Address to) ->
                 backoff.recentFailure(to, clock.get())
                         .ifPresentOrElse(
                                 why -> hold(delivery, why),
-                                () -> forward(to, delivery).onComplete(settled));
+                                () -> answers.retried(delivery.latest, () -> forward(to, delivery))
+                                        .onComplete(settled));
             case Course.Nowhere(String why) -> hold(delivery, new StateLogException(Kind.NO_QUORUM, why));
             case Course.Off(String why) ->
                 delivery.answer.fail(
@@ -287,7 +312,7 @@ public final class StateGateway implements StateApi {
 
     private Future<byte[]> forward(Address to, Delivery delivery) {
         counters.forwarded.increment();
-        Future<byte[]> sent = lane(to, delivery.how).send(new Item(delivery.how, delivery.request));
+        Future<byte[]> sent = send(to, new Item(delivery.how, delivery.request));
         if (delivery.how == How.COMMITTED) {
             leaderFinder.watch(sent);
         }
@@ -302,16 +327,24 @@ public final class StateGateway implements StateApi {
                 : Future.succeededFuture(answer);
     }
 
-    private Lane lane(Address to, How how) {
-        boolean waits = how == How.AWAITED;
-        Map<Address, Lane> of = waits ? waitingLanes : lanes;
+    /** Large requests have a lane of their own, so that no heartbeat shares their message or waits behind it. */
+    private Future<byte[]> send(Address to, Item item) {
+        if (item.how() == How.AWAITED) {
+            return lane(waitingLanes, to, WAITING_MESSAGES, REMOTE_WAIT).send(item);
+        }
+        return item.request().length > Body.MEDIUM_BYTES
+                ? lane(largeLanes, to, LARGE_MESSAGES, LARGE_WAIT).send(item)
+                : lane(lanes, to, MESSAGES, Duration.ZERO).send(item);
+    }
+
+    private Lane lane(Map<Address, Lane> of, Address to, int messages, Duration wait) {
         return of.computeIfAbsent(
                 to,
                 address -> new Lane(
                         transport,
                         address,
-                        waits ? WAITING_MESSAGES : MESSAGES,
-                        waits ? REMOTE_WAIT : Duration.ZERO,
+                        messages,
+                        wait,
                         () -> of.remove(address),
                         why -> backoff.failed(address, why, clock.get())));
     }
@@ -404,7 +437,7 @@ public final class StateGateway implements StateApi {
     // ---- stale reads
 
     /** A node without a peer of its own asks one that has: the leader, else any voter that lives. */
-    private Future<byte[]> elsewhere(StateRequest request) {
+    private Future<byte[]> elsewhere(StateRequest request, Duration until) {
         AgentView seen = view.get();
         Course course = Course.of(seen, false);
         if (course instanceof Course.Off(String why)) {
@@ -422,7 +455,7 @@ public final class StateGateway implements StateApi {
         Future<byte[]> answer = Future.failedFuture(
                 new StateLogException(Kind.NO_QUORUM, "No voter is known here, so nobody can be asked."));
         for (Address holder : holders) {
-            answer = answer.recover(failed -> lane(holder, How.STALE).send(item));
+            answer = answer.recover(failed -> answers.retried(until, () -> send(holder, item)));
         }
         return answer.recover(StateGateway::refused);
     }

@@ -10,42 +10,37 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
+import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
-/**
- * Receives bodies: as large as their route allows each, and at most {@value #MAX_BYTES_TOGETHER} together; uploads one at a time. On the
- * server's event loop only.
- */
+/** Receives bodies: each as large as its route allows, all within {@link BodyLimits}, and uploads one at a time. On the server's event loop only. */
 final class BodyReader {
-    private static final long MAX_BYTES_TOGETHER = 8L * Body.MAX_BYTES;
-
     private static final int PART = 64 << 10;
 
-    private long held;
+    private final BodyLimits limits = new BodyLimits(Runtime.getRuntime().maxMemory());
+    private final Supplier<Duration> clock;
     private boolean hasUpload;
+
+    BodyReader(Supplier<Duration> clock) {
+        this.clock = clock;
+    }
 
     /**
      * Must be called before the event loop is left, else parts of the body are missed. The future fails with TOO_LARGE as soon as that is
-     * known, from the announced length already; the bytes count as held until {@link #release}.
+     * known, from the announced length already.
      */
-    Future<Buffer> read(HttpServerRequest request, int maxBytes) {
-        Buffer body = Buffer.buffer();
-        return receive(request, maxBytes, length -> "", held >= MAX_BYTES_TOGETHER, part -> {
-                    body.appendBuffer(part);
-                    held += part.length();
-                })
-                .onFailure(refused -> release(body))
-                .map(body);
+    <T> Future<T> read(HttpServerRequest request, Route route, Function<Buffer, Future<T>> handler) {
+        return new IncomingBody(request, route, limits, clock).read(handler);
     }
 
-    /** The body is no longer needed. */
-    void release(Buffer body) {
-        held -= body.length();
+    /** To be called about once a second. */
+    void look() {
+        limits.look(clock.get());
     }
 
     /** Like {@link #read}. No other upload is taken until the future of {@code handler} is complete. */
@@ -66,7 +61,12 @@ final class BodyReader {
             request.pause();
         }
         return known.compose(limit -> {
-                    Future<Void> received = receive(request, limit.maxBytes(), limit.advice(), busy, collect);
+                    Future<Void> received = busy && announced(request) <= limit.maxBytes()
+                            ? Future.failedFuture(busy())
+                            : receive(request, limit.maxBytes(), limit.advice(), collect);
+                    if (!received.failed()) {
+                        invite(request);
+                    }
                     if (!request.isEnded()) {
                         request.resume();
                     }
@@ -83,21 +83,14 @@ final class BodyReader {
                 .andThen(done -> hasUpload &= busy);
     }
 
-    private static Future<Void> receive(
-            HttpServerRequest request, int maxBytes, LongFunction<String> advice, boolean busy, Consumer<Buffer> to) {
-        long announced = announced(request).orElse(0);
+    static Future<Void> receive(
+            HttpServerRequest request, int maxBytes, LongFunction<String> advice, Consumer<Buffer> to) {
+        long announced = announced(request);
         if (announced > maxBytes) {
             return Future.failedFuture(tooLarge(maxBytes, advice.apply(announced)));
         }
-        if (busy) {
-            return Future.failedFuture(new ApiException(
-                    ErrorCode.OVERLOADED, "This agent is receiving too many bodies at once; try again in a moment."));
-        }
         if (request.response().closed()) {
             return Future.failedFuture(cutShort());
-        }
-        if ("100-continue".equalsIgnoreCase(request.getHeader(HttpHeaders.EXPECT))) {
-            request.response().writeContinue();
         }
         if (request.isEnded()) {
             return Future.succeededFuture();
@@ -120,13 +113,26 @@ final class BodyReader {
         return promise.future();
     }
 
-    private static OptionalLong announced(HttpServerRequest request) {
+    /** Tells a sender that waits for it to send the body. */
+    static void invite(HttpServerRequest request) {
+        if ("100-continue".equalsIgnoreCase(request.getHeader(HttpHeaders.EXPECT))) {
+            request.response().writeContinue();
+        }
+    }
+
+    /** 0 if no length is announced. */
+    static long announced(HttpServerRequest request) {
         String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
         try {
-            return length == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(length.strip()));
+            return length == null ? 0 : Long.parseLong(length.strip());
         } catch (NumberFormatException e) {
-            return OptionalLong.empty();
+            return 0;
         }
+    }
+
+    static ApiException busy() {
+        return new ApiException(
+                ErrorCode.OVERLOADED, "This agent is receiving too many bodies at once; try again in a moment.");
     }
 
     private static ApiException cutShort() {

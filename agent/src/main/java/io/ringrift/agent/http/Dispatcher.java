@@ -9,6 +9,7 @@ import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.http.message.Reply;
 import io.ringrift.agent.http.message.Request;
 import io.ringrift.agent.http.validation.Body;
+import io.ringrift.agent.telemetry.OutOfMemoryExit;
 import io.ringrift.agent.telemetry.RateLimitedLog;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -45,7 +46,7 @@ public final class Dispatcher {
     private final Supplier<Duration> clock;
     private final System.Logger log;
     private final RateLimitedLog limited;
-    private final BodyReader bodies = new BodyReader();
+    private final BodyReader bodies;
     private final TimeLimit handlers;
     private final TimeLimit restores;
     private final Set<Exchange> withToken = new HashSet<>();
@@ -64,12 +65,14 @@ public final class Dispatcher {
         this.clock = clock;
         this.log = log;
         this.limited = new RateLimitedLog(log, clock, 10);
+        this.bodies = new BodyReader(clock);
         this.handlers = new TimeLimit(HANDLING, clock);
         this.restores = new TimeLimit(RESTORING, clock);
     }
 
     /** Ends requests whose handlers take too long; to be called about once a second. */
     public void look() {
+        bodies.look();
         handlers.look();
         restores.look();
         // A claim that waits must not be granted work after its token was revoked.
@@ -191,12 +194,12 @@ public final class Dispatcher {
             });
         }
         guard.phase(exchange.connection(), Phase.RECEIVING);
-        return bodies.read(exchange.request(), route.body().maxBytes()).compose(body -> {
+        return bodies.read(exchange.request(), route, body -> {
             guard.phase(exchange.connection(), Phase.ANSWERING);
             int toParse = route.body() instanceof Body.Json ? body.length() : 0;
             Supplier<Future<Object>> checked = () -> OffLoopExecutor.given(
                     toParse, () -> route.body().check(context.request().headers(), body));
-            return handle(exchange, context, route, checked).onComplete((reply, cause) -> bodies.release(body));
+            return handle(exchange, context, route, checked);
         });
     }
 
@@ -246,6 +249,7 @@ public final class Dispatcher {
     }
 
     private ApiException internal(String what, Throwable cause) {
+        OutOfMemoryExit.ifCauseOf(cause);
         limited.log(Level.ERROR, "internal", () -> what + " failed: " + cause);
         log.log(Level.DEBUG, "The failure in full", cause);
         return new ApiException(ErrorCode.INTERNAL, "The agent failed to answer; its log says why.", new JsonObject());

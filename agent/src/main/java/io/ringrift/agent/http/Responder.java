@@ -8,6 +8,7 @@ import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.http.message.Reply;
 import io.ringrift.agent.http.message.StreamedBody;
 import io.ringrift.agent.telemetry.Metrics;
+import io.ringrift.agent.telemetry.OutOfMemoryExit;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -22,9 +23,6 @@ import java.util.function.Supplier;
 
 /** Writes answers. On the server's event loop only. */
 public final class Responder {
-    /** What may wait in memory for readers to take it, all connections together. */
-    private static final long MAX_UNSENT_BYTES = 8 << 20;
-
     /** What a connection that has room may take without being asked. */
     private static final int SMALL_BYTES = 8 << 10;
 
@@ -39,7 +37,6 @@ public final class Responder {
     private final Metrics metrics;
     private final ConnectionGuard guard;
     private final Supplier<Duration> clock;
-    private long unsentBytes;
     private boolean draining;
 
     public Responder(Metrics metrics, ConnectionGuard guard, Supplier<Duration> clock) {
@@ -110,11 +107,12 @@ public final class Responder {
         if (last || request.headers().contains(HttpHeaders.CONNECTION, HttpHeaders.CLOSE, true)) {
             LingeringClose.of(exchange.connection());
         }
-        (request.method().equals(HttpMethod.HEAD) ? response.end() : send(response, content))
+        (request.method().equals(HttpMethod.HEAD) ? response.end() : send(exchange, content))
                 .onComplete((nothing, broken) -> {
                     if (broken == null) {
                         sent(exchange, last);
                     } else {
+                        OutOfMemoryExit.ifCauseOf(broken);
                         exchange.missed();
                     }
                 });
@@ -146,15 +144,15 @@ public final class Responder {
      * Ends an answer only when the connection has taken it, unless the connection has room for it anyway: until then Vert.x holds back the
      * requests behind it, so whoever asks without reading costs one answer's memory beside what a connection holds.
      */
-    private Future<Void> send(HttpServerResponse response, Buffer content) {
-        unsentBytes += content.length();
-        if (unsentBytes > MAX_UNSENT_BYTES) {
-            guard.cutSlowestReader();
+    private Future<Void> send(Exchange exchange, Buffer content) {
+        HttpServerResponse response = exchange.request().response();
+        if (content.length() <= SMALL_BYTES && !response.writeQueueFull()) {
+            return response.end(content);
         }
-        boolean fits = content.length() <= SMALL_BYTES && !response.writeQueueFull();
-        Future<Void> taken = fits ? response.end(content) : response.write(content);
-        taken.onComplete((nothing, broken) -> unsentBytes -= content.length());
-        return fits ? taken : taken.compose(over -> response.end());
+        guard.sending(exchange.connection(), content.length());
+        return response.write(content)
+                .andThen(taken -> guard.sent(exchange.connection()))
+                .compose(taken -> response.end());
     }
 
     private void growing(Exchange exchange, Reply.Growing growing) {

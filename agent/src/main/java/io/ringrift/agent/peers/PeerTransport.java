@@ -6,6 +6,7 @@ import io.ringrift.agent.config.keys.HostForm;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.network.NameLookup;
 import io.ringrift.agent.security.CertificateTrouble;
+import io.ringrift.agent.telemetry.OutOfMemoryExit;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -129,7 +130,7 @@ public final class PeerTransport {
                 .with(new PoolOptions().setHttp1MaxSize(limits.connections()).setMaxWaitQueueSize(limits.requests()))
                 // A peer that died breaks its connections, which Vert.x would log as errors; whoever waits for an
                 // answer is told.
-                .withConnectHandler(connection -> connection.exceptionHandler(broken -> {}));
+                .withConnectHandler(connection -> connection.exceptionHandler(OutOfMemoryExit::ifCauseOf));
         tls.ifPresent(builder::with);
         this.client = builder.build();
     }
@@ -217,6 +218,7 @@ public final class PeerTransport {
                 .compose(request -> exchange.run(request, ask, reader))
                 .timeout(millis, TimeUnit.MILLISECONDS)
                 .recover(failed -> {
+                    OutOfMemoryExit.ifCauseOf(failed);
                     addresses.unanswered(to.host());
                     return Future.failedFuture(exchange.abandon() ? failed : unsent(failed, aimed.isComplete()));
                 });

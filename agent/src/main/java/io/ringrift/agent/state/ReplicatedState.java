@@ -17,6 +17,7 @@ import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Formats;
+import io.ringrift.agent.state.model.Job;
 import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.RecentChanges;
 import io.ringrift.agent.state.model.Refused;
@@ -358,6 +359,10 @@ public final class ReplicatedState {
     /** What everything that is not finished may take together, estimated. */
     public long limitBytes() {
         return tables.limit();
+    }
+
+    Optional<Job> job(String id) {
+        return tables.jobs.find(id);
     }
 
     /** What it takes. */

@@ -18,6 +18,8 @@ final class StreamHandler extends Handler {
 
     @Override
     public synchronized void publish(LogRecord record) {
+        // Libraries catch every error, log it and go on.
+        OutOfMemoryExit.ifCauseOf(record.getThrown());
         if (!isLoggable(record)) {
             return;
         }

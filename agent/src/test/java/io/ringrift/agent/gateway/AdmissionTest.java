@@ -2,6 +2,8 @@ package io.ringrift.agent.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringrift.agent.gateway.load.AnswerLimit;
+import io.ringrift.agent.gateway.load.LargeResults;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
@@ -20,8 +22,15 @@ class AdmissionTest {
     private final Vertx vertx = Vertx.vertx();
     private final StateLog log = new InstantLog();
     private final Waiters waiters = new Waiters(vertx, log, () -> Duration.ZERO);
-    private final Admission admission =
-            new Admission(vertx, () -> Duration.ZERO, log, new Intake(vertx, log), waiters, request -> false);
+    private final Admission admission = new Admission(
+            vertx,
+            () -> Duration.ZERO,
+            log,
+            new Intake(vertx, log),
+            waiters,
+            new AnswerLimit(vertx, () -> Duration.ZERO, log),
+            new LargeResults(log),
+            request -> false);
 
     @AfterEach
     void end() {

@@ -21,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WaitersTest {
     private final Vertx vertx = Vertx.vertx();
@@ -59,14 +61,15 @@ class WaitersTest {
         assertThat(((Answer.Changes) answer(told.result())).changes()).hasSize(1);
     }
 
-    @Test
-    void manyLargeAnswersAreNotAllSentAtOnce() throws Exception {
-        add("a", 200_000);
+    @ParameterizedTest
+    @CsvSource({"30000, 91", "200000, 100"})
+    void manyLargeAnswersAreNotAllSentAtOnce(int bytes, int toldToAsk) throws Exception {
+        add("a", bytes);
         List<Future<LongPollResult>> told = waitFor(new Command.GetWork("a"), 100);
         apply(new Command.CancelWork("a"));
         Future.all(told).await(30, TimeUnit.SECONDS);
         assertThat(told.stream().filter(one -> one.result() instanceof LongPollResult.Ask))
-                .hasSize(98);
+                .hasSize(toldToAsk);
     }
 
     @Test

@@ -52,7 +52,7 @@ class DelayedUploadTest {
         int port = vertx.createHttpServer()
                 .requestHandler(request -> {
                     Promise<Body.Upload.Limit> limit = Promise.promise();
-                    new BodyReader()
+                    new BodyReader(() -> Duration.ZERO)
                             .upload(request, new Body.Upload(limit::future), DelayedUploadTest::length)
                             .onComplete(received::complete, received::completeExceptionally);
                     wait.accept(request, () -> limit.complete(new Body.Upload.Limit(10, length -> "")));

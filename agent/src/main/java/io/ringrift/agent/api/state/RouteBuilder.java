@@ -119,8 +119,7 @@ final class RouteBuilder {
         return request -> ask(request, parse.apply(request));
     }
 
-    private static Route route(
-            String method, String path, Route.Access access, Body body, Query query, Handler handler) {
+    static Route route(String method, String path, Route.Access access, Body body, Query query, Handler handler) {
         Map<String, Check> variables = new HashMap<>();
         PathTemplate.variables(path)
                 .forEach(name -> variables.put(

@@ -145,7 +145,7 @@ public final class StateRoutes {
                         "POST",
                         "/cluster/waits",
                         Route.Access.PEER,
-                        new Body.Bytes(MAX_FORWARDED),
+                        new Body.Bytes(MAX_FORWARDED, true),
                         Query.ANY,
                         request -> bytes(state.awaited(
                                 bytes(request), request.client().get(), newestEntry(request, EntryKinds.LEASES)))));

@@ -54,6 +54,12 @@ public record TokenState(StateApi state, LimitedToken token) implements StateApi
         return send(request, state::askStale);
     }
 
+    /** It tells only of items that the node holds, and the node id was checked. */
+    @Override
+    public Future<Optional<Answer>> refusalOfResult(String id, String node, int bytes, boolean mayRelay) {
+        return state.refusalOfResult(id, node, bytes, mayRelay);
+    }
+
     /** Fails if the item has a type that the token may not read. */
     public Future<?> requireReadable(String id) {
         return ask(StateRequest.of(new Command.GetWork(id))).map(StateDocuments::reply);

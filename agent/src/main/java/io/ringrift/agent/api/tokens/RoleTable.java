@@ -42,6 +42,7 @@ final class RoleTable {
                     "POST /work/{id}/start",
                     "POST /work/{id}/heartbeat",
                     "POST /work/{id}/output",
+                    "POST /work/{id}/room",
                     "POST /work/{id}/complete",
                     "POST /work/{id}/fail",
                     "POST /work/{id}/postpone",

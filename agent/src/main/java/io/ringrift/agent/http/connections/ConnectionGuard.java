@@ -1,15 +1,25 @@
 package io.ringrift.agent.http.connections;
 
+import io.netty.channel.Channel;
 import io.ringrift.agent.http.connections.ConnectionTable.Phase;
+import io.ringrift.agent.telemetry.OutOfMemoryExit;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** Closes what {@link ConnectionTable} says is to be closed. On the server's event loop only. */
 public final class ConnectionGuard {
+    /** What may wait in memory for readers to take it, all connections together. */
+    private static final long MAX_UNSENT_BYTES = 8 << 20;
+
+    private static final long LAST_READ_SECONDS = 60;
+
+    private final UnsentAnswers<HttpConnection> unsent = new UnsentAnswers<>(MAX_UNSENT_BYTES);
     private final ConnectionTable<HttpConnection> table = new ConnectionTable<>();
     private final UnreadAnswers<HttpConnection> answers = new UnreadAnswers<>();
     private final Supplier<Duration> clock;
@@ -33,6 +43,7 @@ public final class ConnectionGuard {
         // What a stranger sends may be broken in any way; the connection ends, and that is all there is to say about
         // it.
         connection.exceptionHandler(broken -> {
+            OutOfMemoryExit.ifCauseOf(broken);
             if (broken instanceof IOException) {
                 answers.reset(connection, clock.get());
             }
@@ -64,16 +75,43 @@ public final class ConnectionGuard {
     /** To be called about once a second. */
     public void look() {
         answers.look(clock.get());
-        table.expired(clock.get()).forEach(this::cut);
+        table.expired(clock.get()).forEach(this::expire);
         open = table.size();
     }
 
-    /** Ends the connection that has been taking its answer for the longest time. */
-    public void cutSlowestReader() {
-        table.longestSending().ifPresent(connection -> {
-            table.closed(connection);
-            cut(connection);
-        });
+    /** An answer waits in memory until {@link #sent}. The slowest readers make room for it. */
+    public void sending(HttpConnection connection, int bytes) {
+        unsent.add(connection, bytes).forEach(this::abort);
+    }
+
+    public void sent(HttpConnection connection) {
+        unsent.remove(connection);
+    }
+
+    /** Vert.x closes a connection only after its reader has taken everything, which may be never. */
+    private void expire(HttpConnection connection) {
+        cut(connection);
+        Channel channel = channel(connection);
+        if (!channel.isWritable()) {
+            var _ = channel.eventLoop().schedule(() -> drop(channel), LAST_READ_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    private void abort(HttpConnection connection) {
+        table.closed(connection);
+        cut++;
+        drop(channel(connection));
+    }
+
+    /** Closes below TLS and Vert.x, which would both wait for the answer to be read. */
+    private static void drop(Channel channel) {
+        if (channel.isActive()) {
+            var _ = channel.pipeline().firstContext().close();
+        }
+    }
+
+    private static Channel channel(HttpConnection connection) {
+        return ((ConnectionBase) connection).channelHandlerContext().channel();
     }
 
     /** Ends a connection from this side. */

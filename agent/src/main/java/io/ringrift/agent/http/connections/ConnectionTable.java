@@ -56,11 +56,6 @@ public final class ConnectionTable<C> {
         return evicted;
     }
 
-    /** The one that has been taking its answer for the longest time. */
-    Optional<C> longestSending() {
-        return first(Set.of(Phase.SENDING));
-    }
-
     /** Notes what the connection does from now on; a connection that is not in the table (any more) stays out. */
     void phase(C connection, Phase phase, Duration now) {
         if (connections.containsKey(connection)) {

@@ -15,11 +15,22 @@ public sealed interface Body {
     /** At most this many bytes, however they are sent, where a route says nothing else. */
     int MAX_BYTES = 1024 * 1024;
 
+    /** A connection has one request at a time, so the limit on connections bounds bodies and answers of this size. */
+    int SMALL_BYTES = 8 << 10;
+
+    /** Bodies and answers of up to this size do not wait behind larger ones. */
+    int MEDIUM_BYTES = 128 << 10;
+
     Body NONE = new None();
 
     /** How large it may be. */
     default int maxBytes() {
         return MAX_BYTES;
+    }
+
+    /** Whether the handler may wait for something to happen before it answers. */
+    default boolean isLongPoll() {
+        return false;
     }
 
     /** What the handler gets. @throws ApiException INVALID_REQUEST */
@@ -36,6 +47,11 @@ public sealed interface Body {
     /** A JSON value of a shape. @param required false: no body stands for an object without fields */
     record Json(Shape shape, boolean required) implements Body {
         @Override
+        public boolean isLongPoll() {
+            return shape.isKnown("wait_seconds");
+        }
+
+        @Override
         public Object check(MultiMap headers, Buffer content) {
             if (content.length() == 0 && !required) {
                 return new JsonObject();
@@ -48,7 +64,11 @@ public sealed interface Body {
     }
 
     /** Anything but nothing. */
-    record Bytes(int maxBytes) implements Body {
+    record Bytes(int maxBytes, boolean isLongPoll) implements Body {
+        public Bytes(int maxBytes) {
+            this(maxBytes, false);
+        }
+
         public Bytes() {
             this(MAX_BYTES);
         }

@@ -107,7 +107,7 @@ public record Shape(List<Field> fields, boolean open, boolean manyAllowed) {
         return problems;
     }
 
-    private boolean isKnown(String name) {
+    boolean isKnown(String name) {
         for (Field field : fields) {
             if (field.name().equals(name)) {
                 return true;
@@ -125,7 +125,7 @@ public record Shape(List<Field> fields, boolean open, boolean manyAllowed) {
             case String text -> "\"" + cut(text) + "\"";
             case Number number -> cut(number.toString());
             case Boolean flag -> flag.toString();
-            case JsonArray array -> "a list";
+            case JsonArray array -> "a list of " + array.size();
             case RawJson json -> cut(new String(json.utf8(), StandardCharsets.UTF_8));
             default -> "an object";
         };

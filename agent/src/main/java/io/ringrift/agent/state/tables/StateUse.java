@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * How full the replicated state is, as applied on one node.
  *
- * @param bytes what takes room until somebody ends or deletes it: what is finished makes room by itself
+ * @param bytes what takes room until somebody ends, acknowledges or deletes it; submissions are judged by this
  * @param limitBytes where that much is taken nothing new is
  * @param work how many pieces there are in each status, zeros included
  * @param unused nothing was ever written or restored

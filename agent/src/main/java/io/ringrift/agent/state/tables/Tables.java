@@ -127,7 +127,12 @@ public final class Tables {
     /** @param restoringBytes the pieces of a restore that is under way */
     public StateUse use(long restoringBytes) {
         return new StateUse(
-                budget.unfinished(), budget.limit(), work.counts(), isUnused(), heapBytes(), restoringBytes);
+                budget.unfinished() + budget.uncollected(),
+                budget.limit(),
+                work.counts(),
+                isUnused(),
+                heapBytes(),
+                restoringBytes);
     }
 
     /** Whether nothing was ever written. Even restoring an empty backup ends this: it raises the counters. */

@@ -103,7 +103,7 @@ final class UncollectedResults {
      * Whether the item can end with a result or error of this size. Many jobs may have begun before the pressure. The
      * item that the submitter waits for gets extra space, and so does one whose worker is needed to run that item.
      */
-    boolean hasRoomFor(WorkItem held, int bytes, boolean workerIsNeeded) {
+    boolean hasRoomFor(WorkItem held, long bytes, boolean workerIsNeeded) {
         long extra = workerIsNeeded ? budget.limit() / 16 : 0;
         long room = space.resultRoom() + (isAwaited(held) ? budget.limit() / 8 : extra);
         return held.timeline().holdMillis() == 0

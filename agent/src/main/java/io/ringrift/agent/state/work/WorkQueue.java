@@ -94,6 +94,15 @@ public final class WorkQueue {
         return new Answer.Claimed(claimed);
     }
 
+    /** About how much this claim would get, if all its items are like the first. */
+    public long expectedBytes(Command.ClaimWork claim) {
+        long first = table.lanes
+                .best(claim, types::isOpen, index)
+                .map(WorkItem::size)
+                .orElse(0L);
+        return Math.max(first, Math.min(first * Math.min(claim.max(), index.count(Status.PENDING)), PAGE_BYTES));
+    }
+
     public Answer start(Command.StartWork by, long now) {
         WorkItem item = heldBy(by.id(), by.node(), by.attempt(), "started", Set.of(Status.CLAIMED), now);
         return new Answer.Work(attempts.start(item, now));

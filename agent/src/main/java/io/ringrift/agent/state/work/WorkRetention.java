@@ -24,6 +24,8 @@ public final class WorkRetention {
     /** However many failures there are, the latest results keep this much, so that their readers find them. */
     private static final long LEAST_FOR_RESULTS = 2L << 20;
 
+    private static final long LARGEST_RESULT = 1L << 20;
+
     private final WorkTable table;
     private final EndedWork ended;
     private final StoppingJobs stopping;
@@ -83,16 +85,50 @@ public final class WorkRetention {
         }
     }
 
+    /**
+     * The leader's refusal of a large result, before the log. It is stricter than the log, because it keeps room for the
+     * earlier results of the sweep: a submitter that collects in order frees nothing until it has those.
+     *
+     * @param proposedBytes the results that are on their way through the log
+     */
+    public Optional<Answer> earlyRefusal(String id, String node, int bytes, long proposedBytes) {
+        return table.find(id)
+                .filter(item -> item.claimant().equals(Optional.of(node)))
+                .filter(item -> lacksRoom(item, bytes + keptForEarlier(item, bytes, proposedBytes)))
+                .map(item -> noRoom(item).answer());
+    }
+
+    private long keptForEarlier(WorkItem item, int bytes, long proposedBytes) {
+        if (item.timeline().holdMillis() == 0) {
+            return 0;
+        }
+        String sweep = UncollectedResults.sweep(item.id());
+        long earlier = table.index.held().stream()
+                .filter(other -> other.timeline().holdMillis() > 0
+                        && UncollectedResults.BY_INDEX.compare(other, item) < 0
+                        && UncollectedResults.sweep(other.id()).equals(sweep))
+                .count();
+        long expected = ended.uncollected.isBehind(item) ? earlier * bytes : 0;
+        return earlier == 0 ? 0 : proposedBytes + Math.max(LARGEST_RESULT, expected);
+    }
+
     private void requireRoom(Optional<WorkItem> ending, int bytes) {
-        ending.filter(item -> item.status().isHeld()
-                        && !ended.uncollected.hasRoomFor(item, bytes, table.lanes.hasAwaited(item.type())))
-                .ifPresent(item -> {
-                    throw new Refused(
-                            Answer.Code.LIMIT_EXCEEDED,
-                            "There is no space for the result of work " + item.id() + " until earlier results have been"
-                                    + " acknowledged. Keep sending heartbeats, and report it again.",
-                            Map.of("work_id", item.id(), "reason", "uncollected", "retry", "later"));
-                });
+        ending.filter(item -> lacksRoom(item, bytes)).ifPresent(item -> {
+            throw noRoom(item);
+        });
+    }
+
+    private boolean lacksRoom(WorkItem item, long bytes) {
+        return item.status().isHeld()
+                && !ended.uncollected.hasRoomFor(item, bytes, table.lanes.hasAwaited(item.type()));
+    }
+
+    private static Refused noRoom(WorkItem item) {
+        return new Refused(
+                Answer.Code.LIMIT_EXCEEDED,
+                "There is no space for the result of work " + item.id() + " until earlier results have been"
+                        + " acknowledged. Keep sending heartbeats, and report it again.",
+                Map.of("work_id", item.id(), "reason", "uncollected", "retry", "later"));
     }
 
     /** When the next hold or retention ends. */
