@@ -237,3 +237,14 @@ def test_a_gigabyte_passes_in_bounded_memory(client, work_type):
     head, gap, tail = stored(client, work_id)["parts"]
     assert head["text"].startswith("first\n") and tail["text"].endswith("\nlast\n")
     assert len(head["text"]) + gap["missing"] + len(tail["text"]) == copied
+
+
+def test_a_crash_is_summed_up_by_its_place(client, programs, work_type):
+    source = """
+        def job(work):
+            os.kill(os.getpid(), signal.SIGSEGV)
+    """
+    programs.worker(source, isolate=True)
+    item = client.work.wait(client.work.submit(work_type, max_attempts=1).work_id, 60)
+
+    assert item.error.partition("\n")[0].endswith(" in job") and "Extension modules" not in item.error

@@ -2,6 +2,7 @@
 
 import logging
 import random
+import re
 
 import pytest
 
@@ -69,6 +70,32 @@ def test_output_that_fits_is_sent_whole_and_in_order():
 
 def test_a_job_that_prints_nothing_sends_nothing():
     assert send(Upload(OutputBuffer(), 0), 1, ending=True) == []
+
+
+def nested_bars(step):
+    """What tqdm writes for an outer bar and two inner ones."""
+    return b"\router %d" % step + b"\n\rinner %d\x1b[A" % step + b"\n\n\rthird %d\x1b[A\x1b[A" % step
+
+
+def test_inner_bars_are_sampled_like_the_outer_one():
+    buffer = OutputBuffer()
+    upload = Upload(buffer, 0)
+    sent = []
+    for second in range(1, 7):
+        for step in range(20):
+            buffer.write(nested_bars(100 * second + step))
+        sent += [message.data for message in send(upload, second)]
+    assert sent == [b"\router %d\n\rinner %d\n\rthird %d\x1b[A\x1b[A" % (step, step, step) for step in (119, 619)]
+
+
+@pytest.mark.parametrize("piece", [1, 7, 10_000])
+def test_inner_bars_do_not_push_the_cause_out_of_the_error(piece):
+    data = b"the cause\n" + b"".join(map(nested_bars, range(200))) + b"\rthe end\n"
+    buffer = OutputBuffer()
+    for write in re.findall(rb"(?:\x1b\[A|[^\x1b]){1,%d}" % piece, data):
+        buffer.write(write)
+        buffer.commit()
+    assert buffer.last_lines() == "the cause\nthe end"
 
 
 def test_a_bar_alone_is_sent_every_five_seconds():

@@ -5,6 +5,8 @@ from __future__ import annotations
 import codecs
 import re
 
+from .redraws import collapse, only_redraws, up_to_cursor
+
 # The voters keep the same amounts.
 HEAD_BYTES = 16 << 10
 TAIL_BYTES = 240 << 10
@@ -12,6 +14,8 @@ ERROR_BYTES = 4 << 10
 
 _MAX_FRESH_BYTES = 4 * TAIL_BYTES
 _ESCAPE_SEQUENCE = re.compile(r"\x1b\[[0-?]*[ -/]*[@-~]")
+# Python ends the report of a crash with this list. With PyTorch it would push out everything else.
+_EXTENSION_MODULES = re.compile(r"^Extension modules: .*\(total: \d+\)", re.MULTILINE)
 
 
 class OutputBuffer:
@@ -35,8 +39,8 @@ class OutputBuffer:
 
     @property
     def has_only_progress(self) -> bool:
-        """Whether the fresh bytes only redraw the current line."""
-        return b"\r" in self._fresh and b"\n" not in self._fresh
+        """Whether the fresh bytes only redraw progress bars."""
+        return only_redraws(bytes(self._fresh))
 
     def write(self, data: bytes) -> None:
         self._fresh += data
@@ -44,7 +48,7 @@ class OutputBuffer:
             self.commit()
 
     def commit(self, final: bool = False) -> None:
-        fresh, self._fresh = _collapse(bytes(self._fresh)), bytearray()
+        fresh, self._fresh = collapse(bytes(self._fresh)), bytearray()
         if len(fresh) > HEAD_BYTES + TAIL_BYTES:
             # The middle is only counted, because decoding a flood would cost more than copying it.
             start = _boundary(fresh, HEAD_BYTES)
@@ -62,8 +66,8 @@ class OutputBuffer:
 
     def last_lines(self) -> str:
         """The end of the committed output as a terminal would show it, without colours, in at most `ERROR_BYTES`."""
-        text = _ESCAPE_SEQUENCE.sub("", _collapse(bytes(self._tail)).decode())
-        shown = text.replace("\r", "").rstrip().encode()
+        text = _ESCAPE_SEQUENCE.sub("", up_to_cursor(bytes(self._tail)).decode())
+        shown = _EXTENSION_MODULES.sub("", text).replace("\r", "").rstrip().encode()
         return shown[-ERROR_BYTES:].decode(errors="ignore")
 
     def _append(self, data: bytes, final: bool) -> None:
@@ -83,10 +87,3 @@ def _boundary(data: bytes | bytearray, index: int) -> int:
     while index < end and data[index] & 0xC0 == 0x80:
         index += 1
     return min(index, len(data))
-
-
-def _collapse(data: bytes) -> bytes:
-    """Drops the text that a carriage return overwrites. The return stays, because the line may have begun earlier."""
-    if b"\r" not in data or data.count(b"\r") == data.count(b"\r\n"):
-        return data
-    return b"\n".join([line[max(0, line.rstrip(b"\r").rfind(b"\r")) :] for line in data.split(b"\n")])
