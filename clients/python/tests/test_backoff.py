@@ -27,6 +27,13 @@ def test_failures_alone_hold_no_worker_back() -> None:
         assert backoff.rest(now) == 0 and not backoff.spares_last_attempts(now)
 
 
+def test_results_that_expire_are_no_success_of_others() -> None:
+    backoff = Backoff()
+    for now in range(10):
+        backoff.failed()
+        assert not backoff.observe(completed=100 - now, others_hold=False, now=now)
+
+
 def test_each_rest_needs_a_failure_here_and_a_success_elsewhere() -> None:
     backoff, rests = failing(), []
     for step in range(1, 10):

@@ -34,10 +34,8 @@ def test_the_window_holds_only_what_runs_in_time():
 
 
 @pytest.mark.parametrize("item", [RETRIED, ONLY_ATTEMPT])
-def test_items_that_cannot_afford_the_death_of_their_worker_stay_out_of_a_deep_window(item):
-    assert after(100, item, 0.001).ahead == 3
-    window = after(100, FRESH, 0.001)
-    assert window.may_hold(FRESH, 32) and window.may_hold(item, 4) and not window.may_hold(item, 5)
+def test_nothing_is_claimed_ahead_among_items_that_cannot_afford_the_death_of_their_worker(item):
+    assert after(100, item, 0.001).ahead == 0
 
 
 @pytest.fixture
@@ -98,3 +96,18 @@ def test_a_worker_that_stops_gives_back_its_window_at_no_cost(client, patient):
         assert client.work.get(items[70].work_id).status == "claimed"
     rest = [client.work.get(item.work_id) for item in items[61:]]
     assert {(item.status, item.attempts, item.interruptions) for item in rest} == {("pending", 0, 0)}
+
+
+def test_an_item_with_one_attempt_is_not_held_behind_a_job_that_may_kill_the_worker(client, patient, work_type):
+    @client.worker(work_type)
+    def job(work):
+        if work.config["number"] == 59:
+            until("the shutdown", lambda: work.stopping)
+
+    work = [ringrift.new_work(work_type, {"number": n}, max_attempts=3 if n < 60 else 1) for n in range(70)]
+    items = client.work.submit_many(work)
+    with working(client):
+        until("the last of three attempts", lambda: client.work.get(items[59].work_id).status == "running")
+        until(
+            "the rest is free", lambda: {client.work.get(one.work_id).status for one in items[60:]} == {"pending"}, 20
+        )

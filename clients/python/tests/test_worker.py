@@ -118,7 +118,7 @@ def test_what_was_claimed_ahead_is_free_again_where_work_takes_longer(
         if work.config["slow"]:
             slow.wait(60)
 
-    work = [ringrift.new_work("uneven", {"slow": number == 50}, max_attempts=1) for number in range(60)]
+    work = [ringrift.new_work("uneven", {"slow": number == 50}) for number in range(60)]
     items = client.work.submit_many(work)
     with working(client):
         until("the slow one", lambda: client.work.get(items[50].work_id).status == "running")

@@ -47,10 +47,10 @@ class Backoff:
     def observe(self, completed: int, others_hold: bool, now: float) -> bool:
         """Takes in the state of the type, and returns whether a rest begins.
 
-        :param completed: its number of completed items, which also falls when results are collected and deleted
+        :param completed: its number of completed items, which falls when results expire or are deleted
         :param others_hold: another worker holds one of its items
         """
-        others_completed = self._completed not in (None, completed)
+        others_completed = self._completed is not None and completed > self._completed
         self._completed, self._others_hold, self.observed_at = completed, others_hold, now
         if others_completed:
             self._others_completed_at = now

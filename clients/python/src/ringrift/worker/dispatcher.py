@@ -225,7 +225,7 @@ class Worker:
     async def _take_slot(self, item: WorkItem) -> bool:
         """Waits for a running item to end, but not for long, because other workers may be free."""
         if self._slots.locked():
-            if not self._prefetch.may_hold(item, len(self._under_way)):
+            if not prefetch.can_lose_attempt(item):
                 self._prefetch.reset()
                 return False
             try:

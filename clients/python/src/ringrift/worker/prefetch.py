@@ -10,13 +10,13 @@ HELD_SECONDS = 0.1
 _BRIEF_SECONDS = 0.02
 _BRIEF_ITEMS = 10
 _AHEAD_PER_SLOT = 3
-# After so many brief items in a row that could all afford it, the worker claims up to a full batch ahead.
+# After so many brief items in a row that were reported in batches, the worker claims up to a full batch ahead.
 _DEEP_ITEMS = 20
 _MOST_AHEAD = 31
 
 
 def can_lose_attempt(item: WorkItem) -> bool:
-    """A worker that dies costs each item that it holds an attempt. This must not add up to a failure."""
+    """A worker that dies costs each item that it holds an attempt. So only such an item may wait for a slot."""
     return item.attempts == 1 < item.max_attempts
 
 
@@ -29,7 +29,7 @@ class Prefetch:
     def __init__(self, slots: int) -> None:
         self._slots = slots
         self._brief = 0
-        self._affordable = 0
+        self._batched = 0
         self._mean_seconds = _BRIEF_SECONDS
 
     @property
@@ -38,27 +38,23 @@ class Prefetch:
         if self._brief < _BRIEF_ITEMS:
             return 0
         shallow = _AHEAD_PER_SLOT * self._slots
-        if self._affordable < _DEEP_ITEMS:
+        if self._batched < _DEEP_ITEMS:
             return shallow
         in_time = int(self._slots * HELD_SECONDS / 2 / max(self._mean_seconds, 1e-6))
         return max(shallow, min(in_time, _MOST_AHEAD))
 
-    def may_hold(self, item: WorkItem, held: int) -> bool:
-        """Whether an item may wait for a slot while the worker holds so many."""
-        return can_lose_attempt(item) or held <= (1 + _AHEAD_PER_SLOT) * self._slots
-
     def ended(self, item: WorkItem, seconds: float) -> None:
-        if seconds >= _BRIEF_SECONDS:
+        if seconds >= _BRIEF_SECONDS or not can_lose_attempt(item):
             self.reset()
             return
         self._brief += 1
-        self._affordable = self._affordable + 1 if can_lose_attempt(item) else 0
+        self._batched += 1
         self._mean_seconds += (seconds - self._mean_seconds) / min(self._brief, _BRIEF_ITEMS)
 
     def stay_shallow(self) -> None:
         """An item needed a request of its own. Many of these at once would only burden the agent."""
-        self._affordable = 0
+        self._batched = 0
 
     def reset(self) -> None:
         """There was no work to claim, or an item had to wait for too long."""
-        self._brief = self._affordable = 0
+        self._brief = self._batched = 0

@@ -45,14 +45,14 @@ final class Backoff {
     /**
      * Takes in the state of the type, and returns whether a rest begins.
      *
-     * @param completed its number of completed items, which also falls when results are collected and deleted
+     * @param completed its number of completed items, which falls when results expire or are deleted
      * @param othersHold another worker holds one of its items
      */
     synchronized boolean observe(long completed, boolean othersHold, long nowNanos) {
         if (!isFailing()) {
             return false;
         }
-        if (streak.completed.orElse(completed) != completed) {
+        if (completed > streak.completed.orElse(completed)) {
             streak.othersSucceed = true;
             streak.othersWorkUntil = OptionalLong.of(nowNanos + BETWEEN_ITEMS.toNanos());
         }

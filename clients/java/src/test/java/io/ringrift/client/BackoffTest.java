@@ -27,6 +27,12 @@ class BackoffTest {
     }
 
     @Test
+    void resultsThatExpireAreNoSuccessOfOthers() {
+        assertThat(IntStream.range(0, 10).mapToObj(i -> restAfterAFailure(100 - i, i)))
+                .containsOnly(Duration.ZERO);
+    }
+
+    @Test
     void theRestDoublesWhileOthersSucceedAndEndsWithASuccess() {
         assertThat(IntStream.range(0, 11)
                         .mapToObj(i -> restAfterAFailure(i, 100 * i).toMillis()))
