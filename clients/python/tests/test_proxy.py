@@ -85,3 +85,14 @@ def test_a_job_that_ends_during_an_outage_keeps_its_result_and_its_output(
     assert client.work.wait(item.work_id, 60).result == 7
     until("the output", lambda: "the last line" in client.work.logs(item.work_id))
     assert worker.poll() is None
+
+
+def test_a_worker_that_starts_during_an_outage_says_what_it_hears_and_keeps_trying(
+    client: ringrift.Client, programs: Programs, proxy: Proxy, work_type: str
+) -> None:
+    proxy.is_down = True
+    worker = programs.worker("def job(work): return 7", RINGRIFT_URL=f"http://127.0.0.1:{proxy.server_port}")
+    worker.logged("answered with '404 page not found'")
+    proxy.is_down = False
+
+    assert client.work.wait(client.work.submit(work_type).work_id, 60).result == 7

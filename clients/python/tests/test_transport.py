@@ -8,6 +8,8 @@ import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import aiohttp
@@ -15,6 +17,8 @@ import pytest
 
 import ringrift
 from ringrift.transport import _unreachable
+
+from .programs import Command
 
 
 @contextmanager
@@ -27,10 +31,14 @@ def answering(*answers: tuple[int, Any]) -> Iterator[tuple[str, list[str | None]
             self.rfile.read(int(self.headers["Content-Length"] or 0))
             keys.append(self.headers["Idempotency-Key"])
             status, document = left.pop(0)
-            if not status:
+            if status < 0:
+                self.rfile.read()
+            if status <= 0:
                 return
             body = document if isinstance(document, bytes) else json.dumps(document).encode()
             self.send_response(status)
+            if status == 302:
+                self.send_header("Location", "/login?secret=1")
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()
             self.wfile.write(body)
@@ -56,6 +64,7 @@ def refusal(status: int, code: str) -> tuple[int, dict[str, Any]]:
 
 FULL = refusal(507, "LIMIT_EXCEEDED")
 HANGS_UP: tuple[int, dict[str, Any]] = (0, {})
+SILENT: tuple[int, dict[str, Any]] = (-1, {})
 WRITTEN = (200, {"key": "a", "version": 3})
 
 
@@ -89,7 +98,14 @@ def test_a_call_outlasts_the_errors_of_a_proxy() -> None:
 
 @pytest.mark.parametrize(
     "page",
-    [(404, b"404 page not found"), (403, b"<html>"), (200, b"<html>"), (500, {"code": 13, "message": "no upstream"})],
+    [
+        (404, b"404 page not found"),
+        (403, b"<html>"),
+        (200, b"<html>"),
+        (200, {"status": "ok", "version": 1}),
+        (302, b""),
+        (500, {"code": 13, "message": "no upstream"}),
+    ],
     ids=lambda page: str(page[0]),
 )
 def test_whatever_a_proxy_says_is_outlasted_once_an_agent_has_answered(page: tuple[int, Any]) -> None:
@@ -129,3 +145,58 @@ def test_an_untrusted_certificate_is_named_as_such() -> None:
     error.__cause__ = cause
 
     assert "is not trusted (self-signed certificate)" in str(_unreachable("https://agent", error))
+
+
+def test_a_redirect_is_named_and_not_followed() -> None:
+    with (
+        answering((302, b""), WRITTEN) as (url, _),
+        ringrift.Client(url) as client,
+        pytest.raises(ringrift.ApiError, match="a redirect to '/login', which is not followed"),
+    ):
+        client.kv.get("a")
+
+
+def test_a_deadline_that_cuts_the_last_attempt_keeps_the_reason() -> None:
+    with (
+        answering(refusal(503, "NO_QUORUM"), SILENT) as (url, _),
+        ringrift.Client(url) as client,
+        pytest.raises(ringrift.AgentUnreachable, match=r"^made up A majority"),
+    ):
+        client.request("GET", "/kv/a", timeout=1)
+
+
+def test_an_empty_token_file_is_named(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "token").touch()
+    monkeypatch.setenv("RINGRIFT_CLUSTER_AUTH_TOKEN_FILE", str(tmp_path / "token"))
+    with (
+        answering(refusal(401, "UNAUTHORIZED")) as (url, _),
+        ringrift.Client(url) as client,
+        pytest.raises(ringrift.Unauthorized, match=f"{tmp_path}/token is empty"),
+    ):
+        client.kv.put("a", 1)
+
+
+def test_requests_go_through_the_proxy_of_the_variable(monkeypatch: pytest.MonkeyPatch) -> None:
+    with answering(WRITTEN, (404, b"<b>No such host</b>")) as (proxy, _):
+        monkeypatch.setenv("RINGRIFT_PROXY", proxy.replace("//", "//me:secret@"))
+        with ringrift.Client("http://agent.invalid:8770") as client:
+            assert client.kv.put("a", 1) == 3
+        with ringrift.Client("http://agent.invalid:8770") as client, pytest.raises(ringrift.ApiError) as refused:
+            client.kv.put("a", 1)
+    assert str(refused.value).endswith(f"through RINGRIFT_PROXY={proxy} answered with 'No such host'.")
+
+
+def test_the_page_is_not_offered_at_an_outside_port(command: Command) -> None:
+    with answering(refusal(401, "UNAUTHORIZED")) as (url, _):
+        assert "kube://" in command("--url", url, "ui", "--no-browser", status=2)
+
+
+def test_what_needs_a_supervisor_names_wsl_on_windows(
+    client: ringrift.Client, command: Command, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    client.worker("never", isolate=True)(print)
+    monkeypatch.setattr("ringrift.process.tree.sys", SimpleNamespace(platform="win32"))
+
+    assert "WSL" in command("run", "never", "--", "true", status=2)
+    with pytest.raises(ringrift.ConfigurationError, match=r"isolate=True .* WSL"):
+        client.run()

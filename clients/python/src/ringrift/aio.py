@@ -15,6 +15,7 @@ from .leadership import Lead
 from .locks import AsyncLock
 from .model import Leader, Member, read
 from .names import check_node
+from .process.tree import refuse_on_windows
 from .settings import Settings, host_name
 from .signals import on_signals
 from .tokens import own_node
@@ -227,6 +228,10 @@ class AsyncClient:
         refuse_green_threads()
         if not self._functions:
             raise ValueError('no function does any work yet; make one with @client.worker("TYPE")')
+        if any(isinstance(handler, IsolatedHandler) for handler in self._functions.values()):
+            refuse_on_windows("isolate=True")
+        # Nobody would start a worker again that came up during a proxy's outage.
+        self.transport.outlasts_proxies = True
         grace = to_seconds("grace", grace)
         max_idle = None if max_idle is None else to_seconds("max_idle", max_idle)
         return Worker(self.transport, await self.node_id(), dict(self._functions), at_once, grace, max_items, max_idle)

@@ -6,7 +6,7 @@ from urllib.parse import urlsplit
 
 from .errors import AgentUnreachable, NoQuorum, NotReady, RingRiftError
 from .kube.tunnel import Tunnel
-from .settings import Settings
+from .settings import Settings, without_login
 
 
 class Endpoints:
@@ -15,6 +15,7 @@ class Endpoints:
     def __init__(self, settings: Settings) -> None:
         self._urls = settings.urls
         self._credential = settings.credential
+        self._proxy = settings.proxy
         self._preferred = 0
         self._tunnel = None if settings.kube is None else Tunnel(settings.kube)
         # A token that the user has given wins over the cluster's Secret.
@@ -33,6 +34,8 @@ class Endpoints:
 
     def shown(self, url: str) -> str:
         """The address as the user knows it."""
+        if self._proxy is not None:
+            return f"{url} through RINGRIFT_PROXY={without_login(self._proxy)}"
         return url if self._tunnel is None else str(self._tunnel.address)
 
     async def token(self) -> str | None:

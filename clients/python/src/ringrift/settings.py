@@ -82,6 +82,7 @@ class Settings:
     :ivar node_id: the member on whose behalf work is done; None: to be asked of the agent
     :ivar epoch: under which this process acts for the cluster, as `ringrift lead` tells its command; None: it does not
     :ivar kube: the cluster to reach through kubectl, if the address begins with kube://
+    :ivar proxy: the HTTP proxy through which agents are reached; it may hold a password
     """
 
     urls: tuple[str, ...]
@@ -90,6 +91,7 @@ class Settings:
     epoch: int | None = None
     kube: KubeAddress | None = None
     trust: Trust = field(default_factory=Trust)
+    proxy: str | None = field(default=None, repr=False)
 
     @staticmethod
     def of(
@@ -122,7 +124,9 @@ class Settings:
         address = (url or variable("RINGRIFT_URL") or DEFAULT_URL).strip()
         kube = KubeAddress.parse(address) if address.startswith("kube:") else None
         urls = (address,) if kube else _urls(address)
-        return Settings(urls, credential, node, int(epoch) if epoch else None, kube, Trust.of(variable))
+        # A port-forward is on this machine, and kubectl has its own settings for a proxy.
+        proxy = None if kube else _proxy(variable("RINGRIFT_PROXY"))
+        return Settings(urls, credential, node, int(epoch) if epoch else None, kube, Trust.of(variable), proxy)
 
     @property
     def beside_the_agent(self) -> bool:
@@ -138,15 +142,30 @@ def host_name() -> str:
     return name if NODE_ID.fullmatch(name) else "unnamed"
 
 
+def _is_address(url: str, *schemes: str) -> bool:
+    try:
+        parts = urlsplit(url)
+        return parts.scheme in schemes and bool(parts.hostname) and (parts.port or 1) > 0
+    except ValueError:
+        return False
+
+
+def _proxy(url: str | None) -> str | None:
+    if url is not None and not _is_address(url, "http"):
+        raise ConfigurationError(
+            f"RINGRIFT_PROXY={without_login(url)}: allowed is http://HOST:PORT or http://USER:PASSWORD@HOST:PORT"
+        )
+    return url
+
+
+def without_login(url: str) -> str:
+    return re.sub(r"^(\w+://)?.*@", r"\1", url)
+
+
 def _urls(text: str) -> tuple[str, ...]:
     urls = tuple(url.strip().rstrip("/") for url in text.split(",") if url.strip())
     for url in urls:
-        try:
-            parts = urlsplit(url)
-            usable = parts.scheme in ("http", "https") and bool(parts.hostname) and (parts.port or 1) > 0
-        except ValueError:
-            usable = False
-        if not usable:
+        if not _is_address(url, "http", "https"):
             raise ConfigurationError(
                 f"RINGRIFT_URL={text}: {url} is no address of an agent; allowed is one like {DEFAULT_URL}, "
                 "several with commas between them, or kube://NAMESPACE/NAME"

@@ -14,13 +14,14 @@ import ssl
 import uuid
 import weakref
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, nullcontext
 from typing import Any
 from urllib.parse import quote, urlencode
 
 import aiohttp
 import yarl
 
+from .answers import has_no_code, is_agents, quoted
 from .endpoints import Endpoints
 from .errors import (
     AgentUnreachable,
@@ -49,6 +50,12 @@ _CONNECT_SECONDS = 2.0
 # Below the 75 s after which an agent closes a connection that is idle.
 _IDLE_SECONDS = 45.0
 _LONGEST_PAUSE = 2.0
+_WARN_AGAIN_SECONDS = 300.0
+
+# Agents read a few bodies of this size at a time. More would only wait there, or share a slow link until all time out.
+_LARGE_BYTES = 128 << 10
+_LARGE_AT_ONCE = 4
+_LONGEST_LARGE_PAUSE = 16.0
 
 # A proxy refuses the size of a request with these, and would do so again.
 _TOO_LARGE = (413, 414, 431)
@@ -75,12 +82,8 @@ def warn_once(message: str) -> None:
 def is_from_proxy(error: BaseException) -> bool:
     """Whether a proxy has answered for an agent that it cannot reach at the moment. Its answer has no code of ours."""
     return type(error) is ApiError and (
-        error.status in (408, 429, 502, 503, 504) or (error.status >= 500 and _has_no_code(error))
+        error.status in (408, 429, 502, 503, 504) or (error.status >= 500 and has_no_code(error))
     )
-
-
-def _has_no_code(error: ApiError) -> bool:
-    return error.code == ApiError.code
 
 
 def segment(text: str) -> str:
@@ -96,16 +99,17 @@ class Transport:
     """Speaks to the agents of one cluster. Of one event loop.
 
     :ivar workers: how many workers are running with it
-    :ivar has_met_agent: the address is known to be right, so any answer that is not an agent's counts as an outage
+    :ivar outlasts_proxies: an agent has answered or a worker runs, so any answer that is not an agent's counts as an outage
     """
 
-    def __init__(self, settings: Settings, tls: ssl.SSLContext | None = None, has_met_agent: bool = False) -> None:
+    def __init__(self, settings: Settings, tls: ssl.SSLContext | None = None, outlasts_proxies: bool = False) -> None:
         self.settings = settings
         self.tls = tls
         self._session: aiohttp.ClientSession | None = None
         self.endpoints = Endpoints(settings)
         self.workers = 0
-        self.has_met_agent = has_met_agent
+        self.outlasts_proxies = outlasts_proxies
+        self._large_bodies = asyncio.Semaphore(_LARGE_AT_ONCE)
         self._close_wanted = False
         self.parse_float: Callable[[str], float] = float
 
@@ -142,6 +146,7 @@ class Transport:
         timeout: float | None = 30.0,
         answer_within: float = ANSWER_SECONDS,
         has_fallback: bool = False,
+        ask_room: tuple[str, str] | None = None,
     ) -> Any:
         """The answer's JSON, after as many attempts as it takes.
 
@@ -150,6 +155,7 @@ class Transport:
         :param timeout: seconds for which to go on trying; None: for ever
         :param answer_within: seconds that one attempt may take, beside what the request says itself that it waits
         :param has_fallback: the caller can do without this route, so a proxy that may be refusing it is not waited out
+        :param ask_room: the path and the node id with which to ask, before a large body is sent, whether it has room
         :raises ApiError: the agent refuses, and to ask again would not help
         :raises AgentUnreachable: nobody answered in that time
         """
@@ -166,15 +172,23 @@ class Transport:
 
         clock = asyncio.get_running_loop().time
         until = None if timeout is None else clock() + timeout
-        failures = 0
+        size = len(data or b"")
+        failures = refused_sends = 0
+        warn_at = -math.inf
+        reason: ApiError | None = None
         may_repeat = True
         while True:
             left = math.inf if until is None else max(0.05, until - clock())
+            is_sent = False
             try:
-                answer = await self._attempt(method, target, headers, data, min(wait + answer_within, left))
-            except LimitExceeded:
-                # Either the state is full, or what is remembered of earlier keys: then it goes without one.
-                if headers.pop("Idempotency-Key", None) is None:
+                async with self._large_bodies if size > _LARGE_BYTES and until is None else nullcontext():
+                    if size > _LARGE_BYTES and ask_room is not None:
+                        await self._require_room(*ask_room, size)
+                    is_sent = True
+                    answer = await self._attempt(method, target, headers, data, min(wait + answer_within, left))
+            except LimitExceeded as full:
+                # If only the memory for keys is full, it goes without one.
+                if "limit_bytes" in full.details or headers.pop("Idempotency-Key", None) is None:
                     raise
                 may_repeat = False
                 continue
@@ -188,17 +202,35 @@ class Transport:
                     until is not None or not self._may_pass(error)
                 ):
                     raise
-                pause = random.uniform(0.5, 1) * min(_LONGEST_PAUSE, 0.05 * 2 ** min(failures, 10))
+                is_wasted = is_sent and size > _LARGE_BYTES and isinstance(error, ApiError)
+                refused_sends += is_wasted
+                pause = (
+                    _pause(0.25, refused_sends, _LONGEST_LARGE_PAUSE)
+                    if is_wasted
+                    else _pause(0.05, failures, _LONGEST_PAUSE)
+                )
                 if until is not None and clock() + pause >= until:
+                    if reason is not None and isinstance(error.__cause__, asyncio.TimeoutError):
+                        raise AgentUnreachable(f"{reason} The time ran out during the next attempt.") from reason
                     raise
+                reason = error if isinstance(error, ApiError) else None
                 failures += 1
-                if failures == 5 and until is None:
+                if failures >= 5 and until is None and clock() >= warn_at:
+                    warn_at = clock() + _WARN_AGAIN_SECONDS
                     log.warning("%s %s: %s. Trying again until it works.", method, path, str(error).rstrip("."))
                 await asyncio.sleep(pause)
             else:
                 if failures >= 5 and until is None:
                     log.warning("%s %s: works again.", method, path)
                 return answer
+
+    async def _require_room(self, path: str, node_id: str, size: int) -> None:
+        """Raises only what passes. An older agent or a proxy may not know the route, and then the body is sent."""
+        try:
+            await self._attempt("POST", path, {}, encode({"node_id": node_id, "bytes": size}), ANSWER_SECONDS)
+        except ApiError as error:
+            if isinstance(error, _TRANSIENT) or is_from_proxy(error):
+                raise
 
     async def stream(self, path: str, headers: Mapping[str, str], silence: float) -> aiohttp.ClientResponse:
         """An answer without end; to be closed by whoever asked.
@@ -208,29 +240,35 @@ class Transport:
         limits = aiohttp.ClientTimeout(total=None, sock_connect=_CONNECT_SECONDS, sock_read=silence)
         url = await self.endpoints.url()
         try:
-            response = await self._open().get(
-                url + path, headers=headers, timeout=limits, server_hostname=self.settings.trust.server_name
-            )
-            if response.status == 200:
+            response = await self._open().get(url + path, headers=headers, timeout=limits, **self._route())
+            if response.status == 200 and response.content_type not in ("text/html", "application/json"):
                 return response
             async with response:
-                document = self._document(await response.read())
+                content = await response.read()
         except (aiohttp.ClientError, asyncio.TimeoutError, OSError) as error:
             raise self._failed(url, _unreachable(self.endpoints.shown(url), error)) from error
-        raise self._failed(url, self._explained(ApiError.of(response.status, document), url, None))
+        raise self._failed(url, self._refusal(response, content, url, None))
+
+    def _route(self) -> dict[str, Any]:
+        """Agents never redirect. Following a proxy's redirect would take its login page for the answer."""
+        return {
+            "server_hostname": self.settings.trust.server_name,
+            "proxy": self.settings.proxy,
+            "allow_redirects": False,
+        }
 
     def _failed(self, url: str, error: RingRiftError) -> RingRiftError:
         """Has another agent asked next time, if the error may be this one's alone."""
-        if isinstance(error, ApiError) and not _has_no_code(error):
-            self.has_met_agent = True
+        if isinstance(error, ApiError) and not has_no_code(error):
+            self.outlasts_proxies = True
         if isinstance(error, _TRANSIENT) or self.is_outage(error) or self._may_pass(error):
             self.endpoints.failed(url, error)
         return error
 
     def is_outage(self, error: RingRiftError) -> bool:
         """Proxies report an outage with any status: 404 without a ready pod, or 200 with a maintenance page."""
-        is_foreign = isinstance(error, ApiError) and _has_no_code(error) and error.status not in _TOO_LARGE
-        return is_from_proxy(error) or (is_foreign and self.has_met_agent)
+        is_foreign = isinstance(error, ApiError) and has_no_code(error) and error.status not in _TOO_LARGE
+        return is_from_proxy(error) or (is_foreign and self.outlasts_proxies)
 
     def _open(self) -> aiohttp.ClientSession:
         if self._session is None:
@@ -258,7 +296,7 @@ class Transport:
                 data=data,
                 headers=sent,
                 timeout=limits,
-                server_hostname=self.settings.trust.server_name,
+                **self._route(),
             ) as response:
                 content = await response.read()
         except (aiohttp.ClientError, asyncio.TimeoutError, OSError) as error:
@@ -266,9 +304,9 @@ class Transport:
         if response.status == 401 and await self.endpoints.has_newer_token(token):
             return await self._attempt(method, target, headers, data, within)
         document = self._document(content)
-        if response.status >= 300 or not isinstance(document, (dict, list)):
-            raise self._failed(url, self._explained(ApiError.of(response.status, document), url, token))
-        self.has_met_agent = True
+        if response.status >= 300 or not is_agents(target, document):
+            raise self._failed(url, self._refusal(response, content, url, token))
+        self.outlasts_proxies = True
         return document
 
     def _document(self, content: bytes) -> Any:
@@ -284,15 +322,19 @@ class Transport:
             return self.endpoints.token_may_change and not is_revoked(error)
         return isinstance(error, RaftDisabled)
 
-    def _explained(self, error: ApiError, url: str, token: str | None) -> ApiError:
-        """The same error, which also says what to do about it here."""
+    def _refusal(self, response: aiohttp.ClientResponse, content: bytes, url: str, token: str | None) -> ApiError:
+        """The error for an answer, which also says what to do about it here."""
+        # An agent never sends an error with the status of a success.
+        error = ApiError.of(response.status, self._document(content) if response.status >= 400 else None)
         hint = ""
-        if isinstance(error, Unauthorized):
-            hint = (
-                f" The credential that was sent to {self.endpoints.shown(url)} comes from {self.endpoints.token_source}."
-                if token
-                else " None was sent: set RINGRIFT_CLUSTER_AUTH_TOKEN, or RINGRIFT_CLUSTER_AUTH_TOKEN_FILE to a file with it."
-            )
+        if has_no_code(error):
+            hint = f" {self.endpoints.shown(url)} answered with {quoted(content, response.headers.get('Location'))}."
+        elif isinstance(error, Unauthorized) and token:
+            hint = f" The credential that was sent to {self.endpoints.shown(url)} comes from {self.endpoints.token_source}."
+        elif isinstance(error, Unauthorized) and self.settings.credential.file is not None:
+            hint = f" None was sent, because {self.endpoints.token_source} is empty."
+        elif isinstance(error, Unauthorized):
+            hint = " None was sent: set RINGRIFT_CLUSTER_AUTH_TOKEN, or RINGRIFT_CLUSTER_AUTH_TOKEN_FILE to a file with it."
         elif isinstance(error, RaftDisabled):
             hint = (
                 " Keys, work and locks need stage 3 or 4 (spec.stage of the RingRiftCluster), and spec.consensus.mode"
@@ -303,6 +345,10 @@ class Transport:
         if hint:
             error.args = (f"{error}{hint}",)
         return error
+
+
+def _pause(first: float, doublings: int, longest: float) -> float:
+    return random.uniform(0.5, 1) * min(longest, math.ldexp(first, min(doublings, 10)))
 
 
 def _unreachable(url: str, error: BaseException) -> AgentUnreachable:
@@ -317,6 +363,8 @@ def _unreachable(url: str, error: BaseException) -> AgentUnreachable:
     # The resolver's error numbers are not the system's.
     if isinstance(cause, socket.gaierror):
         reason = cause.strerror
+    elif isinstance(error, aiohttp.ClientHttpProxyError):
+        reason = f"the proxy answers HTTP {error.status}"
     elif isinstance(error, OSError) and error.errno:
         reason = os.strerror(error.errno)
     else:

@@ -8,6 +8,7 @@ import sys
 from typing import Any
 
 from ..aio import GRACE_SECONDS, AsyncClient
+from ..process.tree import refuse_on_windows
 from ..worker.command import CommandHandler
 from .commands import Arguments, add_command
 from .guard import as_leader, under_lock
@@ -49,6 +50,7 @@ def add_to(commands: Any) -> None:
 
 
 async def _work(client: AsyncClient, parsed: Arguments) -> int:
+    refuse_on_windows("`ringrift run`")
     if shutil.which(parsed.command[0]) is None:  # Otherwise a typo would use up the attempts of every item.
         print(f"ringrift: {parsed.command[0]}: there is no such executable file", file=sys.stderr)
         return _NOT_FOUND
@@ -59,8 +61,10 @@ async def _work(client: AsyncClient, parsed: Arguments) -> int:
 
 
 async def _lock(client: AsyncClient, parsed: Arguments) -> int:
+    refuse_on_windows("`ringrift lock`")
     return await under_lock(client, parsed.name, parsed.command, ttl=parsed.ttl, wait=parsed.wait, grace=parsed.grace)
 
 
 async def _lead(client: AsyncClient, parsed: Arguments) -> int:
+    refuse_on_windows("`ringrift lead`")
     return await as_leader(client, parsed.command, grace=parsed.grace)

@@ -5,12 +5,15 @@ from __future__ import annotations
 import asyncio
 import webbrowser
 from contextlib import closing, suppress
+from dataclasses import replace
 from typing import Any
 from urllib.parse import urlencode, urlsplit
 
 from ..aio import AsyncClient
-from ..errors import RingRiftError
+from ..errors import ConfigurationError, RingRiftError, Unauthorized
 from ..running import Running
+from ..settings import Credential
+from ..transport import Transport
 from .commands import Arguments, add_command
 
 _CHECK_SECONDS = 5.0
@@ -24,11 +27,11 @@ def add_to(commands: Any) -> None:
 
 
 async def _open(client: AsyncClient, parsed: Arguments) -> int:
+    if client.transport.settings.kube is None:
+        await _show(await _address_of_page(client.transport, parsed.timeout), parsed)
+        return 0
     await client.request("GET", "/health/live", timeout=parsed.timeout)
     endpoints = client.transport.endpoints
-    if client.transport.settings.kube is None:
-        await _show(await endpoints.url(), parsed)
-        return 0
 
     async def relay(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         with closing(writer), suppress(OSError, RingRiftError, asyncio.CancelledError):
@@ -47,6 +50,21 @@ async def _open(client: AsyncClient, parsed: Arguments) -> int:
         while True:
             await asyncio.sleep(_CHECK_SECONDS)
             await client.request("GET", "/health/live", timeout=None)
+
+
+async def _address_of_page(transport: Transport, timeout: float) -> str:
+    """Asks without a token, as the browser will."""
+    anonymous = Transport(replace(transport.settings, credential=Credential()), transport.tls)
+    try:
+        await anonymous.request("GET", "/leader", timeout=timeout)
+        return await anonymous.endpoints.url()
+    except Unauthorized:
+        raise ConfigurationError(
+            f"RINGRIFT_URL={await anonymous.endpoints.url()} is an outside port, which does not serve the page. "
+            "Use RINGRIFT_URL=kube://NAMESPACE/NAME, on a machine where kubectl works."
+        ) from None
+    finally:
+        await anonymous.close()
 
 
 async def _show(origin: str, parsed: Arguments) -> None:

@@ -65,7 +65,7 @@ class Outcomes:
         parts = [f"{counts[status]} {status}" for status in ("completed", "failed", "cancelled") if counts[status]]
         summary = ", ".join(parts + [f"{unfinished} not finished in time"] * bool(unfinished))
         if counts["failed"] and self._prefix:
-            summary += f". To run them again: ringrift work retry --prefix {shlex.quote(self._prefix)}"
+            summary += f". To run them again: ringrift work retry --status failed --prefix {shlex.quote(self._prefix)}"
         succeeded = not (counts["failed"] or counts["cancelled"] or unfinished or self.is_incomplete)
         if summary and not self.prints_results:
             print_line(summary)

@@ -6,6 +6,7 @@ import asyncio
 import contextvars
 import logging
 import os
+import re
 import threading
 import time
 from collections.abc import Callable
@@ -39,6 +40,7 @@ _TROUBLE_SECONDS = 10.0
 _LAST_ROUNDS = 30
 _MAX_WAITING = 256
 _SUMMARY_CHARACTERS = 150
+_CRASH_PLACE = re.compile(r"^(?:Current thread .*|Stack) \(most recent call first\):\n +(File .*)", re.MULTILINE)
 
 
 class _Unwanted(Exception):
@@ -87,7 +89,7 @@ class AttemptOutput:
             return error
         summary, newline, rest = error.partition("\n")
         if in_summary:
-            summary += " Last line: " + cut(lines.rpartition("\n")[2].strip(), _SUMMARY_CHARACTERS)
+            summary += _cause(lines)
         return f"{summary}{newline}{rest}\n--- last output ---\n{lines}"
 
     async def send(self) -> None:
@@ -159,7 +161,7 @@ class OutputSender:
         self.waiting = 0
         self._node_id = node_id
         self._switched_on = _is_switched_on()
-        self._portal = Portal(lambda: Transport(transport.settings, transport.tls, has_met_agent=True), self._close)
+        self._portal = Portal(lambda: Transport(transport.settings, transport.tls, outlasts_proxies=True), self._close)
         self._running = False
         self._tasks: set[asyncio.Task[None]] = set()
         self._trouble_until = 0.0
@@ -226,6 +228,13 @@ class OutputSender:
             task.cancel()
         await asyncio.gather(*self._tasks, return_exceptions=True)
         await transport.close()
+
+
+def _cause(lines: str) -> str:
+    """Python reports a crash with the innermost frame first, so its last line says nothing."""
+    if places := _CRASH_PLACE.findall(lines):
+        return " At: " + cut(places[-1], 2 * _SUMMARY_CHARACTERS)
+    return " Last line: " + cut(lines.rpartition("\n")[2].strip(), _SUMMARY_CHARACTERS)
 
 
 def _is_switched_on() -> bool:

@@ -12,10 +12,17 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
+from ..errors import ConfigurationError
 from . import supervisor
 
 # Somebody else's signal is reported after it has arrived, so the last sample may already be too late.
 _SAMPLES_KEPT = 10
+
+
+def refuse_on_windows(what: str) -> None:
+    """The supervisor needs process groups and signals."""
+    if sys.platform == "win32":
+        raise ConfigurationError(f"{what} does not work on Windows. Run it in WSL.")
 
 
 class ProcessTree:

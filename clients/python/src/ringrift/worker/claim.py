@@ -169,6 +169,7 @@ class Claim:
                 key="",
                 timeout=None,
                 answer_within=answer_within,
+                ask_room=(f"{self._path}/room", self._node_id) if step == "complete" else None,
             )
         except (UpgradePending, InvalidRequest) as refused:
             newer = step in ("release", "postpone") or body.get("retry_seconds", 0) > _OLD_MAX_PAUSE_SECONDS

@@ -49,7 +49,7 @@ class Monitor:
         attempts: Callable[[], Collection[Attempt]],
         shutdown_deadline: Callable[[], float],
     ) -> None:
-        self._transport = Transport(transport.settings, transport.tls, has_met_agent=True)
+        self._transport = Transport(transport.settings, transport.tls, outlasts_proxies=True)
         self._journal = Journal(transport.settings, node_id)
         self._attempts = attempts
         self._shutdown_deadline = shutdown_deadline

@@ -59,8 +59,26 @@ record Api(Transport transport, Optional<Long> epoch, Patience patience) {
         return send("POST", target, Optional.of(body), Optional.empty(), wait);
     }
 
+    /** Repeats like {@link #repeat}. If it is large, it first asks at {@code roomTarget} whether the body has room. */
+    JsonNode repeatIfRoom(String target, JsonNode body, String roomTarget) {
+        Transport.Room room =
+                new Transport.Room(roomTarget, body.path("node_id").asText());
+        return transport.send(
+                new Transport.Call(
+                        "POST",
+                        target,
+                        Optional.of(Json.write(body)),
+                        Optional.empty(),
+                        epoch,
+                        Duration.ZERO,
+                        patience),
+                Optional.of(room));
+    }
+
     private JsonNode send(String method, String target, Optional<Object> body, Optional<String> key, Duration wait) {
-        return transport.send(new Transport.Call(method, target, body.map(Json::write), key, epoch, wait, patience));
+        return transport.send(
+                new Transport.Call(method, target, body.map(Json::write), key, epoch, wait, patience),
+                Optional.empty());
     }
 
     /** Every item of a list that comes in pages; one is asked for when those before it are used up. */

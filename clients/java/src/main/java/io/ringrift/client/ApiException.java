@@ -55,10 +55,10 @@ public final class ApiException extends RingRiftException {
     /**
      * Whether a proxy has answered for an agent that it cannot reach at the moment.
      *
-     * @param hasMetAgent the address is known to be right, so a 404 or a maintenance page counts too
+     * @param outlastsProxies an agent has answered or a worker runs, so a 404 or a maintenance page counts too
      */
-    boolean isFromProxy(boolean hasMetAgent) {
-        return is("UNKNOWN") && !isTooLarge() && (hasMetAgent || status == 408 || status == 429 || status >= 500);
+    boolean isFromProxy(boolean outlastsProxies) {
+        return is("UNKNOWN") && !isTooLarge() && (outlastsProxies || status == 408 || status == 429 || status >= 500);
     }
 
     /** Whether an agent or a proxy refuses the size of the request, and would do so again. */

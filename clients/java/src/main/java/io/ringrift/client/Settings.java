@@ -22,13 +22,15 @@ import java.util.regex.Pattern;
  * @param tokenFile a file that holds it, which comes before {@code token}: where it is replaced, the other is of the past
  * @param nodeId the member on whose behalf work is done; empty: to be asked of the agent
  * @param epoch under which this process acts for the cluster
+ * @param proxy through which agents are reached
  */
 record Settings(
         List<String> urls,
         Optional<String> token,
         Optional<Path> tokenFile,
         Optional<String> nodeId,
-        Optional<Long> epoch) {
+        Optional<Long> epoch,
+        Optional<HttpProxy> proxy) {
     static final String URL = "RINGRIFT_URL";
     static final String TOKEN = "RINGRIFT_CLUSTER_AUTH_TOKEN";
     static final String TOKEN_FILE = "RINGRIFT_CLUSTER_AUTH_TOKEN_FILE";
@@ -59,7 +61,8 @@ record Settings(
                 variable(environment, TOKEN),
                 variable(environment, TOKEN_FILE).map(Path::of),
                 nodeId,
-                epoch.map(Long::valueOf));
+                epoch.map(Long::valueOf),
+                variable(environment, HttpProxy.VARIABLE).map(HttpProxy::of));
     }
 
     static Optional<String> variable(Map<String, String> environment, String name) {

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -30,6 +31,14 @@ final class Transport {
     private static final Duration CONNECT = Duration.ofSeconds(2);
     private static final long FIRST_PAUSE_MS = 50;
     private static final long LONGEST_PAUSE_MS = 2_000;
+    private static final long FIRST_LARGE_PAUSE_MS = 500;
+    private static final long LONGEST_LARGE_PAUSE_MS = 16_000;
+    /** Agents read a few bodies of this size at a time. More would only wait there, or share a slow link until all time out. */
+    private static final int LARGE_BYTES = 128 << 10;
+
+    private static final int LARGE_AT_ONCE = 4;
+    /** A failure that lasts is logged again after so many more. */
+    private static final int LOG_AGAIN = 200;
     /** So many failures in a row are logged. */
     private static final int WORTH_A_WORD = 5;
 
@@ -43,19 +52,26 @@ final class Transport {
     /** Rises when an agent does not answer; the remainder by their number is the agent that is asked. */
     private final AtomicInteger preferred = new AtomicInteger();
 
+    private final Semaphore largeBodies = new Semaphore(LARGE_AT_ONCE, true);
+
     private volatile Optional<String> nodeId = Optional.empty();
-    private volatile boolean hasMetAgent;
+    private volatile boolean outlastsProxies;
 
     Transport(Settings settings, Optional<SSLContext> tls) {
         this.settings = settings;
         this.token = new TokenReader(settings);
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
-                // Agents are inside the cluster, and a proxy is for what is outside.
-                .proxy(HttpClient.Builder.NO_PROXY)
+                // The JVM's proxy is for what is outside the cluster.
+                .proxy(settings.proxy().map(HttpProxy::selector).orElse(HttpClient.Builder.NO_PROXY))
                 .connectTimeout(CONNECT);
         tls.ifPresent(builder::sslContext);
         http = builder.build();
+    }
+
+    /** From now on, any answer that is not an agent's counts as an outage. */
+    void outlastProxies() {
+        outlastsProxies = true;
     }
 
     List<String> urls() {
@@ -104,10 +120,17 @@ final class Transport {
             return new Call(method, target, body, Optional.empty(), epoch, held, patience);
         }
 
+        private boolean isLarge() {
+            return body.filter(bytes -> bytes.length > LARGE_BYTES).isPresent();
+        }
+
         private String name() {
             return method + " " + target.split("\\?", 2)[0];
         }
     }
+
+    /** Where and in whose name to ask whether a large body has room. */
+    record Room(String target, String nodeId) {}
 
     /**
      * The answer's JSON, after as many attempts as it takes.
@@ -116,38 +139,102 @@ final class Transport {
      * @throws UnreachableException nobody answered in that time
      * @throws CancellationException the thread was interrupted
      */
-    JsonNode send(Call wanted) {
+    JsonNode send(Call wanted, Optional<Room> room) {
         long began = System.nanoTime();
         Call call = wanted;
         int failures = 0;
+        AtomicInteger sends = new AtomicInteger();
+        Optional<ApiException> reason = Optional.empty();
         while (true) {
             int agent = preferred.get();
             Duration spent = Duration.ofNanos(System.nanoTime() - began);
+            int sendsBefore = sends.get();
             try {
-                JsonNode answer = attempt(call, url(agent), call.patience().attempt(call.held(), spent));
+                Duration limit = call.patience().attempt(call.held(), spent);
+                JsonNode answer = inTurn(call, room, url(agent), limit, sends);
                 if (failures >= WORTH_A_WORD) {
                     LOG.log(Level.INFO, call.name() + ": works again.");
                 }
                 return answer;
             } catch (ApiException refused) {
-                if (refused.is("LIMIT_EXCEEDED") && call.key().isPresent()) {
-                    // Either the state is full, or only the memory for keys: then it works without one.
+                if (refused.is("LIMIT_EXCEEDED")
+                        && call.key().isPresent()
+                        && !refused.details().has("limit_bytes")) {
+                    // If only the memory for keys is full, it works without one.
                     call = call.withoutKey();
                     continue;
                 }
-                boolean isUnsure = refused.is("OUTCOME_UNKNOWN") || refused.isFromProxy(hasMetAgent);
+                boolean isUnsure = refused.is("OUTCOME_UNKNOWN") || refused.isFromProxy(outlastsProxies);
                 if (!passes(refused, call.patience()) || (isUnsafe(wanted, call) && isUnsure)) {
                     throw refused;
                 }
-                pause(call, began, failures++, refused);
+                reason = Optional.of(refused);
+                Duration pause = call.isLarge() && sends.get() > sendsBefore
+                        ? doubled(FIRST_LARGE_PAUSE_MS, sendsBefore, LONGEST_LARGE_PAUSE_MS)
+                        : doubled(FIRST_PAUSE_MS, failures, LONGEST_PAUSE_MS);
+                pause(call, began, pause, failures++, refused);
             } catch (UnreachableException silent) {
                 if (isUnsafe(wanted, call) && !wasNeverSent(silent)) {
                     throw silent;
                 }
-                pause(call, began, failures++, silent);
+                Duration pause = doubled(FIRST_PAUSE_MS, failures, LONGEST_PAUSE_MS);
+                pause(call, began, pause, failures++, withReason(silent, reason));
+                reason = Optional.empty();
             }
             preferred.compareAndSet(agent, agent + 1);
         }
+    }
+
+    /** @param sends counts how often the body went out */
+    private JsonNode inTurn(Call call, Optional<Room> room, String url, Duration limit, AtomicInteger sends) {
+        if (!call.isLarge() || !call.patience().isEndless()) {
+            sends.incrementAndGet();
+            return attempt(call, url, limit);
+        }
+        try {
+            largeBodies.acquire();
+        } catch (InterruptedException e) {
+            throw interrupted(call.name());
+        }
+        try {
+            room.ifPresent(where -> requireRoom(call, where, url, limit));
+            sends.incrementAndGet();
+            return attempt(call, url, limit);
+        } finally {
+            largeBodies.release();
+        }
+    }
+
+    /** Throws only what passes. An older agent or a proxy may not know the route, and then the body is sent. */
+    private void requireRoom(Call call, Room room, String url, Duration limit) {
+        byte[] question = Json.write(Json.object()
+                .put("node_id", room.nodeId())
+                .put("bytes", call.body().orElseThrow().length));
+        try {
+            attempt(
+                    new Call(
+                            "POST",
+                            room.target(),
+                            Optional.of(question),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Duration.ZERO,
+                            call.patience()),
+                    url,
+                    limit);
+        } catch (ApiException refused) {
+            if (refused.is(PASSING) || refused.isFromProxy(false)) {
+                throw refused;
+            }
+        }
+    }
+
+    /** The deadline may cut the last attempt short. What an agent said just before is then the cause. */
+    private static UnreachableException withReason(UnreachableException silent, Optional<ApiException> reason) {
+        return reason.filter(earlier -> silent.getCause() instanceof TimeoutException)
+                .map(earlier -> new UnreachableException(
+                        earlier.getMessage() + " The time ran out during the next attempt.", earlier))
+                .orElse(silent);
     }
 
     /** Whether a repeat could take effect a second time. */
@@ -163,7 +250,7 @@ final class Transport {
     /** Whether the reason may pass: by itself, or, where the client tries for ever, because somebody changes the cluster or the credential. */
     private boolean passes(ApiException refused, Patience patience) {
         return refused.is(PASSING)
-                || refused.isFromProxy(hasMetAgent)
+                || refused.isFromProxy(outlastsProxies)
                 || (patience.isEndless()
                         && (refused.is("RAFT_DISABLED")
                                 || (refused.is("UPGRADE_PENDING") && patience.awaitsUpgrade())
@@ -172,14 +259,17 @@ final class Transport {
                                         && !LimitedTokens.isRevoked(refused))));
     }
 
-    private static void pause(Call call, long began, int failures, RingRiftException failure) {
-        long longest = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS << Math.min(failures, 10));
-        Duration pause = Duration.ofMillis(ThreadLocalRandom.current().nextLong(longest / 2, longest + 1));
+    private static Duration doubled(long firstMillis, int times, long longestMillis) {
+        long longest = Math.min(longestMillis, firstMillis << Math.min(times, 10));
+        return Duration.ofMillis(ThreadLocalRandom.current().nextLong(longest / 2, longest + 1));
+    }
+
+    private static void pause(Call call, long began, Duration pause, int failures, RingRiftException failure) {
         Duration spent = Duration.ofNanos(System.nanoTime() - began);
         if (pause.compareTo(call.patience().left(call.held(), spent)) >= 0) {
             throw failure;
         }
-        if (failures + 1 == WORTH_A_WORD) {
+        if ((failures + 1) % LOG_AGAIN == WORTH_A_WORD) {
             LOG.log(Level.WARNING, call.name() + ": " + failure.getMessage() + " Trying again.");
         }
         sleep(pause, call.name());
@@ -208,17 +298,24 @@ final class Transport {
         call.epoch().ifPresent(epoch -> request.header("Ringrift-Epoch", epoch.toString()));
         Optional<String> credential = credential(call);
         credential.ifPresent(token -> request.header("Authorization", "Bearer " + token));
+        settings.proxy()
+                .flatMap(HttpProxy::authorization)
+                .ifPresent(login -> request.header("Proxy-Authorization", login));
 
         HttpResponse<byte[]> response = exchange(call, url, request.build(), limit);
         JsonNode answer = Json.read(response.body());
-        if (response.statusCode() >= 300 || !answer.isContainerNode()) {
-            ApiException refused = ApiException.of(response.statusCode(), answer);
-            if (!refused.is("UNKNOWN")) {
-                hasMetAgent = true;
+        if (response.statusCode() >= 300 || !Answers.isAgents(call.target(), answer)) {
+            // An agent never sends an error with the status of a success.
+            ApiException refused =
+                    ApiException.of(response.statusCode(), response.statusCode() >= 400 ? answer : Json.object());
+            if (refused.is("UNKNOWN")) {
+                throw refused.with(shown(url) + " answered with " + Answers.quoted(response) + "."
+                        + HttpProxy.advice(response.statusCode()));
             }
+            outlastsProxies = true;
             throw explained(refused, url, credential.isPresent());
         }
-        hasMetAgent = true;
+        outlastsProxies = true;
         return answer;
     }
 
@@ -252,9 +349,13 @@ final class Transport {
         }
     }
 
-    private static UnreachableException unreachable(String url, String why, Throwable cause) {
+    private String shown(String url) {
+        return url + settings.proxy().map(proxy -> " through " + proxy).orElse("");
+    }
+
+    private UnreachableException unreachable(String url, String why, Throwable cause) {
         return new UnreachableException(
-                "No agent answers at " + url + " (" + why + "): start one there, or set " + Settings.URL
+                "No agent answers at " + shown(url) + " (" + why + "): start one there, or set " + Settings.URL
                         + " to where one is.",
                 cause);
     }
@@ -262,6 +363,13 @@ final class Transport {
     private static CancellationException interrupted(String during) {
         Thread.currentThread().interrupt();
         return new CancellationException("interrupted during " + during);
+    }
+
+    private String withoutCredential() {
+        return settings.tokenFile()
+                .map(file ->
+                        "None was sent, because " + Settings.TOKEN_FILE + "=" + file + " is empty or cannot be read.")
+                .orElse("None was sent: set " + Settings.TOKEN + ", or " + Settings.TOKEN_FILE + " to a file with it.");
     }
 
     private ApiException explained(ApiException refused, String url, boolean hadCredential) {
@@ -274,8 +382,7 @@ final class Transport {
                                                 .map(file -> Settings.TOKEN_FILE + "=" + file)
                                                 .orElse(Settings.TOKEN + " or the builder")
                                         + "."
-                                : "None was sent: set " + Settings.TOKEN + ", or " + Settings.TOKEN_FILE
-                                        + " to a file with it.");
+                                : withoutCredential());
             case "RAFT_DISABLED" ->
                 refused.with("Keys, work and locks need stage 3 or 4 (spec.stage of the RingRiftCluster), and"
                         + " spec.consensus.mode must not be bully. What the cluster holds is suspended until then.");

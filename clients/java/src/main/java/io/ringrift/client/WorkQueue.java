@@ -169,7 +169,11 @@ public final class WorkQueue {
      */
     private WorkItem step(WorkItem claimed, String step, ObjectNode body, String leadsTo) {
         try {
-            return new WorkItem(api.repeat(path(claimed.id()) + "/" + step, of(claimed, body), Duration.ZERO));
+            String path = path(claimed.id());
+            return new WorkItem(
+                    step.equals("complete")
+                            ? api.repeatIfRoom(path + "/complete", of(claimed, body), path + "/room")
+                            : api.repeat(path + "/" + step, of(claimed, body), Duration.ZERO));
         } catch (ApiException refused) {
             if (refused.is("WRONG_STATE")) {
                 WorkItem now = get(claimed.id());

@@ -120,6 +120,8 @@ public final class Worker implements AutoCloseable {
                 }
             }
             Worker worker = new Worker(this);
+            // Nobody would start a worker again that came up during a proxy's outage.
+            api.transport().outlastProxies();
             worker.claiming.start();
             return worker;
         }

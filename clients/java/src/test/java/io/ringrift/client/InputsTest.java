@@ -40,7 +40,8 @@ class InputsTest {
 
     @Test
     void aCallOutlastsTheErrorPageOfAProxy() throws IOException {
-        try (StubAgent agent = StubAgent.inTurn(new Answer(503, "<html>"), Answer.ok("{\"version\": 3}"))) {
+        try (StubAgent agent =
+                StubAgent.inTurn(new Answer(503, "<html>"), Answer.ok("{\"key\": \"a\", \"version\": 3}"))) {
             RingRift client = new RingRift.Builder(Map.of()).url(agent.url()).build();
 
             assertThat(client.keys().put("a", 1)).isEqualTo(3);

@@ -35,7 +35,7 @@ class WorkerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String ITEM =
             "{\"work_id\": \"w\", \"work_type\": \"t\", \"config\": {}, \"status\": \"claimed\", \"attempt\": 2, \"claimed_by\": \"n-0\", \"created_at\": \"2030-01-02T03:04:05.678Z\", \"heartbeat_seconds\": 1}";
-    private static final Answer DONE = Answer.ok("{}");
+    private static final Answer DONE = Answer.ok("{\"work_id\": \"w\", \"pending\": 0}");
 
     /** Gives one piece of work, and lets further claims wait. */
     private static StubAgent agent(Function<Asked, Answer> steps) throws IOException {
@@ -192,7 +192,7 @@ class WorkerTest {
             Answer unknown = new Answer(
                     400,
                     "{\"error\": \"No.\", \"code\": \"INVALID_REQUEST\", \"details\": {\"next_types\": \"is not known\"}}");
-            Answer next = Answer.ok("{\"next\": " + ITEM.replace("\"w\"", "\"v\"") + "}");
+            Answer next = Answer.ok("{\"work_id\": \"w\", \"next\": " + ITEM.replace("\"w\"", "\"v\"") + "}");
             List<String> done = new CopyOnWriteArrayList<>();
             try (StubAgent agent = agent(question -> !question.body().has("next_types")
                             ? DONE
@@ -324,7 +324,7 @@ class WorkerTest {
                     if (isStep(asked, "heartbeat")) {
                         accepted.countDown();
                     }
-                    return Answer.ok("{\"expires_in_seconds\": 1}");
+                    return Answer.ok("{\"work_id\": \"w\", \"expires_in_seconds\": 1}");
                 });
                 Worker worker = worker(agent)
                         .on("t", work -> {
@@ -421,7 +421,7 @@ class WorkerTest {
         Semaphore beats = new Semaphore(0);
         try (StubAgent agent = agent(asked -> {
                     beats.release(isStep(asked, "heartbeat") ? 1 : 0);
-                    return Answer.ok("{\"expires_in_seconds\": 1, \"cancelled\": true}");
+                    return Answer.ok("{\"work_id\": \"w\", \"expires_in_seconds\": 1, \"cancelled\": true}");
                 });
                 Worker worker = worker(agent)
                         .on("t", work -> {
@@ -493,8 +493,8 @@ class WorkerTest {
     @Test
     void theProcessesOfCancelledWorkEndBeforeItIsConfirmed() throws Exception {
         CompletableFuture<List<ProcessHandle>> tree = new CompletableFuture<>();
-        try (StubAgent agent =
-                        agent(asked -> Answer.ok("{\"expires_in_seconds\": 1, \"cancelled\": " + tree.isDone() + "}"));
+        try (StubAgent agent = agent(asked -> Answer.ok(
+                        "{\"work_id\": \"w\", \"expires_in_seconds\": 1, \"cancelled\": " + tree.isDone() + "}"));
                 Worker worker = worker(agent)
                         .on("t", work -> {
                             Process shell = work.start(new ProcessBuilder("sh", "-c", "sleep 600 & echo; wait"));

@@ -1,0 +1,111 @@
+package io.ringrift.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+import io.ringrift.client.StubAgent.Answer;
+import io.ringrift.client.StubAgent.Asked;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TransportTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final String ITEM =
+            "{\"work_id\": \"w\", \"work_type\": \"t\", \"attempt\": 1, \"claimed_by\": \"n-0\"}";
+    private static final Answer CLAIMED = Answer.ok("{\"items\": [" + ITEM + "]}");
+
+    private static RingRift.Builder client(StubAgent agent) {
+        return new RingRift.Builder(Map.of()).url(agent.url()).nodeId("n-0");
+    }
+
+    private static long count(StubAgent agent, String target) {
+        return agent.asked().stream().filter(asked -> asked.is("POST", target)).count();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"404, not found", "200, {}", "200, {\"status\": \"ok\"}", "302, <html>"})
+    void aWorkerThatStartsDuringAProxysOutageKeepsTrying(int status, String page) throws IOException {
+        AtomicInteger claims = new AtomicInteger();
+        try (StubAgent agent = new StubAgent(asked -> !asked.is("POST", "/work/claim")
+                        ? Answer.ok(ITEM)
+                        : switch (claims.incrementAndGet()) {
+                            case 1 -> new Answer(status, page);
+                            case 2 -> CLAIMED;
+                            default -> StubAgent.silence();
+                        });
+                Worker worker =
+                        client(agent).build().worker().on("t", work -> 1).start()) {
+            await().atMost(PATIENCE).until(() -> count(agent, "/work/w/complete") == 1);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"503, OVERLOADED, 4", "404, NOT_FOUND, 1"})
+    void aLargeResultIsSentOnceWhenItHasRoom(int status, String code, int questions) throws IOException {
+        AtomicInteger claims = new AtomicInteger();
+        AtomicInteger asks = new AtomicInteger();
+        try (StubAgent agent = new StubAgent(asked -> switch (asked.target()) {
+                    case "/work/claim" -> claims.incrementAndGet() == 1 ? CLAIMED : StubAgent.silence();
+                    case "/work/w/room" -> asks.incrementAndGet() < 4 ? Answer.refused(status, code) : Answer.ok("{}");
+                    default -> Answer.ok(ITEM);
+                });
+                Worker worker = client(agent)
+                        .build()
+                        .worker()
+                        .on("t", work -> "x".repeat(200_000))
+                        .start()) {
+            await().atMost(PATIENCE).until(() -> count(agent, "/work/w/complete") == 1);
+            assertThat(asks).hasValue(questions);
+        }
+    }
+
+    @Test
+    void aDeadlineThatCutsTheLastAttemptKeepsTheReason() throws IOException {
+        AtomicInteger asks = new AtomicInteger();
+        try (StubAgent agent = new StubAgent(asked -> switch (asks.incrementAndGet()) {
+            case 1 -> Answer.ok("{\"epoch\": 1}");
+            case 2 -> Answer.refused(503, "NO_QUORUM");
+            default -> StubAgent.silence();
+        })) {
+            client(agent).build().leader();
+            RingRift hurried = client(agent).retryFor(Duration.ofSeconds(1)).build();
+            assertThatExceptionOfType(UnreachableException.class)
+                    .isThrownBy(hurried::leader)
+                    .withMessageContaining("majority");
+        }
+    }
+
+    @Test
+    void anEmptyTokenFileIsNamed(@TempDir Path directory) throws IOException {
+        Path file = Files.createFile(directory.resolve("token"));
+        try (StubAgent agent = StubAgent.inTurn(Answer.refused(401, "UNAUTHORIZED"))) {
+            assertThatExceptionOfType(ApiException.class)
+                    .isThrownBy(client(agent).tokenFile(file).build()::leader)
+                    .withMessageContaining(file + " is empty");
+        }
+    }
+
+    @Test
+    void requestsGoThroughTheProxyOfTheVariable() throws IOException {
+        try (StubAgent proxy = StubAgent.inTurn(Answer.ok("{\"epoch\": 1}"))) {
+            new RingRift.Builder(Map.of("RINGRIFT_PROXY", proxy.url()))
+                    .url("http://agent.invalid:8770")
+                    .build()
+                    .leader();
+
+            assertThat(proxy.asked()).extracting(Asked::target).containsExactly("http://agent.invalid:8770/leader");
+        }
+        assertThatExceptionOfType(ConfigurationException.class)
+                .isThrownBy(() -> HttpProxy.of("socks5://me:secret@proxy:1"))
+                .withMessageStartingWith("RINGRIFT_PROXY=socks5://proxy:1: allowed");
+    }
+}

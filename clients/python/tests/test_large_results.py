@@ -1,0 +1,99 @@
+"""Many large results and answers at once end no agent."""
+
+from __future__ import annotations
+
+import http.client
+import json
+from collections import Counter
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+import ringrift
+from ringrift.transport import Transport
+
+from .agents import TOKEN, Cluster, until
+from .programs import Programs, working
+
+SIZE = 900_000
+SLOTS = 128
+WORKER = f"""
+all_running = threading.Barrier({SLOTS})
+
+def job(work):
+    all_running.wait()
+    return [work.config["index"], "x" * {SIZE}]
+"""
+
+
+def test_a_result_without_room_waits_at_its_worker(
+    client: ringrift.Client, work_type: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    sent: Counter[str] = Counter()
+    attempt = Transport._attempt
+
+    async def counted(transport: Transport, method: str, target: str, *rest: Any) -> Any:
+        sent[target.rpartition("/")[2]] += 1
+        return await attempt(transport, method, target, *rest)
+
+    monkeypatch.setattr(Transport, "_attempt", counted)
+    client.worker(work_type)(lambda work: "x" * SIZE)
+    ids = [f"{work_type}-{number}" for number in range(32)]
+    items = [{"work_id": work_id, "work_type": work_type, "hold_seconds": 600} for work_id in ids]
+    client.request("POST", "/work", body=items)
+
+    with working(client, at_once=len(ids)):
+        until("many refusals", lambda: sent["room"] > sent["complete"] + 30)
+        for work_id in ids:
+            assert len(client.work.wait(work_id, 60).result) == SIZE
+            client.work.delete(work_id)
+
+    assert sent["complete"] < 1.5 * len(ids)
+
+
+@pytest.fixture
+def voters(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Cluster]:
+    """Clients use one follower. Afterwards, all agents must be there, with the same leader."""
+    monkeypatch.setenv("_JAVA_OPTIONS", "-Xmx128m -XX:NewRatio=7")
+    with Cluster(tmp_path, 3).running() as running:
+        leader = running.leader()
+        epoch = leader.get("/leader")["epoch"]
+        monkeypatch.setenv("RINGRIFT_URL", next(agent.url for agent in running.agents if agent is not leader))
+        monkeypatch.setenv("RINGRIFT_CLUSTER_AUTH_TOKEN", TOKEN)
+        yield running
+        assert [(agent.get("/leader") or {}).get("epoch") for agent in running.agents] == [epoch] * 3
+
+
+@pytest.mark.agents
+@pytest.mark.long
+def test_all_results_of_a_map_arrive_through_one_follower(voters: Cluster, programs: Programs, work_type: str) -> None:
+    programs.worker(WORKER, options=f"at_once={SLOTS}")
+    with ringrift.Client() as client:
+        results = client.work.map(work_type, [{"index": index} for index in range(SLOTS)])
+        assert [(index, len(text)) for index, text in results] == [(index, SIZE) for index in range(SLOTS)]
+
+
+@pytest.mark.agents
+@pytest.mark.long
+def test_plain_http_clients_write_and_read_large_values_all_at_once(voters: Cluster) -> None:
+    body = json.dumps({"value": "x" * SIZE}).encode()
+
+    def ask(url: str, method: str, chunked: bool) -> bool:
+        with closing(http.client.HTTPConnection(url.removeprefix("http://"), timeout=60)) as agent:
+            content = None if method == "GET" else iter([body]) if chunked else body
+            agent.request(method, "/kv/large", content, {"Authorization": f"Bearer {TOKEN}"})
+            response = agent.getresponse()
+            response.read()
+            assert response.status in (200, 503, 504)
+            return response.status == 200
+
+    def insist(number: int, method: str) -> None:
+        until("an answer", lambda: ask(voters.agents[number % 3].url, method, number % 2 == 0), 120)
+
+    with ThreadPoolExecutor(SLOTS) as pool:
+        for method in ("PUT", "GET"):
+            list(pool.map(insist, range(SLOTS), [method] * SLOTS))
