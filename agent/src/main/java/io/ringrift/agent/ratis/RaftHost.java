@@ -23,6 +23,7 @@ import io.ringrift.agent.ratis.transport.Sockets;
 import io.ringrift.agent.security.TlsWatch;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.telemetry.OutOfMemoryExit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
@@ -485,6 +486,8 @@ public final class RaftHost implements RaftPort {
 
     private void tellStall(RaftReport now) {
         if (now.isStalled() && !latest.isStalled()) {
+            // Ratis' writer ends in silence if it gets no direct memory, which looks the same.
+            OutOfMemoryExit.ifDirectMemoryIsFull();
             log.log(Level.ERROR, "[Raft] {0}", now.trouble().orElseThrow());
         } else if (latest.isStalled() && now.trouble().isEmpty()) {
             log.log(Level.INFO, "[Raft] The disk writes again");

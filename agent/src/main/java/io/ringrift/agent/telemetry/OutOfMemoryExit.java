@@ -3,6 +3,7 @@ package io.ringrift.agent.telemetry;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.SoftReference;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -42,6 +43,15 @@ public final class OutOfMemoryExit {
                 exit();
             }
             cause = cause.getCause();
+        }
+    }
+
+    /** For rare moments of suspicion, because the probe's memory is freed only by a later collection. */
+    public static void ifDirectMemoryIsFull() {
+        try {
+            Reference.reachabilityFence(ByteBuffer.allocateDirect(2 * PROBE_BYTES));
+        } catch (OutOfMemoryError full) {
+            exit();
         }
     }
 
