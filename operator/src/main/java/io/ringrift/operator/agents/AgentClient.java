@@ -1,11 +1,13 @@
 package io.ringrift.operator.agents;
 
+import io.ringrift.operator.observation.AgentReply.Silent;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.RaftStanding;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -15,6 +17,7 @@ import io.vertx.core.net.SocketAddress;
 import java.net.HttpURLConnection;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -25,6 +28,7 @@ import java.util.function.Supplier;
  */
 final class AgentClient {
     private static final long TIMEOUT_MILLIS = 2_000;
+    private static final long SLOW_ANSWER_MILLIS = 10_000;
     private static final int MOST_BYTES = 4 * 1024 * 1024;
     private static final int APPLIED = 200;
     private static final int REFUSED = 409;
@@ -43,12 +47,27 @@ final class AgentClient {
         this.trusted = authority.map(connections.trust()::trust);
     }
 
-    /** What the agent says of itself. */
-    Future<StatusDocument.Answer> status(AgentEndpoint endpoint) {
+    /**
+     * A request for a status. It goes on for much longer than an answer should take, because a slow agent that is asked
+     * anew each time never answers.
+     *
+     * @param delay what it is waiting for at the moment, as a phrase
+     */
+    record Poll(Future<StatusDocument.Answer> answer, Supplier<String> delay) {}
+
+    /** Asks what the agent says of itself. */
+    Poll poll(AgentEndpoint endpoint) {
         RequestOptions options = to(endpoint, HttpMethod.GET, "/status");
-        return send(options, Optional.empty(), Optional.empty())
-                .compose(answer -> read(answer, options, StatusDocument::read))
-                .compose(answer -> withState(endpoint, answer));
+        Future<HttpClientRequest> connected = safely(() -> connect(options));
+        return new Poll(
+                safely(() -> connected.compose(request -> request.send()
+                                .compose(AgentClient::read)
+                                .timeout(SLOW_ANSWER_MILLIS, TimeUnit.MILLISECONDS)))
+                        .compose(answer -> read(answer, options, StatusDocument::read))
+                        .compose(answer -> withState(endpoint, answer)),
+                () -> connected.isComplete() || trusted.isEmpty()
+                        ? Silent.ANSWER_TIMED_OUT
+                        : Silent.HANDSHAKE_TIMED_OUT);
     }
 
     /** Agents that do not name Raft's group do not say either whether it holds anything; their metrics do. The leader's word is enough. */
@@ -133,7 +152,7 @@ final class AgentClient {
                 .http()
                 .request(options)
                 .compose(request -> request.send()
-                        .timeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                        .timeout(SLOW_ANSWER_MILLIS, TimeUnit.MILLISECONDS)
                         .onFailure(late -> request.reset()))
                 .compose(response -> response.statusCode() == APPLIED
                         ? Future.succeededFuture(response)
@@ -161,21 +180,35 @@ final class AgentClient {
                 .setURI(path);
     }
 
+    /** Fails soon if there is no answer. The connection waits longer, so that the next request needs no handshake. */
     private Future<Answer> send(RequestOptions options, Optional<String> token, Optional<Buffer> body) {
         return safely(() -> {
-            options.setIdleTimeout(TIMEOUT_MILLIS);
-            if (!keeps.getAsBoolean()) {
-                options.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
-            }
             token.ifPresent(value -> options.putHeader("Authorization", "Bearer " + value));
             body.ifPresent(value -> options.putHeader("Content-Type", "application/json"));
-            return connections
-                    .http()
-                    .request(options)
-                    .compose(request -> body.isPresent() ? request.send(body.get()) : request.send())
-                    .compose(AgentClient::read)
-                    .timeout(2 * TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            AtomicBoolean givenUp = new AtomicBoolean();
+            return connect(options)
+                    .compose(request -> {
+                        if (givenUp.get() && !options.getMethod().equals(HttpMethod.GET)) {
+                            // An order that was reported as failed must not be carried out long afterwards.
+                            return request.connection().close().mapEmpty();
+                        }
+                        Future<HttpClientResponse> response =
+                                body.isPresent() ? request.send(body.get()) : request.send();
+                        Future<Answer> answer = response.compose(AgentClient::read);
+                        return response.timeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                                .compose(begun -> answer);
+                    })
+                    .timeout(2 * TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                    .onFailure(failure -> givenUp.set(true));
         });
+    }
+
+    private Future<HttpClientRequest> connect(RequestOptions options) {
+        options.setIdleTimeout(SLOW_ANSWER_MILLIS);
+        if (!keeps.getAsBoolean()) {
+            options.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+        }
+        return connections.http().request(options);
     }
 
     /** Whatever is thrown on the way, by a header that cannot be sent for one, becomes a failure that tells no secret. */

@@ -14,6 +14,9 @@ import java.util.concurrent.TimeUnit;
 record AgentConnections(HttpClient http, ClusterTrust trust) {
     static final int CONNECT_MILLIS = 2_000;
 
+    /** A handshake that is given up has to begin again, and a slow agent or operator would never finish one. */
+    private static final int HANDSHAKE_MILLIS = 15_000;
+
     private static final int KEEP_ALIVE_SECONDS = 20;
 
     /** Agents send a heartbeat with their events every 15 s. */
@@ -27,7 +30,7 @@ record AgentConnections(HttpClient http, ClusterTrust trust) {
                         // For all requests alike: if one's own time is over before it has a connection, Vert.x 4.5
                         // forgets the connection that comes later, and never closes it.
                         .setConnectTimeout(CONNECT_MILLIS)
-                        .setSslHandshakeTimeout(CONNECT_MILLIS)
+                        .setSslHandshakeTimeout(HANDSHAKE_MILLIS)
                         .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS)
                         .setIdleTimeout(SILENT_SECONDS)
                         .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)

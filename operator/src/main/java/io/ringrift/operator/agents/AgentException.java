@@ -1,5 +1,6 @@
 package io.ringrift.operator.agents;
 
+import io.ringrift.operator.observation.AgentReply.Silent;
 import io.vertx.core.http.HttpClosedException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -24,7 +25,7 @@ public final class AgentException extends Exception {
             case ConnectException refused -> new AgentException("nothing listens at its address");
             case TimeoutException late -> late();
             // Nothing was sent yet.
-            case SSLException tls -> new AgentException("TLS failed: " + tls.getMessage());
+            case SSLException tls -> new AgentException(TlsFailure.describe(tls));
             case HttpClosedException closed -> new AgentException("it closed the connection");
             case IOException broken when !isTimeout(broken) -> new AgentException("the connection to it broke");
             default ->
@@ -35,8 +36,8 @@ public final class AgentException extends Exception {
         };
     }
 
-    private static AgentException late() {
-        return new AgentException("it did not answer in time");
+    static AgentException late() {
+        return new AgentException(Silent.ANSWER_TIMED_OUT);
     }
 
     private static boolean isTimeout(Throwable cause) {

@@ -10,6 +10,7 @@ import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.observation.RaftStanding;
 import io.ringrift.operator.observation.SuspendedWork;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Instant;
 import java.util.Comparator;
@@ -33,6 +34,9 @@ final class ClusterSync {
 
     /** One that did not answer is asked again after so long, and after twice as long each time that it does not. */
     private static final long ASK_AGAIN_MILLIS = 1_000;
+
+    /** A little more than connecting may take, so that an unreachable agent is not called slow. */
+    private static final long OVERDUE_MILLIS = AgentConnections.CONNECT_MILLIS + 200;
 
     private static final int MOST_DOUBLED = 6;
 
@@ -59,10 +63,10 @@ final class ClusterSync {
     private final Map<String, Long> heard = new HashMap<>();
     private final Map<String, Integer> misses = new HashMap<>();
     private final Map<String, Integer> failedPushes = new HashMap<>();
-    private final Set<String> asking = new HashSet<>();
+    private final Set<AgentEndpoint> asking = new HashSet<>();
     private final Set<String> telling = new HashSet<>();
     /** Were told while an answer was on its way, which may be from before that. */
-    private final Set<String> overtaken = new HashSet<>();
+    private final Set<AgentEndpoint> overtaken = new HashSet<>();
 
     private final Set<Hurry> hurried = new HashSet<>();
     private final FollowedAgents followed;
@@ -388,7 +392,7 @@ final class ClusterSync {
         }
         vertx.setTimer(gatherMillis, due -> {
             hurried.remove(hurry);
-            if (asking.contains(member)) {
+            if (asking.contains(endpoints.get(member))) {
                 hurry(member, gatherMillis);
             } else if (endpoints.containsKey(member)) {
                 attention.asked(member);
@@ -400,29 +404,54 @@ final class ClusterSync {
     // ---- asking and telling
 
     private void ask(AgentEndpoint endpoint) {
-        if (!asking.add(endpoint.member())) {
+        if (!asking.add(endpoint)) {
             return;
         }
         AgentClient asked = client;
         boolean whileUnready = unready.contains(endpoint.member());
         requestGates
                 .of(replies.get(endpoint.member()))
-                .pass(cluster, () -> asked.status(endpoint))
-                .onComplete(result -> {
-                    asking.remove(endpoint.member());
-                    boolean stale = overtaken.remove(endpoint.member());
-                    if (!endpoint.equals(endpoints.get(endpoint.member()))) {
-                        return;
-                    }
-                    if (stale) {
-                        // Taken for what the agent runs, it would have the document pushed again.
-                        ask(endpoint);
-                    } else if (result.succeeded()) {
-                        heard(endpoint, result.result());
-                    } else {
-                        missed(endpoint, new Silent(result.cause().getMessage(), whileUnready));
-                    }
-                });
+                .pass(cluster, () -> await(endpoint, asked.poll(endpoint), whileUnready));
+    }
+
+    /** An overdue answer counts as missed, and still counts if it comes. The result is when its gate is free again. */
+    private Future<Void> await(AgentEndpoint endpoint, AgentClient.Poll poll, boolean whileUnready) {
+        Promise<Void> free = Promise.promise();
+        long overdue = vertx.setPeriodic(OVERDUE_MILLIS, due -> {
+            free.tryComplete();
+            if (isCurrent(endpoint)
+                    && !isShortOfCpu(endpoint.member())
+                    && !(replies.get(endpoint.member()) instanceof Silent)) {
+                missed(endpoint, new Silent(poll.delay().get(), whileUnready));
+            }
+        });
+        poll.answer().onComplete(result -> {
+            vertx.cancelTimer(overdue);
+            free.tryComplete();
+            asking.remove(endpoint);
+            boolean stale = overtaken.remove(endpoint);
+            if (!isCurrent(endpoint)) {
+                return;
+            }
+            if (stale) {
+                // Taken for what the agent runs, it would have the document pushed again.
+                ask(endpoint);
+            } else if (result.succeeded()) {
+                heard(endpoint, result.result());
+            } else {
+                missed(endpoint, new Silent(result.cause().getMessage(), whileUnready));
+            }
+        });
+        return free.future();
+    }
+
+    private boolean isCurrent(AgentEndpoint endpoint) {
+        return endpoint.equals(endpoints.get(endpoint.member()));
+    }
+
+    private boolean isShortOfCpu(String member) {
+        return replies.get(member) instanceof Reported(AgentReport report)
+                && report.cpuShortage().isPresent();
     }
 
     private void heard(AgentEndpoint endpoint, StatusDocument.Answer answer) {
@@ -498,12 +527,12 @@ final class ClusterSync {
                 .pass(cluster, () -> told.push(endpoint, document))
                 .onComplete(result -> {
                     telling.remove(endpoint.member());
-                    if (asking.contains(endpoint.member())) {
-                        overtaken.add(endpoint.member());
+                    if (asking.contains(endpoint)) {
+                        overtaken.add(endpoint);
                     }
                     if (result.failed()) {
                         notReached(endpoint, document, result.cause());
-                    } else if (endpoint.equals(endpoints.get(endpoint.member()))) {
+                    } else if (isCurrent(endpoint)) {
                         failedPushes.remove(endpoint.member());
                         ask(endpoint);
                     }

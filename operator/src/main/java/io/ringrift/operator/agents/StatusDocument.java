@@ -8,11 +8,13 @@ import io.ringrift.operator.observation.AgentReport.AgentModes;
 import io.ringrift.operator.observation.AgentReport.RaftPeer;
 import io.ringrift.operator.observation.AgentReport.Refusal;
 import io.ringrift.operator.observation.AgentSecurity;
+import io.ringrift.operator.observation.CpuShortage;
 import io.ringrift.operator.observation.RaftLinks;
 import io.ringrift.operator.observation.RaftStanding;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
@@ -119,10 +121,17 @@ final class StatusDocument {
                 status.containsKey("pools"),
                 (int) (poolMembers / 10 * 10),
                 Optional.ofNullable(status.getJsonObject("incidents")).map(StatusDocument::incidents),
+                cpuShortage(object(status, "cpu")),
                 new AgentSecurity(
                         Optional.ofNullable(status.getBoolean("protect_reads")),
                         Optional.ofNullable(status.getJsonObject("token_ring")).map(StatusDocument::ring),
                         poolMembers > 0));
+    }
+
+    private static Optional<CpuShortage> cpuShortage(JsonObject cpu) {
+        return CpuShortage.of(
+                number(cpu, "limit_millicores").orElse(0),
+                Duration.ofSeconds(number(cpu, "short_seconds").orElse(0)));
     }
 
     private static AgentIncidents incidents(JsonObject incidents) {

@@ -12,8 +12,17 @@ public sealed interface AgentReply {
      * @param whileUnready its pod was not ready when it was asked, so no answer was to be expected
      */
     record Silent(String reason, boolean whileUnready) implements AgentReply {
+        public static final String ANSWER_TIMED_OUT = "it did not answer in time";
+        public static final String HANDSHAKE_TIMED_OUT =
+                "the TLS handshake timed out, so the agent or the operator is stalled or very slow";
+
         public Silent(String reason) {
             this(reason, false);
+        }
+
+        /** Whether it took the connection, and then was too slow. */
+        public boolean timedOut() {
+            return reason.equals(ANSWER_TIMED_OUT) || reason.equals(HANDSHAKE_TIMED_OUT);
         }
     }
 }

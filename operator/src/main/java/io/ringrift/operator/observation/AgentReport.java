@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
  * @param knowsPools false for an agent that would count pool members towards a majority
  * @param poolMembers how many live, rounded down to tens, so that not each new pod changes the report
  * @param incidents empty if the agent is too old to count them
+ * @param cpuShortage empty if it has enough CPU, or is too old to say
  * @param security whether it protects reads, and which tokens it holds
  */
 @RecordBuilder
@@ -47,6 +48,7 @@ public record AgentReport(
         boolean knowsPools,
         int poolMembers,
         Optional<AgentIncidents> incidents,
+        Optional<CpuShortage> cpuShortage,
         AgentSecurity security)
         implements AgentReportBuilder.With {
     private static final Pattern FOREIGN_DISK = Pattern.compile("holds the state of cluster ([A-Za-z0-9._/-]+),");

@@ -37,6 +37,7 @@ import java.util.stream.Stream;
  * @param trouble why it does not start, as a clause behind its name; empty where nothing is known to be wrong
  * @param waitsFor what is missing for it to be ready, likewise, whether or not that is a trouble
  * @param dataInEmptyDir Raft's log is lost with it
+ * @param limitedAgent empty unless its agent runs, and has a CPU limit
  * @param proxy what a service mesh has put into it
  */
 @RecordBuilder
@@ -58,6 +59,7 @@ public record PodObservation(
         Optional<String> trouble,
         Optional<String> waitsFor,
         boolean dataInEmptyDir,
+        Optional<LimitedAgent> limitedAgent,
         Optional<Mesh.Proxy> proxy)
         implements PodObservationBuilder.With {
     /**
@@ -98,6 +100,7 @@ public record PodObservation(
                 leaving || isReady(pod) ? Optional.empty() : PodTrouble.of(pod),
                 leaving || isReady(pod) ? Optional.empty() : waitsFor(pod),
                 PodAgent.hasDataInEmptyDir(pod.getSpec()),
+                LimitedAgent.of(pod),
                 Mesh.proxy(annotations));
     }
 

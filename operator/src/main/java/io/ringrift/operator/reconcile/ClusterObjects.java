@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -102,6 +103,9 @@ public final class ClusterObjects {
             writes.send(correction, () -> correct(correction)).ifPresent(obstacles::add);
         }
         for (HasMetadata wanted : desired.wanted()) {
+            if (lacksAuthority(model, wanted, secrets.keySet(), obstacles)) {
+                continue;
+            }
             if (!(wanted instanceof StatefulSet workload) || mayRun(model, workload, obstacles, context)) {
                 apply(model, wanted, secrets, context).ifPresent(obstacles::add);
             }
@@ -109,6 +113,21 @@ public final class ClusterObjects {
         desired.unwanted()
                 .forEach(unwanted -> deleteOurs(unwanted, model, context).ifPresent(obstacles::add));
         return obstacles;
+    }
+
+    /**
+     * Whether this is the agents' certificate, and its authority has yet to be stored. While that write is slow, each run
+     * makes another authority. Pods that mounted a certificate from one of those would trust each other, and the
+     * operator would not trust them.
+     */
+    static boolean lacksAuthority(
+            ClusterModel model, HasMetadata wanted, Set<String> stored, List<Obstacle> obstacles) {
+        return wanted instanceof Secret
+                && wanted.getMetadata().getName().equals(model.tlsSecret())
+                && !stored.contains(model.authoritySecret())
+                && obstacles.stream()
+                        .anyMatch(obstacle -> obstacle.kind().equals("Secret")
+                                && obstacle.name().equals(model.authoritySecret()));
     }
 
     /**

@@ -75,6 +75,7 @@ final class Requeue {
                             !rotation.behind().isEmpty() || rotation.revokedBy().isPresent())
                     .ifPresent(rotation -> due.add(FOR_OBSTACLES));
             forStartingPods(observed.seen()).ifPresent(due::add);
+            forSlowAgents(observed).ifPresent(due::add);
             PodFailures.recheck(observed.seen(), observed.now()).ifPresent(due::add);
             StatusReport.recheck(reported.knownStatus()).ifPresent(due::add);
             pods.nextPatch().ifPresent(due::add);
@@ -82,6 +83,16 @@ final class Requeue {
             pods.roll().recheck().ifPresent(due::add);
         });
         return due.stream().min(Duration::compareTo);
+    }
+
+    /** Time alone tells that an agent with a CPU limit is slow to start. */
+    private static Optional<Duration> forSlowAgents(Observation observed) {
+        return observed.seen().pods().values().stream()
+                .filter(pod -> observed.seen().report(pod.name()).isEmpty())
+                .flatMap(pod -> pod.limitedAgent().stream())
+                .filter(agent -> agent.isStarting(observed.now()))
+                .findAny()
+                .map(agent -> FOR_OBSTACLES);
     }
 
     /** A better explanation may follow the first, and its cause may be repaired. */

@@ -48,6 +48,9 @@ final class ClusterConditions {
     /** What still has to happen until it is ready; the first is what is shown. */
     private final List<Reason> pending = new ArrayList<>();
 
+    /** A shortage of CPU that delays the cluster, and has not lasted long enough to be a trouble. */
+    private Optional<String> slowedDown = Optional.empty();
+
     private ClusterConditions(Facts facts) {
         this.facts = facts;
         this.seen = facts.observation();
@@ -61,6 +64,7 @@ final class ClusterConditions {
         var builder = new ClusterConditions(facts);
         builder.collectTroubles();
         builder.collectPending();
+        builder.collectCpuShortage();
         builder.putSummary();
         builder.putDetails();
         return builder.conditions.list();
@@ -201,6 +205,20 @@ final class ClusterConditions {
         }
     }
 
+    /** A throttled agent in a cluster that works is nobody's problem. */
+    private void collectCpuShortage() {
+        CpuAdvice.of(seen, facts.now()).ifPresent(advice -> {
+            Reason reason = new Reason(CpuAdvice.REASON, advice.sentence());
+            if (!pending.isEmpty()) {
+                pending.add(reason);
+                slowedDown = Optional.of(advice.sentence());
+            }
+            if (!troubles.isEmpty() || (advice.lasting() && !pending.isEmpty())) {
+                troubles.add(reason);
+            }
+        });
+    }
+
     private void putSummary() {
         boolean blocked = blocked().isPresent();
         if (blocked) {
@@ -235,7 +253,7 @@ final class ClusterConditions {
         if (troubles.isEmpty()) {
             String message = SoakedCondition.hasFailed(facts)
                     ? "Nothing is wrong at the moment, but the soak has restarted; see the condition Soaked."
-                    : "No trouble is known.";
+                    : slowedDown.orElse("No trouble is known.");
             conditions.put(DEGRADED, false, "AsExpected", message);
         } else {
             conditions.put(DEGRADED, true, troubles.getFirst().word(), all(troubles));

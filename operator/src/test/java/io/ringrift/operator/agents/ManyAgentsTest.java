@@ -53,8 +53,9 @@ class ManyAgentsTest {
         var client = new AgentClient(AgentConnections.open(vertx), Optional.empty(), () -> true);
         AgentEndpoint agent = farm.endpoints().getFirst();
 
-        client.status(agent)
-                .compose(first -> client.status(agent))
+        client.poll(agent)
+                .answer()
+                .compose(first -> client.poll(agent).answer())
                 .toCompletionStage()
                 .toCompletableFuture()
                 .join();

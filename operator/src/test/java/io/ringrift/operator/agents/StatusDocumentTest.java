@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringrift.operator.observation.AgentFigures;
 import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.CpuShortage;
 import io.ringrift.operator.observation.RaftLinks;
 import io.ringrift.operator.observation.RaftStanding;
 import java.time.Instant;
@@ -19,6 +20,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StatusDocumentTest {
+    @Test
+    void aShortageOfCpuIsReadOnceItIsNoticeable() {
+        String status = "{\"node_id\": \"a\", \"cpu\": {\"limit_millicores\": 50, \"short_seconds\": %s}}";
+        assertThat(StatusDocument.read(status.formatted("null")).report().cpuShortage())
+                .isEmpty();
+        assertThat(StatusDocument.read(status.formatted(3)).report().cpuShortage())
+                .isEmpty();
+        assertThat(StatusDocument.read(status.formatted(200)).report().cpuShortage())
+                .contains(new CpuShortage(50, true));
+    }
+
     @Test
     void anIncidentIsNewsOnlyOnceAlthoughItAges() {
         String status = """

@@ -45,6 +45,7 @@ public final class Reports {
                 true,
                 0,
                 Optional.empty(),
+                Optional.empty(),
                 AgentSecurity.UNKNOWN);
     }
 
@@ -125,6 +126,7 @@ public final class Reports {
                 Optional.empty(),
                 Optional.empty(),
                 false,
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -15,6 +15,7 @@ import io.ringrift.operator.budget.DrainHold;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Clusters;
 import io.ringrift.operator.model.Labels;
+import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.rollout.config.RuntimeConfig;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
 import io.ringrift.operator.validation.SpecValidator;
@@ -26,6 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,6 +155,26 @@ class DesiredObjectsTest {
                 .isEqualTo("Retain");
         assertThat(set.getSpec().getTemplate().getSpec().getVolumes())
                 .noneMatch(volume -> volume.getName().equals("ringrift-data"));
+    }
+
+    @Test
+    void theAgentsCertificateWaitsUntilItsAuthorityIsStored() {
+        ClusterModel model = model("{stage: 4}");
+        List<HasMetadata> wanted = objects(model, false).wanted();
+        List<String> order =
+                wanted.stream().map(object -> object.getMetadata().getName()).toList();
+        HasMetadata authority = wanted.get(order.indexOf(model.authoritySecret()));
+        HasMetadata certificate = wanted.get(order.indexOf(model.tlsSecret()));
+        List<Obstacle> slow = List.of(Obstacle.unanswered(authority));
+
+        assertThat(wanted).containsSubsequence(authority, certificate);
+        assertThat(wanted)
+                .filteredOn(object -> ClusterObjects.lacksAuthority(model, object, Set.of(), slow))
+                .containsExactly(certificate);
+        assertThat(ClusterObjects.lacksAuthority(model, certificate, Set.of(), List.of()))
+                .isFalse();
+        assertThat(ClusterObjects.lacksAuthority(model, certificate, Set.of(model.authoritySecret()), slow))
+                .isFalse();
     }
 
     private static DesiredObjects objects(ClusterModel model, boolean podMonitors) {

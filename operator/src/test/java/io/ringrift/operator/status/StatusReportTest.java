@@ -25,6 +25,7 @@ import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.observation.CpuShortage;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.observation.Reports;
 import io.ringrift.operator.podupdate.RollProgress;
@@ -35,6 +36,7 @@ import io.ringrift.operator.rollout.RolloutState;
 import io.ringrift.operator.rollout.Setting;
 import io.ringrift.operator.rollout.soak.SoakLedger;
 import io.ringrift.operator.workload.PodTemplate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -100,6 +102,64 @@ class StatusReportTest {
                 VOTERS,
                 Map.of("demo-0", PodObservation.of(pod).withReady(true)),
                 Map.of("demo-0", new AgentReply.Silent("TLS failed")));
+    }
+
+    @Test
+    void agentsThatAreShortOfCpuAreNamedOnlyIfTheClusterSuffers() {
+        String advice = "The agents of demo-0, demo-1, demo-2 are short of CPU under a limit of 50m."
+                + " Set spec.agent.resources.limits.cpu to 250m or more, or remove the limit.";
+
+        RingRiftClusterStatus working = report(cluster("{stage: 0}", null), throttled("demo-2", 600), NOW);
+        assertThat(working.conditions())
+                .noneMatch(condition -> condition.getMessage().contains("short of CPU"));
+
+        RingRiftClusterStatus starting = report(cluster("{stage: 0}", null), throttled(null, 20), NOW);
+        assertThat(condition(starting, "Ready").getMessage()).endsWith(advice);
+        assertThat(condition(starting, "Degraded").getStatus()).isEqualTo("False");
+        assertThat(condition(starting, "Degraded").getMessage()).isEqualTo(advice);
+
+        RingRiftClusterStatus stuck = report(cluster("{stage: 0}", null), throttled(null, 600), NOW);
+        assertThat(condition(stuck, "Degraded").getReason()).isEqualTo("ShortOfCpu");
+    }
+
+    private static ClusterObservation throttled(String leader, int seconds) {
+        return three(VOTERS.stream()
+                .map(node ->
+                        healthy(node, 1, leader, 4).withCpuShortage(CpuShortage.of(50, Duration.ofSeconds(seconds))))
+                .toArray(AgentReport[]::new));
+    }
+
+    @Test
+    void anAgentThatDoesNotAnswerIsShortOfCpuWhileItsLimitExplainsThat() {
+        String refused = "nothing listens at its address";
+        assertThat(isShortOfCpu("50m", false, 20, refused)).isTrue();
+        assertThat(isShortOfCpu("0.01", true, 400, AgentReply.Silent.HANDSHAKE_TIMED_OUT))
+                .isTrue();
+
+        assertThat(isShortOfCpu("50m", false, 5, refused))
+                .as("it has just begun")
+                .isFalse();
+        assertThat(isShortOfCpu("500m", false, 20, refused))
+                .as("it has had enough")
+                .isFalse();
+        assertThat(isShortOfCpu("50m", true, 60, refused))
+                .as("only the operator is kept out")
+                .isFalse();
+        assertThat(isShortOfCpu("50m", true, 60, "TLS failed: its certificate has expired"))
+                .isFalse();
+    }
+
+    private static boolean isShortOfCpu(String limit, boolean started, int seconds, String silence) {
+        Pod pod = Serialization.unmarshal("""
+                metadata: {name: demo-0, creationTimestamp: "%1$s"}
+                spec: {initContainers: [{name: ringrift-agent, resources: {limits: {cpu: "%2$s"}}}]}
+                status: {initContainerStatuses: [{name: ringrift-agent, started: %3$s, state: {running: {startedAt: "%1$s"}}}]}
+                """.formatted(NOW, limit, started), Pod.class);
+        var seen = new ClusterObservation(
+                VOTERS, Map.of("demo-0", PodObservation.of(pod)), Map.of("demo-0", new AgentReply.Silent(silence)));
+        return condition(report(cluster("{stage: 0}", null), seen, NOW.plusSeconds(seconds)), "Ready")
+                .getMessage()
+                .contains("demo-0 is short of CPU");
     }
 
     @Test
