@@ -9,6 +9,7 @@ import io.ringrift.agent.coordinator.Boot;
 import io.ringrift.agent.coordinator.HybridCoordinator;
 import io.ringrift.agent.coordinator.io.CoreLoop;
 import io.ringrift.agent.coordinator.io.EventLog;
+import io.ringrift.agent.cpu.io.CpuWatch;
 import io.ringrift.agent.election.io.EpochStore;
 import io.ringrift.agent.gateway.Course;
 import io.ringrift.agent.gateway.Housekeeper;
@@ -63,6 +64,7 @@ final class Agent {
     private final long instance = secure.nextLong();
     private final Vertx vertx = Vertx.vertx(lean());
     private final IncidentLog incidents = new IncidentLog();
+    private final CpuWatch cpu = new CpuWatch();
     private final Credential credential;
     private final ConfigControl configuration;
 
@@ -100,6 +102,7 @@ final class Agent {
         EpochStore.Opened stored = EpochStore.open(config.dataDir());
         stored.problem().ifPresent(problem -> log.log(Level.ERROR, "[Bully] {0}", problem));
         Boot boot = boot(config, stored);
+        cpu.start(vertx);
         Metrics metrics = new Metrics(() -> loop.view(), () -> loop.now(), version);
         return openTls(config, metrics)
                 .compose(opened -> {
@@ -109,7 +112,7 @@ final class Agent {
                 .compose(free -> server.start())
                 .compose(listening -> swim.configure(config))
                 .compose(started -> {
-                    configuration.start(loop, swim);
+                    configuration.start(loop, swim, cpu);
                     return loop.start();
                 })
                 .onFailure(failed -> vertx.close());
@@ -192,7 +195,7 @@ final class Agent {
     }
 
     private void build(AgentConfig config, Boot boot, EpochStore store, Metrics metrics) {
-        transport = transport(PeerTransport.Limits.MESSAGES);
+        transport = transport(PeerTransport.Limits.MESSAGES).sparingHandshakes(cpu);
         forwards = transport(StateGateway.LIMITS);
         outputs = transport(OutputGateway.LIMITS);
         EventLoops loops = EventLoops.of(vertx);
@@ -202,6 +205,7 @@ final class Agent {
                 boot,
                 configuration.gossipKeys(),
                 new SwimTcp(transport, loops.cores()),
+                cpu,
                 () -> loop.now(),
                 secure);
         loop = new CoreLoop(
@@ -212,7 +216,7 @@ final class Agent {
                 store,
                 new EventLog(config.nodeId(), System.getLogger(LoggerNames.EVENT_LOG)),
                 swim::seeds);
-        raft = RaftHost.of(config, tls);
+        raft = RaftHost.of(config, tls, cpu);
         loop.onView(new StartupValidation(log, delay -> vertx.setTimer(delay.toMillis() + 1, fired -> loop.wake()))
                 .andThen(now -> raft.queueConfigured(Course.isOff(now)))
                 .andThen(incidents::observe));
@@ -247,6 +251,7 @@ final class Agent {
                         output,
                         new RaftOperations(vertx, view, raft.localLog(), state, forwards),
                         incidents::incidents,
+                        cpu::use,
                         metrics));
         loop.subscribe(server::publish);
         loop.subscribe(metrics::record);

@@ -9,6 +9,7 @@ import io.ringrift.agent.config.io.ConfigDirectory;
 import io.ringrift.agent.config.io.ConfigLoader;
 import io.ringrift.agent.config.parser.ConfigState;
 import io.ringrift.agent.coordinator.io.CoreLoop;
+import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.membership.swim.io.SwimLoop;
 import io.ringrift.agent.network.AdvertisedHost;
 import io.ringrift.agent.security.Credential;
@@ -61,12 +62,13 @@ final class ConfigControl {
     }
 
     /** Watches from now on. */
-    void start(CoreLoop started, SwimLoop gossip) {
+    void start(CoreLoop started, SwimLoop gossip, Slowdown slowdown) {
         context.runOnContext(here -> {
             loop = started;
             swim = gossip;
             directory = ConfigDirectory.start(
                     vertx,
+                    slowdown,
                     ConfigLoader.directory(System.getenv()),
                     state.namedFiles(),
                     read -> apply(state.directoryChanged(read)),

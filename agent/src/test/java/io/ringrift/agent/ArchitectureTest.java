@@ -37,6 +37,7 @@ class ArchitectureTest {
     /** A feature's effects lie in its package {@code io}; the rest of it is pure. */
     private static final DescribedPredicate<JavaClass> PURE = resideInAnyPackage(
                     "io.ringrift.agent.config..",
+                    "io.ringrift.agent.cpu..",
                     "io.ringrift.agent.membership..",
                     "io.ringrift.agent.election..",
                     "io.ringrift.agent.raft..",

@@ -4,6 +4,7 @@ import io.ringrift.agent.api.events.EventStreams;
 import io.ringrift.agent.api.state.StateApi;
 import io.ringrift.agent.api.status.Documents;
 import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.cpu.CpuUse;
 import io.ringrift.agent.http.Route;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
@@ -51,6 +52,7 @@ final class AgentRoutes {
     private final Optional<TlsWatch> tls;
     private final Credential credential;
     private final Supplier<Incidents> incidents;
+    private final Supplier<Optional<CpuUse>> cpu;
 
     AgentRoutes(RestServer.Dependencies dependencies, Documents documents, EventStreams events) {
         this.view = dependencies.view();
@@ -65,6 +67,7 @@ final class AgentRoutes {
         this.tls = dependencies.tls();
         this.credential = dependencies.credential();
         this.incidents = dependencies.incidents();
+        this.cpu = dependencies.cpu();
     }
 
     List<Route> table() {
@@ -133,6 +136,7 @@ final class AgentRoutes {
                         "limited_tokens_digest",
                         seen.config().security().limitedTokens().digest())
                 .put("incidents", Documents.incidents(incidents.get(), clock.get()))
+                .put("cpu", cpu.get().map(Documents::cpu).orElse(null))
                 .put("protect_reads", seen.config().security().protectReads())
                 .put(
                         "token_ring",

@@ -3,6 +3,7 @@ package io.ringrift.agent.api;
 import io.ringrift.agent.api.state.StateApi;
 import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.cpu.CpuUse;
 import io.ringrift.agent.http.connections.ListenException;
 import io.ringrift.agent.http.connections.ShutdownGrace;
 import io.ringrift.agent.incidents.Incidents;
@@ -55,6 +56,7 @@ public final class RestServer {
             OutputGateway output,
             RaftApi raft,
             Supplier<Incidents> incidents,
+            Supplier<Optional<CpuUse>> cpu,
             Metrics metrics) {}
 
     private final Context context;

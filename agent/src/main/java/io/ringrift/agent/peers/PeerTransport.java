@@ -3,6 +3,7 @@ package io.ringrift.agent.peers;
 import io.netty.channel.ConnectTimeoutException;
 import io.ringrift.agent.config.Secret;
 import io.ringrift.agent.config.keys.HostForm;
+import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.network.NameLookup;
 import io.ringrift.agent.security.CertificateTrouble;
@@ -55,6 +56,7 @@ public final class PeerTransport {
     private final PeerAddresses addresses;
     private final Supplier<Optional<Secret>> token;
     private final Map<Address, Integer> underWay = new ConcurrentHashMap<>();
+    private volatile HandshakeSaver saver = HandshakeSaver.OFF;
 
     /**
      * What one peer may cost at most.
@@ -135,6 +137,12 @@ public final class PeerTransport {
         this.client = builder.build();
     }
 
+    /** Applies the rules of {@link HandshakeSaver} from now on. Only for requests that are never held or cancelled. */
+    public PeerTransport sparingHandshakes(Slowdown slowdown) {
+        saver = HandshakeSaver.on(slowdown);
+        return this;
+    }
+
     /** Takes renewed certificates for connections to come. */
     public Future<Void> updateTls(ClientSSLOptions tls) {
         return client.updateSSLOptions(tls).mapEmpty();
@@ -149,7 +157,8 @@ public final class PeerTransport {
 
     /** Sends a message; fails with {@link PeerRefusal} where what answers refuses it, else where there is no answer in time. */
     public Future<JsonObject> post(Address to, JsonObject message, Duration timeout) {
-        return exchange(to, Ask.post(PATH, "application/json", message.toBuffer()), timeout)
+        Ask ask = Ask.post(PATH, "application/json", message.toBuffer());
+        return exchange(to, ask, String.valueOf(message.getValue("type")), timeout)
                 .compose(PeerTransport::content);
     }
 
@@ -171,13 +180,27 @@ public final class PeerTransport {
 
     /** Asks; fails where there is no whole answer in time, with {@link NotSent} or a failed connection where nothing was sent. */
     public Future<Answer> exchange(Address to, Ask ask, Duration timeout) {
-        return send(to, ask, timeout, response -> body(response).map(body -> new Answer(response.statusCode(), body)))
+        return exchange(to, ask, ask.uri(), timeout);
+    }
+
+    private Future<Answer> exchange(Address to, Ask ask, String kind, Duration timeout) {
+        return send(
+                        to,
+                        ask,
+                        kind,
+                        timeout,
+                        response -> body(response).map(body -> new Answer(response.statusCode(), body)))
                 .onComplete(done -> finished(to));
     }
 
     /** The same for an answer that may be large: it has to begin in time, and may be silent for as long. */
     public Future<Download> download(Address to, Ask ask, Duration timeout) {
-        return send(to, ask, timeout, response -> Future.succeededFuture(new Download(response, () -> finished(to))))
+        return send(
+                        to,
+                        ask,
+                        ask.uri(),
+                        timeout,
+                        response -> Future.succeededFuture(new Download(response, () -> finished(to))))
                 .onFailure(failed -> finished(to));
     }
 
@@ -186,6 +209,7 @@ public final class PeerTransport {
         return send(
                         to,
                         ask,
+                        ask.uri(),
                         timeout,
                         response ->
                                 body(response).map(body -> response.request().connection()))
@@ -193,18 +217,24 @@ public final class PeerTransport {
     }
 
     /** Whoever calls it says when the request is finished. */
-    private <T> Future<T> send(Address to, Ask ask, Duration timeout, Function<HttpClientResponse, Future<T>> reader) {
+    private <T> Future<T> send(
+            Address to, Ask ask, String kind, Duration timeout, Function<HttpClientResponse, Future<T>> reader) {
         if (underWay.merge(to, 1, Integer::sum) > limits.requests()) {
             return Future.failedFuture(new NotSent(
                     to + ": " + limits.requests() + " requests are under way already", NotSent.Why.NO_TIME_OR_ROOM));
         }
-        long millis = Math.max(1, timeout.toMillis());
+        if (saver.isSurplus(to, kind)) {
+            return Future.failedFuture(
+                    new NotSent(to + ": the last " + kind + " is pending", NotSent.Why.NO_TIME_OR_ROOM));
+        }
+        long millis = Math.max(1, saver.timeout(timeout).toMillis());
+        long keptMillis = saver.connectionKept(Duration.ofMillis(millis)).toMillis();
         RequestOptions options = new RequestOptions()
                 .setMethod(ask.method())
                 .setHost(HostForm.inUrl(to.host()))
                 .setPort(to.port())
                 .setURI(ask.uri())
-                .setIdleTimeout(millis);
+                .setIdleTimeout(keptMillis);
         Exchange exchange = new Exchange();
         boolean named = NameLookup.literal(to.host()).isEmpty();
         Future<RequestOptions> aimed = named
@@ -214,14 +244,22 @@ public final class PeerTransport {
                                 SocketAddress.inetSocketAddress(to.port(), HostForm.inUrl(HostForm.text(found)))))
                 : Future.succeededFuture(options);
         // A future that was complete from the start belongs to no event loop, and neither would its time-out.
-        return (aimed.succeeded() ? client.request(aimed.result()) : aimed.compose(exchange::connect))
-                .compose(request -> exchange.run(request, ask, reader))
-                .timeout(millis, TimeUnit.MILLISECONDS)
-                .recover(failed -> {
-                    OutOfMemoryExit.ifCauseOf(failed);
-                    addresses.unanswered(to.host());
-                    return Future.failedFuture(exchange.abandon() ? failed : unsent(failed, aimed.isComplete()));
-                });
+        Future<T> answer = saver.inTurn(
+                to,
+                kind,
+                () -> (aimed.succeeded() ? exchange.connect(aimed.result()) : aimed.compose(exchange::connect))
+                        .compose(request -> exchange.run(request, ask, reader)));
+        return answer.timeout(millis, TimeUnit.MILLISECONDS).recover(failed -> {
+            OutOfMemoryExit.ifCauseOf(failed);
+            addresses.unanswered(to.host());
+            boolean sent = exchange.abandon();
+            if (keptMillis > millis) {
+                answer.timeout(keptMillis - millis, TimeUnit.MILLISECONDS).onFailure(silent -> exchange.reset());
+            } else {
+                exchange.reset();
+            }
+            return Future.failedFuture(sent ? failed : unsent(failed, aimed.isComplete()));
+        });
     }
 
     /** Whether the host answered that nobody listens. */
@@ -279,10 +317,14 @@ public final class PeerTransport {
         /** Whether anything may have been sent. */
         private synchronized boolean abandon() {
             abandoned = true;
+            return request != null;
+        }
+
+        /** Closes the connection, if the request was sent. */
+        private synchronized void reset() {
             if (request != null) {
                 request.reset();
             }
-            return request != null;
         }
     }
 

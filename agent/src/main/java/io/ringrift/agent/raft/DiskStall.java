@@ -21,12 +21,17 @@ public final class DiskStall {
      * @param stored the index of the last entry on the disk
      * @param due the index up to which entries should be there
      */
-    public synchronized boolean look(long stored, long due, long nowNanos) {
+    public boolean look(long stored, long due, long nowNanos) {
+        return look(stored, due, LIMIT, nowNanos);
+    }
+
+    /** The same for a process so slow that a write may take this long on a sound disk. */
+    public synchronized boolean look(long stored, long due, Duration atLeast, long nowNanos) {
         long at = due > stored ? stored : NOTHING_WAITS;
         if (at != stuckAt) {
             stuckAt = at;
             sinceNanos = nowNanos;
         }
-        return at != NOTHING_WAITS && nowNanos - sinceNanos >= LIMIT.toNanos();
+        return at != NOTHING_WAITS && nowNanos - sinceNanos >= Math.max(LIMIT.toNanos(), atLeast.toNanos());
     }
 }

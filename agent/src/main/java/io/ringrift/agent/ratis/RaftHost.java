@@ -2,6 +2,7 @@ package io.ringrift.agent.ratis;
 
 import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.coordinator.io.RaftPort;
+import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.network.TcpPort;
@@ -123,7 +124,7 @@ public final class RaftHost implements RaftPort {
      *
      * @param tls how peers prove to each other who they are; empty: anybody may speak to this one
      */
-    public static RaftHost of(AgentConfig config, Optional<TlsWatch> tls) {
+    public static RaftHost of(AgentConfig config, Optional<TlsWatch> tls, Slowdown slowdown) {
         RaftDirectory directory = directory(config);
         TcpPort port =
                 new TcpPort(config.network().listenHost(), config.network().raftPort());
@@ -133,7 +134,7 @@ public final class RaftHost implements RaftPort {
                 directory,
                 (plan, addresses, changed, failed) -> new RatisPeer(
                         plan,
-                        new RatisPeer.Place(directory, port.host(), port.number(), sockets, clock),
+                        new RatisPeer.Place(directory, port.host(), port.number(), sockets, clock, slowdown),
                         addresses,
                         changed,
                         failed),

@@ -1,5 +1,6 @@
 package io.ringrift.agent.ratis;
 
+import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.raft.DiskUse;
@@ -9,11 +10,13 @@ import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.RaftRole;
 import io.ringrift.agent.raft.RaftTimes;
 import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
+import io.ringrift.agent.raft.failover.ElectionBackoff;
 import io.ringrift.agent.raft.failover.FormerLeases;
 import io.ringrift.agent.raft.failover.PreVoteTieBreak;
 import io.ringrift.agent.raft.group.RemovedVoters;
 import io.ringrift.agent.ratis.leader.Followers;
 import io.ringrift.agent.ratis.settings.RaftSettings;
+import io.ringrift.agent.ratis.settings.VariableTimeouts;
 import io.ringrift.agent.ratis.storage.RaftDirectory;
 import io.ringrift.agent.ratis.transport.PeerProbes;
 import io.ringrift.agent.ratis.transport.PeerVersions;
@@ -95,7 +98,8 @@ final class RatisPeer implements Peer {
      *
      * @param clock the node's, which knows more than one peer can: it outlives this one
      */
-    record Place(RaftDirectory directory, String host, int port, Sockets sockets, EntryClock clock) {}
+    record Place(
+            RaftDirectory directory, String host, int port, Sockets sockets, EntryClock clock, Slowdown slowdown) {}
 
     /** Starts the peer; blocks for as long as that takes. */
     RatisPeer(PeerPlan plan, Place place, Map<PeerId, Address> addresses, Runnable changed, Consumer<String> failed)
@@ -107,6 +111,7 @@ final class RatisPeer implements Peer {
         group = RaftGroupId.valueOf(groupId);
         machine = new PeerStateMachine(place.clock, changed, failed, this::purge);
         addresses(addresses);
+        ElectionBackoff backoff = new ElectionBackoff(times, place.slowdown);
         Parameters parameters = new Parameters();
         parameters.put(Followers.class.getName(), followers, Followers.class);
         InetSocketAddress at = new InetSocketAddress(place.host, place.port);
@@ -119,6 +124,7 @@ final class RatisPeer implements Peer {
                         place.sockets,
                         place.clock,
                         new AdaptiveElectionTimeout(times),
+                        backoff,
                         new PreVoteTieBreak(times),
                         leases),
                 WireSettings.class);
@@ -133,6 +139,7 @@ final class RatisPeer implements Peer {
         List<RaftPeer> first = founder ? peers(plan.founders()) : List.of();
         server = builder.setGroup(RaftGroup.valueOf(group, first)).build();
         try {
+            VariableTimeouts.install(server.getDivision(group), backoff);
             server.start();
         } catch (IOException | RuntimeException failure) {
             abandon();

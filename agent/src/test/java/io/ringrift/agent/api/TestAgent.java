@@ -14,6 +14,7 @@ import io.ringrift.agent.config.MembershipMode;
 import io.ringrift.agent.config.Secret;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.coordinator.FallbackState;
+import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.election.Leadership;
 import io.ringrift.agent.gateway.StateGateway;
 import io.ringrift.agent.gateway.admin.RaftOperations;
@@ -68,7 +69,8 @@ final class TestAgent implements AutoCloseable {
     final RestServer server;
     final HttpClient http = HttpClient.newHttpClient();
     private final Optional<TlsWatch> tls;
-    final RaftHost raft = RaftHost.of(config(0, MembershipMode.HTTP, ConsensusMode.BULLY), Optional.empty());
+    final RaftHost raft =
+            RaftHost.of(config(0, MembershipMode.HTTP, ConsensusMode.BULLY), Optional.empty(), Slowdown.NONE);
 
     /** What differs from test to test. */
     record Setup(
@@ -133,6 +135,7 @@ final class TestAgent implements AutoCloseable {
                 new OutputGateway(loop, view::get, now::get, raft.localLog(), state, peers()),
                 new RaftOperations(vertx, view::get, raft.localLog(), state, peers()),
                 () -> Incidents.NONE,
+                Optional::empty,
                 metrics);
         server = new RestServer(loop, dependencies);
         orClose(server.start());

@@ -4,19 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringrift.agent.config.Secret;
+import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.membership.Address;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -90,6 +96,44 @@ class PeerTransportTest {
         }
         assertThat(transport.post(server, MESSAGE, Duration.ofSeconds(10)).await())
                 .isEmpty();
+    }
+
+    @Test
+    void aLateAnswerKeepsItsConnection() {
+        transport.sparingHandshakes(Slowdown.NONE);
+        List<HttpServerRequest> requests = new CopyOnWriteArrayList<>();
+        Address server = server(requests::add);
+        Future<JsonObject> first = transport.post(server, MESSAGE, Duration.ofSeconds(10));
+        await().until(() -> requests.size() == 1);
+        requests.getFirst().response().end("{}");
+        first.await();
+
+        assertFails(transport.post(server, MESSAGE, SHORT), "imeout");
+        await().until(() -> requests.size() == 2);
+        AtomicInteger closed = new AtomicInteger();
+        requests.getLast().connection().closeHandler(any -> closed.incrementAndGet());
+
+        await().during(SHORT)
+                .until(() -> closed.get() == 0 && !requests.getLast().response().closed());
+    }
+
+    @Test
+    void anAgentThatIsShortOfCpuWaitsLongerAndUsesOneConnection() {
+        transport.sparingHandshakes(cpuTime -> Duration.ofSeconds(20));
+        Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
+        Address server = server(request -> {
+            connections.add(request.connection());
+            vertx.setTimer(50, due -> request.response().end("{}"));
+        });
+        Promise<List<Future<JsonObject>>> asked = Promise.promise();
+        vertx.runOnContext(here -> asked.complete(Stream.of("hello", "poll", "hello", "heartbeat")
+                .map(type -> transport.post(server, JsonObject.of("type", type), Duration.ofMillis(10)))
+                .toList()));
+
+        List<Future<JsonObject>> answers = asked.future().await();
+        await().until(() -> answers.stream().allMatch(Future::isComplete));
+        assertThat(answers).map(Future::succeeded).containsExactly(true, true, false, true);
+        assertThat(connections).hasSize(1);
     }
 
     @Test

@@ -1,10 +1,12 @@
 package io.ringrift.agent.ratis;
 
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
+import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.process.FreePorts;
 import io.ringrift.agent.raft.RaftTimes;
 import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
+import io.ringrift.agent.raft.failover.ElectionBackoff;
 import io.ringrift.agent.raft.failover.FormerLeases;
 import io.ringrift.agent.raft.failover.PreVoteTieBreak;
 import io.ringrift.agent.ratis.leader.Followers;
@@ -75,6 +77,7 @@ final class LoneFollower implements AutoCloseable {
                 Sockets.plain(),
                 clock,
                 new AdaptiveElectionTimeout(RaftTimes.of(RaftProfile.DEFAULT)),
+                new ElectionBackoff(RaftTimes.of(RaftProfile.DEFAULT), Slowdown.NONE),
                 new PreVoteTieBreak(RaftTimes.of(RaftProfile.DEFAULT)),
                 new FormerLeases(System.nanoTime()));
     }

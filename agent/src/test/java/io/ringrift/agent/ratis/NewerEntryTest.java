@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
+import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.process.FreePorts;
 import io.ringrift.agent.raft.PeerId;
@@ -55,7 +56,8 @@ class NewerEntryTest {
                         "127.0.0.1",
                         addresses.get(SELF).port(),
                         Sockets.plain(),
-                        new EntryClock(System::currentTimeMillis, System::nanoTime)),
+                        new EntryClock(System::currentTimeMillis, System::nanoTime),
+                        Slowdown.NONE),
                 addresses,
                 () -> {},
                 failures::add);

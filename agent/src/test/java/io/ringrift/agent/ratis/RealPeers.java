@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
+import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.process.FreePorts;
 import io.ringrift.agent.raft.PeerId;
@@ -37,6 +38,7 @@ public final class RealPeers implements AutoCloseable {
     private final Path root;
     private final Function<PeerId, LongSupplier> clocks;
     final Map<PeerId, Address> addresses = new HashMap<>();
+    volatile Slowdown slowdown = Slowdown.NONE;
     private long epoch;
 
     /** @param clocks the wall clock of each */
@@ -66,7 +68,8 @@ public final class RealPeers implements AutoCloseable {
                         "127.0.0.1",
                         addresses.get(voter).port(),
                         Sockets.plain(),
-                        new EntryClock(clocks.apply(voter), System::nanoTime)),
+                        new EntryClock(clocks.apply(voter), System::nanoTime),
+                        cpuTime -> slowdown.timeFor(cpuTime)),
                 addresses,
                 () -> {},
                 why -> {});

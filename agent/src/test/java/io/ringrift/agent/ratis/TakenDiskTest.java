@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
+import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.process.FreePorts;
 import io.ringrift.agent.raft.PeerId;
@@ -132,7 +133,8 @@ class TakenDiskTest {
                         "127.0.0.1",
                         port,
                         Sockets.plain(),
-                        new EntryClock(System::currentTimeMillis, System::nanoTime)),
+                        new EntryClock(System::currentTimeMillis, System::nanoTime),
+                        Slowdown.NONE),
                 addresses,
                 changed,
                 failed);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
+import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.network.TcpPort;
 import io.ringrift.agent.process.FreePorts;
 import io.ringrift.agent.raft.PeerId;
@@ -50,7 +51,8 @@ class TakenPortTest {
                         "127.0.0.1",
                         port,
                         Sockets.plain(),
-                        new EntryClock(System::currentTimeMillis, System::nanoTime)),
+                        new EntryClock(System::currentTimeMillis, System::nanoTime),
+                        Slowdown.NONE),
                 Map.of(),
                 () -> {},
                 why -> {});

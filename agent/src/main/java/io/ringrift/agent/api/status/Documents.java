@@ -6,6 +6,7 @@ import io.ringrift.agent.config.Token;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.coordinator.AgentView.RaftPeer;
 import io.ringrift.agent.coordinator.FallbackState;
+import io.ringrift.agent.cpu.CpuUse;
 import io.ringrift.agent.election.Leadership;
 import io.ringrift.agent.incidents.Incidents;
 import io.ringrift.agent.membership.Member;
@@ -121,6 +122,13 @@ public record Documents(WallClock times, String version) {
                 .put(leaderKey, leadership.leader().orElse(null))
                 .put("epoch", leadership.epoch())
                 .put("source", leadership.source().map(Token::token).orElse(null));
+    }
+
+    public static JsonObject cpu(CpuUse use) {
+        return new JsonObject()
+                .put("limit_millicores", use.limitMillicores())
+                .put("throttled", Math.round(use.throttled() * 100) / 100.0)
+                .put("short_seconds", use.shortFor().map(Duration::toSeconds).orElse(null));
     }
 
     public static JsonObject config(ConfigStatus status) {

@@ -2,6 +2,7 @@ package io.ringrift.agent.config.io;
 
 import io.ringrift.agent.config.parser.DirectoryRead;
 import io.ringrift.agent.config.parser.FileRead;
+import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.logging.LoggerNames;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -29,6 +30,9 @@ public final class ConfigDirectory {
     /** How often the files are looked at. */
     public static final Duration INTERVAL = Duration.ofMillis(250);
 
+    /** Under a low CPU limit, polls at the usual rate would take a twentieth of what a start needs. */
+    private static final Duration CPU_BETWEEN_POLLS = Duration.ofMillis(75);
+
     private static final System.Logger LOG = System.getLogger(LoggerNames.CONFIG_DIRECTORY);
 
     private final Context context;
@@ -53,6 +57,7 @@ public final class ConfigDirectory {
      */
     public static ConfigDirectory start(
             Vertx vertx,
+            Slowdown slowdown,
             Optional<Path> directory,
             List<Path> namedFiles,
             Consumer<DirectoryRead> onDirectory,
@@ -66,7 +71,8 @@ public final class ConfigDirectory {
                 new Watched<>(
                         () -> ConfigFiles.stampOfNamed(namedFiles), () -> ConfigFiles.readNamed(namedFiles), onFiles));
         if (directory.isPresent() || !namedFiles.isEmpty()) {
-            watcher.thread.scheduleWithFixedDelay(watcher::poll, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            watcher.thread.scheduleWithFixedDelay(
+                    () -> watcher.poll(slowdown), 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         }
         return watcher;
     }
@@ -78,13 +84,15 @@ public final class ConfigDirectory {
     }
 
     /** On its own thread: where nothing has changed nobody else is woken. */
-    private void poll() {
+    private void poll(Slowdown slowdown) {
         try {
             directory.look();
             files.look();
             if (directory.hasNews() || files.hasNews()) {
                 tell();
             }
+            // A negative time does not sleep.
+            Thread.sleep(slowdown.timeFor(CPU_BETWEEN_POLLS).minus(INTERVAL));
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | RuntimeException failed) {

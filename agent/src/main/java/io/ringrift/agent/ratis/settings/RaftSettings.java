@@ -39,9 +39,6 @@ public final class RaftSettings {
     private static void elections(RaftProperties to, RaftTimes times) {
         RaftServerConfigKeys.Rpc.setTimeoutMin(to, time(times.min()));
         RaftServerConfigKeys.Rpc.setTimeoutMax(to, time(times.max()));
-        // A cold process needs longer for its first connections than a warm one for an election.
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(to, time(times.min().multipliedBy(2)));
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(to, time(times.max().multipliedBy(2)));
         RaftServerConfigKeys.Rpc.setRequestTimeout(to, time(Duration.ofSeconds(1)));
         RaftServerConfigKeys.LeaderElection.setPreVote(to, true);
         // The default of 10 s bars every voter from standing whenever one of three is down. A leader that stood still

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
@@ -28,7 +29,7 @@ final class Connection {
     private final Hello hello;
     private final Address at;
     private final Sockets sockets;
-    private final Duration patience;
+    private final Supplier<Duration> patience;
     private final PeerClock clock;
     private final BufferedSocket raw;
     private final AtomicLong calls = new AtomicLong();
@@ -38,6 +39,7 @@ final class Connection {
     private final Object beating = new Object();
     private MessageLite beat;
     private MessageLite beatAnswer;
+    private long heardNanos = System.nanoTime();
     private volatile Wire wire;
     private volatile Way way = Way.VAIN;
     private volatile int newestEntry;
@@ -95,7 +97,8 @@ final class Connection {
     }
 
     /** @param patience how long a question may wait while nothing at all is heard */
-    Connection(Hello hello, Address at, Sockets sockets, Duration patience, PeerClock clock) throws IOException {
+    Connection(Hello hello, Address at, Sockets sockets, Supplier<Duration> patience, PeerClock clock)
+            throws IOException {
         this.raw = BufferedSocket.unconnected();
         this.hello = hello;
         this.at = at;
@@ -169,10 +172,10 @@ final class Connection {
         try {
             Wire made = sockets.connect(raw, new InetSocketAddress(at.host(), at.port()), CONNECT);
             made.write(hello.frame());
-            made.patience(patience);
+            made.patience(patience.get());
             synchronized (early) {
                 for (Question question : early) {
-                    write(made, question);
+                    writeUnlessStale(made, question);
                 }
                 early.clear();
                 wire = made;
@@ -181,6 +184,7 @@ final class Connection {
             while (end == null) {
                 Optional<Frame> frame = made.readSoon();
                 if (frame.isPresent()) {
+                    heardNanos = System.nanoTime();
                     hear(frame.get());
                 } else {
                     look();
@@ -191,6 +195,18 @@ final class Connection {
         } catch (RuntimeException defect) {
             log.log(Level.ERROR, "[Raft] Unexpected", defect);
             end(new IOException(defect));
+        }
+    }
+
+    /** A slow handshake leaves hundreds of heartbeats behind, and the other peer has no CPU to spare for them. */
+    private void writeUnlessStale(Wire made, Question question) throws IOException {
+        Asked<?> waiting = asked.get(question.call);
+        Duration most = question.kind == Frame.Kind.BEAT ? CONNECT : patience.get();
+        if (waiting == null || System.nanoTime() - waiting.sinceNanos < most.toNanos()) {
+            write(made, question);
+        } else {
+            asked.remove(question.call);
+            waiting.answer.completeExceptionally(new IOException("the handshake with " + hello.to() + " was slow"));
         }
     }
 
@@ -227,11 +243,12 @@ final class Connection {
     /** Nothing has come for as long as patience lasts: that is its end where something was asked at least as long ago. */
     private void look() {
         long now = System.nanoTime();
+        Duration most = patience.get();
         asked.values().stream()
                 .mapToLong(Asked::sinceNanos)
-                .filter(since -> now - since >= patience.toNanos())
+                .filter(since -> now - since >= most.toNanos() && now - heardNanos >= most.toNanos())
                 .findAny()
-                .ifPresent(since -> end(new IOException(hello.to() + " has not answered for " + patience)));
+                .ifPresent(since -> end(new IOException(hello.to() + " has not answered for " + most)));
     }
 
     /** Ends it, if it has not ended yet; what was asked and not answered fails. */

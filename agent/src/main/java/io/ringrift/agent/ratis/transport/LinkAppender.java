@@ -50,7 +50,6 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     private final DiskStall ownDisk = new DiskStall();
     private final LeaseExtension extension = new LeaseExtension();
     private final PeerRpc rpc;
-    private final int heartbeatMillis;
     private final long batchBytes;
     private final SnapshotSender snapshots;
 
@@ -84,7 +83,6 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     LinkAppender(PeerRpc rpc, RaftServer.Division server, LeaderState state, FollowerInfo follower) {
         super(server, state, follower);
         this.rpc = rpc;
-        this.heartbeatMillis = server.properties().minRpcTimeoutMs() / 2;
         this.batchBytes = RaftServerConfigKeys.Log.Appender.bufferByteLimit(
                         server.getRaftServer().getProperties())
                 .getSize();
@@ -111,7 +109,11 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     /** Ratis counts from the last answer, and again from the last heartbeat; for that it has to wake twice as often. */
     @Override
     public long getHeartbeatWaitTimeMs() {
-        return wanted.get() ? 0 : heartbeatMillis - sinceSentMillis();
+        return wanted.get() ? 0 : heartbeatMillis() - sinceSentMillis();
+    }
+
+    private long heartbeatMillis() {
+        return rpc.heartbeatInterval().toMillis();
     }
 
     private long sinceSentMillis() {
@@ -171,10 +173,10 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
             signal.release();
         }
         // A quarter is soon: so all are sent one after the other, and the pulse wakes once for them.
-        if (left && sinceSentMillis() >= heartbeatMillis / 4) {
+        if (left && sinceSentMillis() >= heartbeatMillis() / 4) {
             sendHeartbeat();
         }
-        return left ? heartbeatMillis - sinceSentMillis() : heartbeatMillis;
+        return left ? heartbeatMillis() - sinceSentMillis() : heartbeatMillis();
     }
 
     /** It has everything and answers: one that does not could fill its connection, and the pulse must not wait. */
@@ -183,11 +185,11 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
                 && !entriesUnderWay
                 && !wanted.get()
                 && !hasAppendEntries()
-                && getFollower().getLastRpcResponseTime().elapsedTimeMs() < 2L * heartbeatMillis;
+                && getFollower().getLastRpcResponseTime().elapsedTimeMs() < 2 * heartbeatMillis();
     }
 
     private boolean isLeftToThePulse() {
-        return relieved && sinceSentMillis() < 2L * heartbeatMillis;
+        return relieved && sinceSentMillis() < 2 * heartbeatMillis();
     }
 
     private long waitMillis() {

@@ -3,11 +3,13 @@ package io.ringrift.agent.ratis.transport;
 import static io.ringrift.agent.time.Durations.min;
 
 import io.ringrift.agent.membership.Address;
+import io.ringrift.agent.time.Durations;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
@@ -29,16 +31,19 @@ final class PeerLink implements Closeable {
     private final Whereabouts where;
     private final Sockets sockets;
     private final PeerClock clock;
+    private final Supplier<Duration> leastPatience;
     private Connection open;
     private Duration patience = PATIENCE;
     private long earlierAnswers;
     private boolean closed;
 
-    PeerLink(Hello hello, Whereabouts where, Sockets sockets, PeerClock clock) {
+    /** @param leastPatience for how long silence is tolerated at least; it grows while this peer is slow */
+    PeerLink(Hello hello, Whereabouts where, Sockets sockets, PeerClock clock, Supplier<Duration> leastPatience) {
         this.hello = hello;
         this.where = where;
         this.sockets = sockets;
         this.clock = clock;
+        this.leastPatience = leastPatience;
     }
 
     /**
@@ -80,7 +85,8 @@ final class PeerLink implements Closeable {
             if (at == null) {
                 throw new IOException("nobody says to be " + hello.to());
             }
-            open = new Connection(hello, at, sockets, patience, clock).start();
+            Duration own = patience;
+            open = new Connection(hello, at, sockets, () -> Durations.max(own, leastPatience.get()), clock).start();
         }
         return open;
     }

@@ -24,7 +24,6 @@ final class PeerPort implements Closeable {
     static final int MAX_CALLERS = 64;
 
     private static final int BACKLOG = 16;
-    private static final Duration HANDSHAKE = Duration.ofSeconds(10);
     private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
 
     private final System.Logger log = System.getLogger(LoggerNames.PEER_PORT);
@@ -156,7 +155,7 @@ final class PeerPort implements Closeable {
 
     private void serve(Caller caller) {
         try {
-            Wire wire = sockets.accepted(caller.socket, HANDSHAKE);
+            Wire wire = sockets.accepted(caller.socket, Sockets.HANDSHAKE);
             introduce(caller, greeted(wire).from());
             while (true) {
                 Frame question = caller.meant(wire.read(Frame.MAX_BODY));

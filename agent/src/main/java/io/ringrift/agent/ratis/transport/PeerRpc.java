@@ -4,6 +4,7 @@ import io.ringrift.agent.raft.DiskStall;
 import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import io.ringrift.agent.ratis.log.LogBeforeSnapshot;
 import io.ringrift.agent.ratis.log.StoredEntries;
+import io.ringrift.agent.time.Durations;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -111,7 +112,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        return await(ANSWERED, request.getServerRequest(), votes.ask(request));
+        return await(Durations.max(ANSWERED, leastPatience()), request.getServerRequest(), votes.ask(request));
     }
 
     @Override
@@ -126,11 +127,16 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
 
     /** Sends a heartbeat, which costs next to nothing where it is the same object as the one before. */
     CompletableFuture<AppendEntriesReplyProto> beat(AppendEntriesRequestProto heartbeat) {
+        settings.backoff().led(heartbeat.getLeaderTerm(), System.nanoTime());
         return ask(Frame.Kind.BEAT, heartbeat.getServerRequest(), heartbeat, AppendEntriesReplyProto.parser());
     }
 
     boolean isClosed() {
         return closed;
+    }
+
+    Duration heartbeatInterval() {
+        return settings.backoff().heartbeatInterval();
     }
 
     AdaptiveElectionTimeout lateness() {
@@ -196,7 +202,17 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
     }
 
     private PeerLink link(String peer) {
-        return new PeerLink(new Hello(settings.self(), peer), settings.where(), settings.sockets(), settings.clock());
+        return new PeerLink(
+                new Hello(settings.self(), peer),
+                settings.where(),
+                settings.sockets(),
+                settings.clock(),
+                this::leastPatience);
+    }
+
+    /** Twice the longest election timeout, so that a connection outlasts every silence that an election tolerates. */
+    private Duration leastPatience() {
+        return settings.backoff().timeout(System.nanoTime()).multipliedBy(4);
     }
 
     /** Asks, and waits for so long at most. */
@@ -224,7 +240,9 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
     @Override
     public boolean isStalled(RaftLog log) {
         long now = System.nanoTime();
-        return entries.look(log.getFlushIndex(), log.getNextIndex() - 1, now) || questions.look(taken.get(), due, now);
+        Duration atLeast = leastPatience().multipliedBy(2);
+        return entries.look(log.getFlushIndex(), log.getNextIndex() - 1, atLeast, now)
+                || questions.look(taken.get(), due, atLeast, now);
     }
 
     private CompletableFuture<? extends MessageLite> take(Frame question) throws IOException {

@@ -15,6 +15,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /** How two peers are connected: plainly, or by mutual TLS. Thread-safe. */
 public final class Sockets {
+    /** For each step of a handshake. One that is given up has to begin again, which a slow process can afford least. */
+    static final Duration HANDSHAKE = Duration.ofSeconds(10);
+
     private final Optional<SSLContext> tls;
 
     private Sockets(Optional<SSLContext> tls) {
@@ -37,10 +40,10 @@ public final class Sockets {
         }
     }
 
-    /** Connects a new socket, which may be closed meanwhile; each step takes {@code within} at most. */
+    /** Connects a new socket, which may be closed meanwhile. The other host has {@code within} to accept it. */
     Wire connect(BufferedSocket raw, InetSocketAddress to, Duration within) throws IOException {
         raw.connect(to, Math.toIntExact(within.toMillis()));
-        return wire(raw, true, within);
+        return wire(raw, true, HANDSHAKE);
     }
 
     /** The other side of a connection, which has {@code within} to show who it is. */

@@ -1,5 +1,6 @@
 package io.ringrift.agent.ratis.transport;
 
+import io.ringrift.agent.raft.failover.ElectionBackoff;
 import io.ringrift.agent.raft.failover.FormerLeases;
 import io.ringrift.agent.raft.failover.LeaderSilence;
 import io.ringrift.agent.raft.failover.PreVoteTieBreak;
@@ -27,6 +28,7 @@ final class Votes {
     private final FormerLeases leases;
     private final LeaderSilence leader;
     private final PreVoteTieBreak tieBreak;
+    private final ElectionBackoff backoff;
     private final Set<Sent> unanswered = ConcurrentHashMap.newKeySet();
 
     private record Sent(RequestVoteRequestProto request, CompletableFuture<RequestVoteReplyProto> reply) {}
@@ -41,6 +43,7 @@ final class Votes {
         this.leases = settings.leases();
         this.leader = new LeaderSilence(settings.lateness());
         this.tieBreak = settings.tieBreak();
+        this.backoff = settings.backoff();
     }
 
     /** Asks another voter. */
@@ -66,6 +69,7 @@ final class Votes {
 
     private CompletableFuture<RequestVoteReplyProto> askForVote(RequestVoteRequestProto request) {
         leader.entered(request.getCandidateTerm());
+        backoff.election(request.getCandidateTerm(), System.nanoTime());
         return send(request).thenApply(reply -> {
             if (isGranted(reply)) {
                 leases.granted(request.getCandidateTerm(), ExtraField.VOTE_SILENCE.of(reply), System.nanoTime());
@@ -75,7 +79,9 @@ final class Votes {
     }
 
     private CompletableFuture<RequestVoteReplyProto> send(RequestVoteRequestProto request) {
+        long asked = System.nanoTime();
         Sent sent = new Sent(request, network.apply(request));
+        var _ = sent.reply.thenRun(() -> backoff.answered(asked, System.nanoTime()));
         unanswered.add(sent);
         return sent.reply.whenComplete((reply, failure) -> unanswered.remove(sent));
     }
@@ -110,6 +116,7 @@ final class Votes {
         RequestVoteReplyProto reply = server.requestVote(request);
         leader.entered(reply.getTerm());
         long now = System.nanoTime();
+        backoff.election(reply.getTerm(), now);
         RequestVoteReplyProto complete = ExtraField.VOTE_SILENCE.add(reply, leases.silence(now));
         long hold = isGranted(reply) ? leases.extensionLeft(now) : 0;
         return hold == 0
@@ -121,6 +128,7 @@ final class Votes {
     /** A message came from the peer that leads, or led, in this term. */
     void leaderHeard(String peer, long term, long nowNanos) {
         leader.heard(peer, term, nowNanos);
+        backoff.led(term, nowNanos);
         leases.contact(nowNanos);
         tieBreak.reset();
         if (!unanswered.isEmpty()) {

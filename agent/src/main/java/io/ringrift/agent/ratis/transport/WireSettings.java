@@ -1,6 +1,7 @@
 package io.ringrift.agent.ratis.transport;
 
 import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
+import io.ringrift.agent.raft.failover.ElectionBackoff;
 import io.ringrift.agent.raft.failover.FormerLeases;
 import io.ringrift.agent.raft.failover.PreVoteTieBreak;
 import java.net.InetSocketAddress;
@@ -13,6 +14,7 @@ import java.net.InetSocketAddress;
  * @param where where the others are, at the moment of each question
  * @param clock what is told to them and heard from them
  * @param lateness how late they are heard
+ * @param backoff learns how elections go, and says how long they may take
  * @param tieBreak decides between candidates whose pre-votes cross
  * @param leases learns of each contact with a leader, and of each vote
  */
@@ -23,5 +25,6 @@ public record WireSettings(
         Sockets sockets,
         PeerClock clock,
         AdaptiveElectionTimeout lateness,
+        ElectionBackoff backoff,
         PreVoteTieBreak tieBreak,
         FormerLeases leases) {}

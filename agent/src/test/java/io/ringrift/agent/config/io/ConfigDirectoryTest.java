@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.ringrift.agent.config.Secret;
 import io.ringrift.agent.config.parser.DirectoryRead;
 import io.ringrift.agent.config.parser.FileRead;
+import io.ringrift.agent.cpu.Slowdown;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -57,6 +58,7 @@ class ConfigDirectoryTest {
         context.runOnContext(ignored -> {
             watchers.add(ConfigDirectory.start(
                     vertx,
+                    Slowdown.NONE,
                     Optional.of(directory),
                     List.of(namedFiles),
                     read -> {
@@ -257,7 +259,8 @@ class ConfigDirectoryTest {
         Files.writeString(directory.resolve("RINGRIFT_LOG_LEVEL"), "DEBUG");
         // A second watcher sees it, so the first would have.
         List<DirectoryRead> others = new CopyOnWriteArrayList<>();
-        watchers.add(ConfigDirectory.start(vertx, Optional.of(directory), List.of(), others::add, read -> {}));
+        watchers.add(ConfigDirectory.start(
+                vertx, Slowdown.NONE, Optional.of(directory), List.of(), others::add, read -> {}));
         await().until(() -> others.contains(read(Map.of("RINGRIFT_LOG_LEVEL", "DEBUG"))));
         assertThat(told).containsExactly(read(Map.of()));
     }

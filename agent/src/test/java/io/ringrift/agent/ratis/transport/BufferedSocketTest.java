@@ -132,7 +132,7 @@ class BufferedSocketTest {
                 new Hello("worker-0.00000001", "worker-1.00000002"),
                 new Address("127.0.0.1", number),
                 sockets,
-                PATIENCE,
+                () -> PATIENCE,
                 NO_CLOCK);
         open.add(() -> made.end(new IOException("the test is over")));
         made.start();

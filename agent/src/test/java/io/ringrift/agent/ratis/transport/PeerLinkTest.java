@@ -397,7 +397,11 @@ class PeerLinkTest {
 
     private PeerLink link(String from, String to) {
         return new PeerLink(
-                new Hello(from, to), peer -> Optional.ofNullable(addresses.get(peer)), Sockets.plain(), asking);
+                new Hello(from, to),
+                peer -> Optional.ofNullable(addresses.get(peer)),
+                Sockets.plain(),
+                asking,
+                () -> Duration.ZERO);
     }
 
     private PeerPort listen(String peer, PeerPort.Questions questions) throws IOException {

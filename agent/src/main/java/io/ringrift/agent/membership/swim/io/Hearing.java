@@ -1,5 +1,6 @@
 package io.ringrift.agent.membership.swim.io;
 
+import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.security.Envelope;
 import java.time.Duration;
 import java.util.Optional;
@@ -12,7 +13,11 @@ final class Hearing {
     /** How long the first answer may take. */
     private static final Duration JOINING = Duration.ofSeconds(3);
 
+    /** A throttled process pings seldom, and its peers usually have the same limit. */
+    private static final Duration PING_CPU = Duration.ofSeconds(1);
+
     private final int port;
+    private final Slowdown slowdown;
     private Duration silentSince;
     private boolean expected;
     private Optional<Refused> refused = Optional.empty();
@@ -20,8 +25,9 @@ final class Hearing {
     private record Refused(Envelope.Reason reason, Duration at) {}
 
     /** @param port for the sentences */
-    Hearing(int port, Duration now) {
+    Hearing(int port, Slowdown slowdown, Duration now) {
         this.port = port;
+        this.slowdown = slowdown;
         this.silentSince = now;
     }
 
@@ -57,7 +63,7 @@ final class Hearing {
     Optional<String> trouble(boolean alive, Duration patience, Duration now) {
         Duration silence = now.minus(silentSince);
         boolean deaf = alive ? silence.compareTo(patience) >= 0 : expected && silence.compareTo(JOINING) >= 0;
-        if (!deaf) {
+        if (!deaf || silence.compareTo(slowdown.timeFor(PING_CPU)) < 0) {
             return Optional.empty();
         }
         return refused.filter(last -> last.at().compareTo(silentSince) > 0)

@@ -4,6 +4,7 @@ import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.config.Secret;
 import io.ringrift.agent.coordinator.Boot;
 import io.ringrift.agent.coordinator.Effect;
+import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.membership.FailureDetector;
@@ -57,6 +58,7 @@ public final class SwimLoop implements FailureDetector {
     private final ContextInternal context;
     private final Boot boot;
     private final SwimTcp tcp;
+    private final Slowdown slowdown;
     private final Supplier<Duration> clock;
     private final RandomGenerator secure;
     private final SeedLookup lookup;
@@ -91,6 +93,7 @@ public final class SwimLoop implements FailureDetector {
             Boot boot,
             Optional<Secret> keys,
             SwimTcp tcp,
+            Slowdown slowdown,
             Supplier<Duration> clock,
             RandomGenerator secure) {
         this.context = context;
@@ -98,6 +101,7 @@ public final class SwimLoop implements FailureDetector {
         this.config = config;
         this.boot = boot;
         this.tcp = tcp;
+        this.slowdown = slowdown;
         this.clock = clock;
         this.secure = secure;
         this.lookup = new SeedLookup(vertx);
@@ -288,7 +292,7 @@ public final class SwimLoop implements FailureDetector {
                 tcp,
                 clock,
                 counters,
-                new Hearing(network.swimPort(), clock.get()),
+                new Hearing(network.swimPort(), slowdown, clock.get()),
                 limited,
                 this::publish,
                 cameBack));

@@ -2,6 +2,7 @@ package io.ringrift.agent.membership.swim.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.security.Envelope;
 import java.time.Duration;
 import java.util.Optional;
@@ -10,7 +11,16 @@ import org.junit.jupiter.api.Test;
 class HearingTest {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-    private final Hearing hearing = new Hearing(7947, Duration.ZERO);
+    private final Hearing hearing = new Hearing(7947, Slowdown.NONE, Duration.ZERO);
+
+    @Test
+    void aThrottledProcessWaitsLongerBeforeItBlamesTheNetwork() {
+        Hearing slow = new Hearing(7947, cpuTime -> cpuTime.multipliedBy(20), Duration.ZERO);
+        assertThat(slow.trouble(true, Duration.ofSeconds(5), Duration.ofSeconds(19)))
+                .isEmpty();
+        assertThat(slow.trouble(true, Duration.ofSeconds(5), Duration.ofSeconds(20)))
+                .isPresent();
+    }
 
     @Test
     void aloneItHearsNothingAndThatIsNoTrouble() {

@@ -1,0 +1,35 @@
+package io.ringrift.agent.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ringrift.agent.cpu.Slowdown;
+import io.ringrift.agent.raft.PeerId;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Ratis follows the election timeout that the agent gives it while it runs. */
+class SlowVotersTest {
+    @Test
+    void slowVotersWaitLongerForTheirLeaderButItsLeaseDoesNotGrow(@TempDir Path root) throws Exception {
+        try (RealPeers group = new RealPeers(root, voter -> System::currentTimeMillis)) {
+            PeerId leader = group.awaitLeader();
+            Peer leading = group.peers.get(leader);
+            long term = leading.report().term();
+            group.slowdown = cpuTime -> Duration.ofSeconds(3);
+
+            // Each follower first ends the wait that it began with the old timeout.
+            await().during(Duration.ofMillis(1_500))
+                    .until(() -> leading.leaseLeft().orElse(Duration.ZERO).toMillis() <= 400);
+            group.peers.remove(leader).close();
+
+            await().during(Duration.ofSeconds(2))
+                    .until(() -> group.peers.values().stream()
+                            .allMatch(peer -> peer.report().term() == term));
+            group.slowdown = Slowdown.NONE;
+            assertThat(group.awaitLeader()).isNotEqualTo(leader);
+        }
+    }
+}
