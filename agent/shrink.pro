@@ -30,6 +30,9 @@
 -keep class * implements org.slf4j.spi.SLF4JServiceProvider { *; }
 -keep class * implements io.vertx.core.spi.VertxServiceProvider { *; }
 
+# BoringSSL's native code looks these up by name when it is loaded.
+-keep class io.netty.internal.tcnative.** { *; }
+
 # Ratis finds its own parts by reflection, and Protobuf the accessors of its messages. What only its clients, its gRPC and its
 # streams of data need may go.
 -keep class org.apache.ratis.proto.RaftProtos,org.apache.ratis.proto.RaftProtos$* { *; }

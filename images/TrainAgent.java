@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -37,6 +38,7 @@ record TrainAgent(Path home, Path work) {
             new Training(home, "agent", environment("trained", port, peers)).run(agent.resolve("/health/live"), () -> {
                 Training.insist("GET", agent.resolve("/health/ready"), "");
                 leadAndFollow(agent, URI.create("http://127.0.0.1:" + peerPort));
+                checkBoringSsl(peer);
                 exercise(agent, document(peers));
                 loseLeader(agent, peer);
             });
@@ -83,6 +85,15 @@ record TrainAgent(Path home, Path work) {
                 "RAFT_VOTERS", "peer,trained,witness",
                 // Raft's longest times, because a build may get little of the processor.
                 "RINGRIFT_RAFT_PROFILE", "throttled");
+    }
+
+    /** An agent that cannot load the image's library would still work, at several times the CPU. */
+    private void checkBoringSsl(Process agent) throws Exception {
+        String library = home.resolve("jre/lib/libnetty_tcnative").toString();
+        if (Set.of("amd64", "aarch64").contains(System.getProperty("os.arch"))
+                && !Files.readString(Path.of("/proc/" + agent.pid() + "/maps")).contains(library)) {
+            throw new IllegalStateException("the agent has not loaded " + library + "*.so");
+        }
     }
 
     /** After two hand-overs each of the two has led and followed. */

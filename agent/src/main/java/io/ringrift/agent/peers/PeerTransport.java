@@ -7,6 +7,7 @@ import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.network.NameLookup;
 import io.ringrift.agent.security.CertificateTrouble;
+import io.ringrift.agent.security.TlsContexts;
 import io.ringrift.agent.telemetry.OutOfMemoryExit;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -121,6 +122,7 @@ public final class PeerTransport {
         this.token = token;
         HttpClientOptions options = new HttpClientOptions()
                 .setSsl(tls.isPresent())
+                .setSslEngineOptions(TlsContexts.forClient())
                 .setVerifyHost(false)
                 // For all requests alike: as a request's own option, Vert.x 5.1.1 fails a promise twice when it runs
                 // out.

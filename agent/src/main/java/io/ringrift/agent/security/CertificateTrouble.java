@@ -6,6 +6,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,7 +18,8 @@ public final class CertificateTrouble {
     /** More causes than any library chains. */
     private static final int DEEPEST = 16;
 
-    private static final Pattern ALERT = Pattern.compile("alert: ((?:bad_)?certificate\\w*|unknown_ca)");
+    /** Java writes "alert: unknown_ca", and BoringSSL "TLSV1_ALERT_UNKNOWN_CA". */
+    private static final Pattern ALERT = Pattern.compile("alert(?:: |_)((?:bad_)?certificate\\w*|unknown_ca)");
 
     private CertificateTrouble() {}
 
@@ -42,7 +44,7 @@ public final class CertificateTrouble {
     public static Optional<String> ofPeer(Throwable failure) {
         return causes(failure)
                 .filter(SSLException.class::isInstance)
-                .map(cause -> ALERT.matcher(String.valueOf(cause.getMessage())))
+                .map(cause -> ALERT.matcher(String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT)))
                 .filter(Matcher::find)
                 .findFirst()
                 .map(alert -> "it refuses this node's certificate (" + alert.group(1)

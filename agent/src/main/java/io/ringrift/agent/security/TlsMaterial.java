@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.X509KeyManager;
 
 /**
@@ -34,7 +35,7 @@ import javax.net.ssl.X509KeyManager;
  * and an agent that does not start because of one helps nobody.
  */
 public final class TlsMaterial {
-    private static final Set<String> PROTOCOLS = Set.of("TLSv1.2", "TLSv1.3");
+    static final Set<String> PROTOCOLS = Set.of("TLSv1.2", "TLSv1.3");
 
     static {
         // Vert.x passes a PEM key through a key store in memory, under a fixed password. Stretching that 10,000 times
@@ -116,22 +117,24 @@ public final class TlsMaterial {
 
     /** For the listener: this certificate, TLS 1.2 or 1.3. Clients show no certificate, they present the credential. */
     public ServerSSLOptions server() {
-        return new ServerSSLOptions()
-                .setKeyCertOptions(new PemKeyCertOptions()
-                        .addCertValue(files.certificate())
-                        .addKeyValue(files.key()))
-                .setEnabledSecureTransportProtocols(PROTOCOLS);
+        return new ServerSSLOptions().setKeyCertOptions(pair(files)).setEnabledSecureTransportProtocols(PROTOCOLS);
     }
 
     /**
      * For requests to other agents: only certificates of this authority are trusted. Host names are not verified: the authority is private to
      * the cluster, and a pod's address changes with every restart, so a name would prove nothing that the authority does not.
+     * The key is not presented; {@link TlsContexts} chooses the library by it.
      */
     public ClientSSLOptions client() {
         return new ClientSSLOptions()
+                .setKeyCertOptions(pair(files))
                 .setTrustOptions(new PemTrustOptions().addCertValue(files.authority()))
                 .setHostnameVerificationAlgorithm("")
                 .setEnabledSecureTransportProtocols(PROTOCOLS);
+    }
+
+    private static PemKeyCertOptions pair(TlsFiles files) {
+        return new PemKeyCertOptions().addCertValue(files.certificate()).addKeyValue(files.key());
     }
 
     private static List<X509Certificate> certificates(String file, Buffer content) {
@@ -156,11 +159,7 @@ public final class TlsMaterial {
             throw new TlsException("tls.key is encrypted; it must be a PEM key without a password");
         }
         try {
-            PemKeyCertOptions pair =
-                    new PemKeyCertOptions().addCertValue(files.certificate()).addKeyValue(files.key());
-            return Arrays.stream(pair.getKeyManagerFactory(vertx).getKeyManagers())
-                    .flatMap(TlsMaterial::privateKeys)
-                    .findFirst()
+            return privateKey(pair(files).getKeyManagerFactory(vertx))
                     .orElseThrow(() -> new TlsException("tls.key holds no RSA or EC key"));
         } catch (TlsException e) {
             throw e;
@@ -169,6 +168,12 @@ public final class TlsMaterial {
             throw new TlsException("tls.key cannot be read or is not the key of the certificate in tls.crt;"
                     + " it must be an RSA or EC key in PEM (PKCS #8, PKCS #1 or SEC 1)");
         }
+    }
+
+    static Optional<PrivateKey> privateKey(KeyManagerFactory keys) {
+        return Arrays.stream(keys.getKeyManagers())
+                .flatMap(TlsMaterial::privateKeys)
+                .findFirst();
     }
 
     private static Stream<PrivateKey> privateKeys(KeyManager manager) {

@@ -7,6 +7,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
@@ -87,6 +88,13 @@ public final class TlsWatch {
     }
 
     private void use(TlsFiles files, TlsMaterial material) {
+        Optional<String> fallback = TlsContexts.fallbackReason(material.privateKey());
+        if (current == null || !fallback.equals(TlsContexts.fallbackReason(current.privateKey()))) {
+            fallback.ifPresent(reason -> log.log(
+                    Level.WARNING,
+                    "[TLS] Using Java''s TLS, which needs several times the CPU. BoringSSL cannot be used: {0}",
+                    reason));
+        }
         seen = files;
         current = material;
         metrics.certificateLoaded(material.notAfter());

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three agents as processes that speak TLS to each other, Raft included. Clients speak plain HTTP on loopback, as in a pod. */
@@ -35,15 +37,25 @@ class TlsIT {
     private AgentCluster cluster;
 
     @BeforeEach
-    void start() throws IOException {
+    void prepare() throws IOException {
         renew("first");
         Map<String, String> environment = new HashMap<>(AgentCluster.THREE_VOTERS);
         environment.put("RINGRIFT_BIND_ADDR", "0.0.0.0");
         environment.put("RINGRIFT_ADVERTISE_HOST", ADDRESS);
         environment.put("RINGRIFT_TLS_DIR", tls().toString());
         cluster = new AgentCluster(root, 3, environment);
+    }
+
+    private void startAndWriteAtEach() {
         cluster.start();
         cluster.awaitRaft(cluster.agents());
+        for (AgentProcess agent : cluster.agents()) {
+            StateClient client = new StateClient(agent);
+            client.put("/kv/" + agent.nodeId(), "{\"value\": \"" + "x".repeat(1 << 19) + "\"}")
+                    .expect(200);
+            client.get("/kv/" + agent.nodeId()).expect(200);
+            assertThatThrownBy(() -> plain(agent)).as(agent.nodeId()).isInstanceOf(IOException.class);
+        }
     }
 
     @AfterEach
@@ -74,16 +86,40 @@ class TlsIT {
         }
     }
 
+    @EnabledOnOs(
+            value = OS.LINUX,
+            architectures = {"amd64", "aarch64"})
+    @Test
+    void onlyAnAgentThatCannotLoadBoringSslFallsBack() {
+        AgentProcess withoutLibrary = cluster.agents().getFirst();
+        withoutLibrary.configure(Map.of("JDK_JAVA_OPTIONS", "-Dio.netty.native.workdir=/proc"));
+        startAndWriteAtEach();
+
+        for (AgentProcess agent : cluster.agents()) {
+            assertThat(agent.output().lines().filter(line -> line.contains("Using Java's TLS")))
+                    .hasSize(agent.equals(withoutLibrary) ? 1 : 0);
+        }
+    }
+
+    @Tag("long")
+    @Tag("releases")
+    @Test
+    void worksBesideReleasedAgents() {
+        cluster.agent("n-0").use(ReleasedVersion.agentJar("first"));
+        cluster.agent("n-1").use(ReleasedVersion.agentJar("last"));
+        startAndWriteAtEach();
+
+        cluster.agent("n-0").kill();
+        cluster.awaitRaft(cluster.agents().subList(1, 3));
+        cluster.agent("n-0").start();
+        cluster.agent("n-1").kill();
+        cluster.awaitRaft(List.of(cluster.agent("n-0"), cluster.agent("n-2")));
+    }
+
     @Tag("long")
     @Test
     void forwardsRenewsAndFailsOver() throws IOException {
-        for (AgentProcess agent : cluster.agents()) {
-            StateClient client = new StateClient(agent);
-            client.put("/kv/" + agent.nodeId(), "{\"value\": \"" + "x".repeat(1 << 19) + "\"}")
-                    .expect(200);
-            client.get("/kv/" + agent.nodeId()).expect(200);
-            assertThatThrownBy(() -> plain(agent)).as(agent.nodeId()).isInstanceOf(IOException.class);
-        }
+        startAndWriteAtEach();
 
         AgentProcess leader = cluster.agent(cluster.awaitLeader().getString("leader"));
         AgentProcess hands = cluster.agents().stream()

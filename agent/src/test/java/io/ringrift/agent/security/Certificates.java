@@ -101,8 +101,8 @@ public final class Certificates {
 
     private static KeyPair newKeys(String algorithm) {
         try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
-            generator.initialize(algorithm.equals("RSA") ? 2048 : 256);
+            KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm.equals("RSA") ? "RSA" : "EC");
+            generator.initialize(algorithm.equals("RSA") ? 2048 : algorithm.equals("P-521") ? 521 : 256);
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);

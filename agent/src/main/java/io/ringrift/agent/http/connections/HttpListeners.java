@@ -1,6 +1,8 @@
 package io.ringrift.agent.http.connections;
 
+import io.netty.handler.ssl.SslContext;
 import io.ringrift.agent.config.keys.HostForm;
+import io.ringrift.agent.security.TlsContexts;
 import io.ringrift.agent.security.TlsMaterial;
 import io.ringrift.agent.security.TlsWatch;
 import io.vertx.core.Future;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Opens the planned listeners on one port, all or none, and follows the certificate. On one event loop only. */
@@ -27,7 +30,7 @@ public final class HttpListeners {
     private final Optional<TlsWatch> tls;
     private final Consumer<HttpServer> handlers;
     private final System.Logger log;
-    private Optional<HandshakeGate> gate = Optional.empty();
+    private UnaryOperator<SslContext> gate = UnaryOperator.identity();
     private final List<HttpServer> open = new ArrayList<>();
 
     /** @param handlers sets the handlers of a server that is about to listen */
@@ -40,7 +43,7 @@ public final class HttpListeners {
 
     /** Applies to the listeners that are opened from now on. */
     public HttpListeners behind(HandshakeGate handshakes) {
-        gate = Optional.of(handshakes);
+        gate = context -> new BeforeTls(context, handshakes::newHandler);
         return this;
     }
 
@@ -111,8 +114,8 @@ public final class HttpListeners {
             var server = tls.orElseThrow().current().server();
             options.setSsl(true)
                     .setKeyCertOptions(server.getKeyCertOptions())
-                    .setEnabledSecureTransportProtocols(server.getEnabledSecureTransportProtocols());
-            gate.ifPresent(handshakes -> options.setSslEngineOptions(BeforeTls.engine(handshakes::newHandler)));
+                    .setEnabledSecureTransportProtocols(server.getEnabledSecureTransportProtocols())
+                    .setSslEngineOptions(TlsContexts.forServer(gate));
         }
         return options;
     }

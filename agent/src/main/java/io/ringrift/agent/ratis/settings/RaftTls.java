@@ -1,8 +1,12 @@
 package io.ringrift.agent.ratis.settings;
 
-import io.ringrift.agent.config.keys.HostForm;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.ratis.transport.Sockets;
+import io.ringrift.agent.security.TlsContexts;
+import io.ringrift.agent.security.TlsMaterial;
 import io.ringrift.agent.security.TlsWatch;
 import io.ringrift.agent.telemetry.RateLimitedLog;
 import java.lang.System.Logger.Level;
@@ -13,6 +17,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -20,19 +25,44 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * Mutual TLS between peers, with the certificate that is in use at the moment of each handshake: a renewed one counts for the next connection.
  * Names are not verified, as everywhere between agents: the authority is private to the cluster.
  */
-public final class RaftTls {
-    private RaftTls() {}
+public final class RaftTls implements Sockets.Contexts {
+    private final TlsWatch watch;
+    private final Trust trust;
+    private TlsMaterial material;
+    private SslContext forClient;
+    private SslContext forServer;
+
+    private RaftTls(TlsWatch watch) {
+        this.watch = watch;
+        this.trust = new Trust(watch);
+    }
 
     public static Sockets of(TlsWatch watch) {
-        return Sockets.tls(new Keys(watch), new Trust(watch));
+        return Sockets.tls(new RaftTls(watch));
+    }
+
+    /** A context keeps its list of authorities and its sessions, so each certificate gets new ones. */
+    @Override
+    public synchronized SslContext get(boolean client) throws SSLException {
+        TlsMaterial current = watch.current();
+        if (!current.equals(material)) {
+            Keys keys = new Keys(current);
+            forClient = TlsContexts.build(
+                    SslContextBuilder.forClient().keyManager(keys).trustManager(trust), current.privateKey());
+            forServer = TlsContexts.build(
+                    SslContextBuilder.forServer(keys).trustManager(trust).clientAuth(ClientAuth.REQUIRE),
+                    current.privateKey());
+            material = current;
+        }
+        return client ? forClient : forServer;
     }
 
     private static final class Keys extends X509ExtendedKeyManager {
         private static final String ALIAS = "ringrift";
-        private final TlsWatch watch;
+        private final TlsMaterial material;
 
-        private Keys(TlsWatch watch) {
-            this.watch = watch;
+        private Keys(TlsMaterial material) {
+            this.material = material;
         }
 
         @Override
@@ -67,18 +97,18 @@ public final class RaftTls {
 
         /** The kind of key that a cipher wants is asked for by name; only ours can be had. */
         private String fits(String type) {
-            String algorithm = watch.current().privateKey().getAlgorithm();
+            String algorithm = material.privateKey().getAlgorithm();
             return type.startsWith(algorithm) ? ALIAS : null;
         }
 
         @Override
         public X509Certificate[] getCertificateChain(String alias) {
-            return watch.current().chain().toArray(X509Certificate[]::new);
+            return material.chain().toArray(X509Certificate[]::new);
         }
 
         @Override
         public PrivateKey getPrivateKey(String alias) {
-            return watch.current().privateKey();
+            return material.privateKey();
         }
     }
 
@@ -106,8 +136,8 @@ public final class RaftTls {
             }
         }
 
-        private void check(X509Certificate[] chain, Socket socket) throws CertificateException {
-            check(chain, "The peer at " + HostForm.text(socket.getInetAddress()));
+        private void check(X509Certificate[] chain, SSLEngine engine) throws CertificateException {
+            check(chain, "The peer at " + engine.getPeerHost());
         }
 
         private void check(X509Certificate[] chain) throws CertificateException {
@@ -117,25 +147,25 @@ public final class RaftTls {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
                 throws CertificateException {
-            check(chain, socket);
+            check(chain);
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
                 throws CertificateException {
-            check(chain, socket);
+            check(chain);
         }
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
                 throws CertificateException {
-            check(chain);
+            check(chain, engine);
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
                 throws CertificateException {
-            check(chain);
+            check(chain, engine);
         }
 
         @Override

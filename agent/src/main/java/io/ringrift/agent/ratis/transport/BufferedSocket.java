@@ -38,6 +38,7 @@ final class BufferedSocket extends Socket {
     private SelectionKey key;
     private int waitingBytes;
     private volatile int timeoutMillis;
+    private volatile Runnable onClose = () -> {};
 
     private BufferedSocket(SocketChannel channel) throws IOException {
         super((SocketImpl) null);
@@ -204,11 +205,23 @@ final class BufferedSocket extends Socket {
         return new SocketException("the connection was closed here");
     }
 
+    /** The action may run more than once. It runs at once if the socket is closed already. */
+    void onClose(Runnable action) {
+        onClose = action;
+        if (isClosed()) {
+            action.run();
+        }
+    }
+
     @Override
     public void close() throws IOException {
-        // The socket itself is closed with what selects it.
-        channel.close();
-        selector.close();
+        try {
+            // The socket itself is closed with what selects it.
+            channel.close();
+            selector.close();
+        } finally {
+            onClose.run();
+        }
     }
 
     @Override
@@ -230,8 +243,6 @@ final class BufferedSocket extends Socket {
     public int getSoTimeout() {
         return timeoutMillis;
     }
-
-    // ---- what TLS asks of a socket
 
     @Override
     public void setTcpNoDelay(boolean on) throws SocketException {

@@ -1,26 +1,28 @@
 package io.ringrift.agent.ratis.transport;
 
+import io.netty.handler.ssl.SslContext;
+import io.ringrift.agent.config.keys.HostForm;
+import io.ringrift.agent.security.TlsStreams;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Optional;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedKeyManager;
-import javax.net.ssl.X509ExtendedTrustManager;
+import javax.net.ssl.SSLException;
 
 /** How two peers are connected: plainly, or by mutual TLS. Thread-safe. */
 public final class Sockets {
     /** For each step of a handshake. One that is given up has to begin again, which a slow process can afford least. */
     static final Duration HANDSHAKE = Duration.ofSeconds(10);
 
-    private final Optional<SSLContext> tls;
+    private final Optional<Contexts> tls;
 
-    private Sockets(Optional<SSLContext> tls) {
+    /** Gives the TLS context for a new connection. */
+    public interface Contexts {
+        SslContext get(boolean client) throws SSLException;
+    }
+
+    private Sockets(Optional<Contexts> tls) {
         this.tls = tls;
     }
 
@@ -29,15 +31,9 @@ public final class Sockets {
         return new Sockets(Optional.empty());
     }
 
-    /** Both sides show a certificate; managers are asked anew with each connection. */
-    public static Sockets tls(X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {
-        try {
-            SSLContext context = SSLContext.getInstance("TLSv1.3");
-            context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
-            return new Sockets(Optional.of(context));
-        } catch (GeneralSecurityException noTls) {
-            throw new IllegalStateException("this Java has no TLS 1.3", noTls);
-        }
+    /** Both sides show a certificate. */
+    public static Sockets tls(Contexts contexts) {
+        return new Sockets(Optional.of(contexts));
     }
 
     /** Connects a new socket, which may be closed meanwhile. The other host has {@code within} to accept it. */
@@ -54,15 +50,18 @@ public final class Sockets {
     private Wire wire(BufferedSocket raw, boolean client, Duration within) throws IOException {
         raw.setTcpNoDelay(true);
         if (tls.isEmpty()) {
-            return new Wire(raw, raw);
+            return new Wire(raw, raw.getInputStream(), raw.getOutputStream());
         }
-        SSLSocket socket = (SSLSocket) tls.get().getSocketFactory().createSocket(raw, null, raw.getPort(), true);
-        socket.setUseClientMode(client);
-        socket.setNeedClientAuth(!client);
-        socket.setSoTimeout(Math.toIntExact(within.toMillis()));
-        socket.startHandshake();
-        socket.setSoTimeout(0);
-        return new Wire(raw, socket);
+        TlsStreams streams = new TlsStreams(
+                tls.get().get(client),
+                HostForm.text(raw.getInetAddress()),
+                raw.getInputStream(),
+                raw.getOutputStream());
+        raw.onClose(streams::close);
+        raw.setSoTimeout(Math.toIntExact(within.toMillis()));
+        streams.handshake();
+        raw.setSoTimeout(0);
+        return new Wire(raw, streams.input(), streams.output());
     }
 
     /** Closes one that may be closed already. */

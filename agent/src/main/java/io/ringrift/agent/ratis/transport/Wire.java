@@ -4,8 +4,8 @@ import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,16 +16,14 @@ final class Wire implements Closeable {
     private static final int BUFFER = 2_048;
 
     private final BufferedSocket raw;
-    private final Socket secured;
     private final DataInputStream in;
     private final OutputStream out;
 
-    /** @param secured what is read from and written to; {@code raw} itself where nothing is between */
-    Wire(BufferedSocket raw, Socket secured) throws IOException {
+    /** The streams are those of {@code raw}, or TLS over them. */
+    Wire(BufferedSocket raw, InputStream in, OutputStream out) {
         this.raw = raw;
-        this.secured = secured;
-        this.in = new DataInputStream(new BufferedInputStream(secured.getInputStream(), BUFFER));
-        this.out = secured.getOutputStream();
+        this.in = new DataInputStream(new BufferedInputStream(in, BUFFER));
+        this.out = out;
     }
 
     /** Waits for a frame, for as long as it takes. */
@@ -34,8 +32,8 @@ final class Wire implements Closeable {
     }
 
     /** {@link #readSoon} waits so long from now on, for a frame to begin and for each part of it. */
-    void patience(Duration most) throws IOException {
-        secured.setSoTimeout(Math.toIntExact(most.toMillis()));
+    void patience(Duration most) {
+        raw.setSoTimeout(Math.toIntExact(most.toMillis()));
     }
 
     /** The next frame, of any length that is allowed; empty: none has begun for as long as {@link #patience} says. */

@@ -17,7 +17,16 @@ public final class TlsSockets implements AutoCloseable {
 
     /** @param directory where the certificate is written */
     public TlsSockets(Path directory) {
-        new Certificates().authority("ca").issue("ca", "peer", "EC", directory);
+        this(directory, () -> new Certificates().authority("ca").issue("ca", "peer", "EC", directory));
+    }
+
+    /** With the certificate that is in the directory already. */
+    static TlsSockets reading(Path directory) {
+        return new TlsSockets(directory, () -> {});
+    }
+
+    private TlsSockets(Path directory, Runnable issue) {
+        issue.run();
         Metrics metrics = new Metrics(() -> null, () -> Duration.ZERO, "test");
         sockets = RaftTls.of(await(TlsWatch.open(vertx, directory, metrics)));
     }
