@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,18 +19,22 @@ sealed interface Fleet {
     /** @param failed false: it lives */
     record News(int member, boolean failed) {}
 
-    /** RingRift's agents, with SWIM alone. */
+    /** RingRift's agents, with SWIM alone. They inherit the certificate and the gossip key that bench/agents.sh has made. */
     record Agents(List<String> command, String profile, int size, Path directory) implements Fleet {
+        /** On 127.0.0.1 an agent always speaks plain HTTP. */
+        private static final String HOST = "127.0.0.2";
+
+        private static final Set<String> INHERITED = Set.of("RINGRIFT_TLS_DIR", "RINGRIFT_GOSSIP_KEYS_FILE");
         private static final int FIRST_PORT = 29_000;
         private static final Pattern LINE = Pattern.compile("] bench-(\\d+) is now (ALIVE|FAILED)");
 
         @Override
         public Process start(int member) throws IOException {
             ProcessBuilder builder = new ProcessBuilder(command);
-            builder.environment().keySet().removeIf(key -> key.startsWith("RINGRIFT_") || key.startsWith("RAFT_"));
+            builder.environment().keySet().removeIf(key -> key.matches("(RINGRIFT|RAFT)_.*") && !INHERITED.contains(key));
             builder.environment().put("RINGRIFT_NODE_ID", "bench-" + member);
-            builder.environment().put("RINGRIFT_BIND_ADDR", "127.0.0.1");
-            builder.environment().put("RINGRIFT_ADVERTISE_HOST", "127.0.0.1");
+            builder.environment().put("RINGRIFT_BIND_ADDR", HOST);
+            builder.environment().put("RINGRIFT_ADVERTISE_HOST", HOST);
             builder.environment().put("RINGRIFT_P2P_PORT", Integer.toString(port(member)));
             builder.environment().put("RINGRIFT_SWIM_PORT", Integer.toString(port(member) + 1));
             builder.environment().put("RINGRIFT_RAFT_PORT", Integer.toString(port(member) + 2));
@@ -52,7 +57,7 @@ sealed interface Fleet {
             List<String> peers = new ArrayList<>();
             for (int other = 0; other < size; other++) {
                 if (other != member) {
-                    peers.add("bench-" + other + "=127.0.0.1:" + port(other));
+                    peers.add("bench-" + other + "=" + HOST + ":" + port(other));
                 }
             }
             return String.join(",", peers);
@@ -63,7 +68,7 @@ sealed interface Fleet {
         }
     }
 
-    /** Debian's serf. */
+    /** Debian's serf, with the agents' gossip key. */
     record Serf(Path program, String profile, int size) implements Fleet {
         private static final int FIRST_PORT = 29_500;
         private static final Pattern LINE = Pattern.compile("serf: EventMember(Join|Failed): bench-(\\d+) ");
@@ -79,6 +84,7 @@ sealed interface Fleet {
                 }
             }
             command.add("-retry-interval=1s");
+            command.add("-encrypt=" + Files.readString(Path.of(System.getenv("RINGRIFT_GOSSIP_KEYS_FILE"))).strip());
             return new ProcessBuilder(command).redirectErrorStream(true).start();
         }
 

@@ -41,15 +41,18 @@ as_image() {                                                    # as_image [OPTI
   agents "${COMMAND[@]}"
 }
 
-with_tls() {                                                    # agents that start from now on encrypt as they do in a pod
-  mkdir -p "$DIR/tls"
-  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=bench -days 2 \
-    -keyout "$DIR/tls/tls.key" -out "$DIR/tls/tls.crt" 2>/dev/null
-  cp "$DIR/tls/tls.crt" "$DIR/tls/ca.crt"
-  openssl rand -base64 32 >"$DIR/tls/gossip"
-  export RINGRIFT_TLS_DIR=$DIR/tls RINGRIFT_GOSSIP_KEYS_FILE=$DIR/tls/gossip
-  HOST=127.0.0.2                                                # on 127.0.0.1, where the bench asks them, agents always speak plain HTTP
+with_tls() {                                                    # with_tls [ADDRESS...]: agents that start from now on encrypt as they do in a pod
+  local tls=$DIR/tls new=(openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2)
+  HOST=127.0.0.2                                                # on 127.0.0.1, agents always speak plain HTTP
+  mkdir -p "$tls"
+  "${new[@]}" -subj /CN=authority -addext keyUsage=keyCertSign -keyout "$tls/ca.key" -out "$tls/ca.crt" 2>/dev/null
+  "${new[@]}" -subj /CN=member -CA "$tls/ca.crt" -CAkey "$tls/ca.key" -addext basicConstraints=CA:FALSE \
+    -addext "subjectAltName=$(printf 'IP:%s,' $HOST "$@")IP:127.0.0.1" -keyout "$tls/tls.key" -out "$tls/tls.crt" 2>/dev/null
+  openssl rand -base64 32 >"$tls/gossip"
+  export RINGRIFT_TLS_DIR=$tls RINGRIFT_GOSSIP_KEYS_FILE=$tls/gossip
 }
+
+https() { echo "${1//127.0.0.1/https://$HOST}"; }               # https ADDRESSES: the URLs at which these agents speak TLS
 
 agent() {                                                       # agent NAME PORT COMMAND...: starts one; a, b and c are the voters
   RINGRIFT_NODE_ID=$1 RINGRIFT_PEERS=a=$HOST:$PORT,b=$HOST:$((PORT + 10)),c=$HOST:$((PORT + 20)) \

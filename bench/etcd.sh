@@ -1,11 +1,20 @@
 # shellcheck shell=bash disable=SC2034
-# Three members of etcd with its defaults, for benches that source this after bench/agents.sh.
+# Three members of etcd with TLS and otherwise its defaults, for benches that source this after bench/agents.sh, and call with_tls.
+
+etcd_tls() {                                                    # sets ETCD_TLS to the options for TLS with clients, and mutual TLS between members
+  local tls=$RINGRIFT_TLS_DIR
+  ETCD_TLS=(--cert-file "$tls/tls.crt" --key-file "$tls/tls.key"
+    --peer-cert-file "$tls/tls.crt" --peer-key-file "$tls/tls.key" --peer-trusted-ca-file "$tls/ca.crt" --peer-client-cert-auth)
+}
+
+etcd_version() { echo "$("$KUBE_HOME/bin/etcd" --version | head -n 1), with TLS and otherwise its defaults"; }
 
 etcd_member() {                                                 # etcd_member N: starts or restarts one
-  local cluster=m0=http://127.0.0.1:29900,m1=http://127.0.0.1:29910,m2=http://127.0.0.1:29920
-  "$KUBE_HOME/bin/etcd" --name "m$1" --data-dir "$DIR/etcd/m$1" --initial-cluster $cluster --log-level error \
-    --listen-peer-urls "http://127.0.0.1:299${1}0" --initial-advertise-peer-urls "http://127.0.0.1:299${1}0" \
-    --listen-client-urls "http://127.0.0.1:299${1}1" --advertise-client-urls "http://127.0.0.1:299${1}1" >"$DIR/etcd/m$1.log" 2>&1 &
+  local cluster=m0=https://127.0.0.1:29900,m1=https://127.0.0.1:29910,m2=https://127.0.0.1:29920
+  etcd_tls
+  "$KUBE_HOME/bin/etcd" --name "m$1" --data-dir "$DIR/etcd/m$1" --initial-cluster $cluster --log-level error "${ETCD_TLS[@]}" \
+    --listen-peer-urls "https://127.0.0.1:299${1}0" --initial-advertise-peer-urls "https://127.0.0.1:299${1}0" \
+    --listen-client-urls "https://127.0.0.1:299${1}1" --advertise-client-urls "https://127.0.0.1:299${1}1" >"$DIR/etcd/m$1.log" 2>&1 &
   STARTED+=($!) ETCD_PIDS[$1]=$!
 }
 
@@ -16,14 +25,14 @@ etcd() {                                                        # starts them, a
   find_etcd_leader
 }
 
-find_etcd_leader() {                                            # sets the leader's address ETCD, its ETCD_PID and ETCD_INDEX, and ETCD_FOLLOWERS
+find_etcd_leader() {                                            # sets the leader's URL ETCD, its ETCD_PID and ETCD_INDEX, and ETCD_FOLLOWERS
   local i
   for _ in $(seq 150); do
     for i in 0 1 2; do
       # Counted, not just found: grep -q leaves early, and curl's broken pipe would count as a failure.
-      if [ "$(curl -s http://127.0.0.1:299${i}1/metrics | grep -c '^etcd_server_is_leader 1')" = 1 ]; then
-        ETCD=127.0.0.1:299${i}1 ETCD_PID=${ETCD_PIDS[i]} ETCD_INDEX=$i
-        ETCD_FOLLOWERS=127.0.0.1:299$(((i + 1) % 3))1,127.0.0.1:299$(((i + 2) % 3))1
+      if [ "$(curl -sk https://127.0.0.1:299${i}1/metrics | grep -c '^etcd_server_is_leader 1')" = 1 ]; then
+        ETCD=https://127.0.0.1:299${i}1 ETCD_PID=${ETCD_PIDS[i]} ETCD_INDEX=$i
+        ETCD_FOLLOWERS=https://127.0.0.1:299$(((i + 1) % 3))1,https://127.0.0.1:299$(((i + 2) % 3))1
         return
       fi
     done

@@ -15,8 +15,6 @@ import (
 	"sync"
 	"time"
 
-	clientv3 "go.etcd.io/etcd/client/v3"
-
 	"ringrift.io/bench/peers/kv"
 )
 
@@ -28,7 +26,7 @@ type put func(ctx context.Context, key string) error
 
 func main() {
 	target := flag.String("target", "", "agent, etcd or disk")
-	endpoint := flag.String("endpoint", "", "host:port; for disk a directory")
+	endpoint := flag.String("endpoint", "", "a URL; for disk a directory")
 	token := flag.String("token", "", "the agent's bearer token")
 	outstanding := flag.Int("outstanding", 1, "writes under way at any time")
 	warm := flag.Duration("warm", 3*time.Second, "time before it is measured")
@@ -42,10 +40,7 @@ func main() {
 	case "agent":
 		run(agent(*endpoint, *token, value, *outstanding), *outstanding, *warm, *measured)
 	case "etcd":
-		client, err := clientv3.New(clientv3.Config{Endpoints: []string{*endpoint}, DialTimeout: 5 * time.Second})
-		if err != nil {
-			log.Fatal(err)
-		}
+		client := kv.ConnectEtcd(*endpoint)
 		defer client.Close()
 		run(func(ctx context.Context, key string) error {
 			_, err := client.Put(ctx, key, value)
@@ -57,11 +52,12 @@ func main() {
 }
 
 func agent(endpoint, token, value string, outstanding int) put {
-	transport := &http.Transport{MaxIdleConns: outstanding, MaxIdleConnsPerHost: outstanding}
+	transport := kv.NewTransport()
+	transport.MaxIdleConnsPerHost = outstanding
 	client := &http.Client{Transport: transport}
 	body := []byte(`{"value": "` + value + `"}`)
 	return func(ctx context.Context, key string) error {
-		return kv.Put(ctx, client, "http://"+endpoint+"/kv/"+key, token, body)
+		return kv.Put(ctx, client, endpoint+"/kv/"+key, token, body)
 	}
 }
 

@@ -26,11 +26,13 @@ const (
 	timeout      = 30 * time.Second
 )
 
+var observer = &http.Client{Transport: kv.NewTransport()}
+
 type write func(context.Context) error
 
 func main() {
 	target := flag.String("target", "", "agent or etcd")
-	followers := flag.String("followers", "", "host:port of each follower, separated by commas")
+	followers := flag.String("followers", "", "the URL of each follower, separated by commas")
 	leader := flag.Int("leader", 0, "the leader's process id")
 	token := flag.String("token", "", "the agent's bearer token")
 	frozen := flag.Bool("frozen", false, "send SIGSTOP, which looks like a lost host, instead of SIGKILL")
@@ -97,7 +99,7 @@ func measure(since time.Time, do func() error) <-chan int64 {
 
 func pollLeader(agent string, pause time.Duration) {
 	for {
-		response, err := http.Get("http://" + agent + "/leader")
+		response, err := observer.Get(agent + "/leader")
 		if err == nil {
 			_, err = io.Copy(io.Discard, response.Body)
 			err = errors.Join(err, response.Body.Close())
@@ -114,11 +116,11 @@ func pollLeader(agent string, pause time.Duration) {
 func subscribe(ctx context.Context, agents []string) func() error {
 	reported := make(chan error, len(agents))
 	for _, agent := range agents {
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+agent+"/events", nil)
+		request, err := http.NewRequestWithContext(ctx, http.MethodGet, agent+"/events", nil)
 		if err != nil {
 			log.Fatal(err)
 		}
-		response, err := http.DefaultClient.Do(request)
+		response, err := observer.Do(request)
 		if err != nil {
 			log.Fatal(err)
 		}
@@ -153,9 +155,9 @@ func dropPackets(ports, namespace string) {
 func connect(target, endpoint, token string) write {
 	switch target {
 	case "agent":
-		client := &http.Client{Transport: &http.Transport{}}
+		client := &http.Client{Transport: kv.NewTransport()}
 		return func(ctx context.Context) error {
-			return kv.Put(ctx, client, "http://"+endpoint+"/kv/failover", token, []byte(`{"value": "v"}`))
+			return kv.Put(ctx, client, endpoint+"/kv/failover", token, []byte(`{"value": "v"}`))
 		}
 	case "etcd":
 		client := kv.ConnectEtcd(endpoint)

@@ -70,7 +70,7 @@ def worker(arguments: Sequence[str], log: Path, **variables: str) -> Iterator[in
 
 
 def start_ringrift(stack: ExitStack, options: argparse.Namespace) -> System:
-    urls = [f"http://{address}" for address in options.followers.split(",")]
+    urls = options.followers.split(",")
     workers = [
         stack.enter_context(worker(["ringrift_worker.py"], options.logs / f"ringrift-{number}.log", RINGRIFT_URL=url))
         for number, url in enumerate(urls)
@@ -116,7 +116,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, required=True)
     parser.add_argument("--logs", type=Path, required=True)
-    parser.add_argument("--followers", required=True, help="two addresses, with a comma between them")
+    parser.add_argument("--followers", required=True, help="two URLs, with a comma between them")
     parser.add_argument("--agent-pids", required=True)
     parser.add_argument("--redis-pid", type=int, required=True)
     options = parser.parse_args()

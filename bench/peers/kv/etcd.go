@@ -7,9 +7,9 @@ import (
 	"go.uber.org/zap"
 )
 
-// ConnectEtcd returns a client that logs nothing. It ends the program if there can be none.
+// ConnectEtcd returns a client with TLS that logs nothing. It ends the program if there can be none.
 func ConnectEtcd(endpoint string) *clientv3.Client {
-	client, err := clientv3.New(clientv3.Config{Endpoints: []string{endpoint}, Logger: zap.NewNop()})
+	client, err := clientv3.New(clientv3.Config{Endpoints: []string{endpoint}, TLS: trust(), Logger: zap.NewNop()})
 	if err != nil {
 		log.Fatal(err)
 	}

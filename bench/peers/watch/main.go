@@ -18,10 +18,12 @@ import (
 
 const key = "watched"
 
+var client = &http.Client{Transport: kv.NewTransport()}
+
 func main() {
 	target := flag.String("target", "", "agent or etcd")
-	leader := flag.String("leader", "", "host:port that takes the writes")
-	follower := flag.String("follower", "", "host:port at which the client waits")
+	leader := flag.String("leader", "", "the URL that takes the writes")
+	follower := flag.String("follower", "", "the URL at which the client waits")
 	token := flag.String("token", "", "the agent's bearer token")
 	count := flag.Int("count", 100, "writes")
 	pause := flag.Duration("pause", 100*time.Millisecond, "before each write")
@@ -34,7 +36,7 @@ func main() {
 	switch *target {
 	case "agent":
 		write = func() error {
-			return kv.Put(ctx, http.DefaultClient, "http://"+*leader+"/kv/"+key, *token, []byte(`{"value": "v"}`))
+			return kv.Put(ctx, client, *leader+"/kv/"+key, *token, []byte(`{"value": "v"}`))
 		}
 		go pollAgent(*follower, changes(*follower, "").Cursor, changed)
 	case "etcd":
@@ -68,7 +70,7 @@ type page struct {
 }
 
 func changes(agent, query string) (answer page) {
-	response, err := http.Get("http://" + agent + "/kv-changes?prefix=" + key + query)
+	response, err := client.Get(agent + "/kv-changes?prefix=" + key + query)
 	if err != nil {
 		log.Fatal(err)
 	}
