@@ -58,7 +58,7 @@ def test_printing_jobs_lose_nothing_in_outages(programs, work_type, tmp_path, ke
         def job(work):
             while not os.path.exists(work.config["until"]):
                 print("training")
-                time.sleep(0.1)
+                time.sleep(0.5)
             print("the last line")
             return work.config["until"]
     """
@@ -91,6 +91,5 @@ def test_printing_jobs_lose_nothing_in_outages(programs, work_type, tmp_path, ke
         until("the output", lambda: all("the last line" in client.work.logs(item.work_id) for item in items))
         assert worker.poll() is None
     statuses = Counter((tmp_path / "statuses").read_text().split())
-    print(statuses)
     assert set(ERRORS) <= set(statuses)
     assert "502" not in statuses

@@ -101,6 +101,7 @@ def connect(cluster, source: str) -> closing[http.client.HTTPSConnection]:
 def ask(connection, token: str | None, route: str) -> int:
     connection.request(*route.split(), headers={"Authorization": f"Bearer {token}"} if token else {})
     with connection.getresponse() as response:
+        assert response.headers["Content-Type"].partition(";")[0] != "text/event-stream", f"{route} would never end"
         response.read()
         return response.status
 

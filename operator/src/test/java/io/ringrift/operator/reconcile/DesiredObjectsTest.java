@@ -119,7 +119,7 @@ class DesiredObjectsTest {
         assertThat(names(objects(model("{stage: 0, workloadRef: {name: trainer}}"), false)
                         .wanted()))
                 .contains("Service demo", "ConfigMap demo-runtime")
-                .noneMatch(name -> name.startsWith("StatefulSet"));
+                .noneMatch(name -> name.startsWith("StatefulSet") || name.startsWith("NetworkPolicy"));
     }
 
     @Test

@@ -70,6 +70,16 @@ class TokenRotationTest {
     }
 
     @Test
+    void anUnusedTokenEndsAfterFiveMinutes() {
+        TokenRing both = ring(NEW, OLD);
+        var reports = Map.of("a", report(both, Set.of(), Set.of(1)));
+        var unused = new TokenHolders(reports, Map.of(), Set.of(), true, false, Optional.empty());
+
+        assertThat(next(both, NEW, unused, NOW.plusSeconds(299)).overlaps()).isTrue();
+        assertThat(next(both, NEW, unused, NOW.plusSeconds(301)).overlaps()).isFalse();
+    }
+
+    @Test
     void aTokenInUseHoldsAndItsPodIsNamedUntilItIsRevokedOnce() {
         TokenRing both = ring(NEW, OLD);
         TokenRotation held = next(both, NEW, using(both, Optional.empty()), LATER);

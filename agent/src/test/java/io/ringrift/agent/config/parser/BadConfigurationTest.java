@@ -216,6 +216,9 @@ class BadConfigurationTest {
                         "RINGRIFT_GOSSIP_KEYS_FILE=/etc/ringrift/no-keys",
                         "RINGRIFT_GOSSIP_KEYS_FILE=/etc/ringrift/no-keys: the file holds 0 keys"),
                 bad(
+                        "RINGRIFT_GOSSIP_KEYS_FILE=/etc/ringrift/many-keys",
+                        "RINGRIFT_GOSSIP_KEYS_FILE=/etc/ringrift/many-keys: the file holds 17 keys"),
+                bad(
                         "RINGRIFT_GOSSIP_KEYS_FILE=/etc/ringrift/same-keys",
                         "RINGRIFT_GOSSIP_KEYS_FILE=/etc/ringrift/same-keys: line 2 of the file is the key of an earlier line"),
                 bad(

@@ -11,6 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Configurations for tests, written as {@code KEY=value} lines. Files are a map, nothing is read from disk. */
 public final class Inputs {
@@ -49,6 +51,11 @@ public final class Inputs {
         files.put(Path.of("/etc/ringrift/bad-keys"), text(GOSSIP_KEY + "\nc2hvcnQ=\n"));
         files.put(Path.of("/etc/ringrift/no-keys"), text("\n"));
         files.put(Path.of("/etc/ringrift/same-keys"), text(GOSSIP_KEY + "\n" + GOSSIP_KEY + "\n"));
+        files.put(
+                Path.of("/etc/ringrift/many-keys"),
+                text(IntStream.rangeClosed('A', 'Q')
+                        .mapToObj(first -> (char) first + GOSSIP_KEY.substring(1))
+                        .collect(Collectors.joining("\n"))));
         files.put(Path.of("/etc/tls/tls.crt"), text("-----BEGIN CERTIFICATE-----\n"));
         files.put(Path.of("/etc/tls/tls.key"), text("-----BEGIN PRIVATE KEY-----\n"));
         files.put(Path.of("/etc/tls/ca.crt"), text("-----BEGIN CERTIFICATE-----\n"));

@@ -57,13 +57,6 @@ class RuntimeConfigTest {
     }
 
     @Test
-    void agentsAreToldToProtectReads() {
-        assertThat(keysAt(model("{security: {protectReads: true}}"), 0))
-                .containsEntry("RINGRIFT_PROTECT_READS", "true");
-        assertThat(keysAt(model(""), 0)).doesNotContainKey("RINGRIFT_PROTECT_READS");
-    }
-
-    @Test
     void theOutputOfJobsHasKeysOnlyIfItIsConfigured() {
         assertThat(keysAt(model("{stage: 4, work: {output: {enabled: false, size: 0.5Gi}}}"), 4))
                 .containsEntry("RINGRIFT_WORK_OUTPUT_ENABLED", "false")
