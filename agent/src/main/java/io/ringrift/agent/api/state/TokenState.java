@@ -200,11 +200,11 @@ public record TokenState(StateApi state, LimitedToken token) implements StateApi
     }
 
     private static boolean ranElsewhere(WorkItem item, int attempt, String node) {
-        return item.status().isHeld() && item.attempt() == attempt
-                ? !item.claimant().equals(Optional.of(node))
-                : item.history().stream()
-                        .anyMatch(
-                                past -> past.number() == attempt && !past.node().equals(node));
+        if (item.status().isHeld() && item.attempt() == attempt) {
+            return !item.claimant().equals(Optional.of(node));
+        }
+        return item.history().stream()
+                .anyMatch(past -> past.number() == attempt && !past.node().equals(node));
     }
 
     private byte[] ofReadableType(byte[] answer) {
