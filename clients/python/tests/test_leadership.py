@@ -2,10 +2,15 @@ from __future__ import annotations
 
 import asyncio
 import itertools
+import os
 import random
 import signal
 import subprocess
 import sys
+import time
+import urllib.request
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
@@ -14,7 +19,7 @@ import ringrift
 from ringrift.leadership import LOST_AFTER, Tenure
 from ringrift.model import Leader
 
-from .agents import until
+from .agents import THIRD_RELEASED_JAR, TOKEN, Cluster, until
 
 GRACE = 2.0
 
@@ -43,6 +48,15 @@ def test_a_moment_without_a_lease_ends_nothing_and_another_leader_everything() -
 
     tenure.heard(Leader("b", 6, is_self=False), 10.1, 10.1)
     assert tenure.epoch(10.1) is None
+
+
+def test_the_wait_ends_early_on_the_agents_word_or_for_a_fenced_function() -> None:
+    told, fenced = Tenure(GRACE), Tenure(GRACE, fenced=True)
+    told.heard(Leader("a", 4, is_self=True), 10.0, 10.0, may_start=True)
+    fenced.heard(Leader("a", 4, is_self=True), 10.0, 10.0)
+
+    assert told.epoch(10.0) == fenced.epoch(10.0) == 4
+    assert told.epoch(10.0 + LOST_AFTER) is None
 
 
 @pytest.mark.parametrize("seed", range(100))
@@ -142,3 +156,94 @@ def test_a_command_runs_on_the_leader_and_may_send_its_epoch(client: ringrift.Cl
 
     assert ended.returncode == 4
     assert client.kv.get("by-command") == client.leader().epoch
+
+
+# With this grace, a successor starts only because it was told that its predecessor has ended.
+HOUR = 3600
+SLOW_TO_END = """
+import sys, time, ringrift
+
+def note(event):
+    with open(sys.argv[1], "a") as events:
+        print(event, sys.argv[2], file=events)
+
+def start(cluster):
+    try:
+        note("start")
+        while True:
+            time.sleep(0.01)
+    finally:
+        time.sleep(0.3)
+        note("end")
+
+ringrift.Client().lead(start, grace=float(sys.argv[3]))
+"""
+
+
+@contextmanager
+def leading(url: str, events: Path, name: str, grace: float = HOUR) -> Iterator[subprocess.Popen[bytes]]:
+    environment = {**os.environ, "RINGRIFT_URL": url, "RINGRIFT_CLUSTER_AUTH_TOKEN": TOKEN}
+    process = subprocess.Popen([sys.executable, "-c", SLOW_TO_END, str(events), name, str(grace)], env=environment)
+    try:
+        yield process
+    finally:
+        process.kill()
+        process.wait()
+
+
+def expect(events: Path, *lines: str) -> None:
+    until(f"{lines}", lambda: events.exists() and events.read_text().count("\n") >= len(lines))
+    assert tuple(events.read_text().splitlines()) == lines
+
+
+def pretend_to_have_led_for_a_day(url: str) -> None:
+    with ringrift.Client(url, token=TOKEN) as client:
+        notice = {"cluster": "ringrift", "epoch": client.leader().epoch, "quiet_ms": 86_400_000}
+        client.request("POST", "/cluster/handover", body=notice)
+
+
+@pytest.mark.agents
+def test_the_next_process_starts_when_the_one_before_it_has_ended(tmp_path: Path) -> None:
+    events = tmp_path / "events"
+    with Cluster(tmp_path, 1, profile="throttled").running() as one:
+        pretend_to_have_led_for_a_day(one.urls)
+        with leading(one.urls, events, "old") as old:
+            expect(events, "start old")
+            with leading(one.urls, events, "new"):
+                old.terminate()
+                expect(events, "start old", "end old", "start new")
+
+
+@pytest.mark.long
+@pytest.mark.agents
+@pytest.mark.parametrize("old_client", [False, True])
+def test_a_handover_is_quick_unless_an_old_client_may_lead(tmp_path: Path, old_client: bool) -> None:
+    events = tmp_path / "events"
+    grace = 2 if old_client else HOUR
+    with Cluster(tmp_path, 3, profile="throttled").running() as three:
+        first = three.leader()
+        second = next(agent for agent in three.agents if agent is not first)
+        pretend_to_have_led_for_a_day(first.url)
+        with (
+            leading(first.url, events, "first", grace),
+            leading(second.url, events, "second", grace),
+            ringrift.Client(first.url, token=TOKEN) as client,
+        ):
+            expect(events, "start first")
+            if old_client:
+                asking = urllib.request.Request(f"{first.url}/leader", headers={"User-Agent": "Python aiohttp/3.9"})
+                urllib.request.urlopen(asking).close()
+            moved = time.monotonic()
+            client.request("POST", "/leader/transfer", body={"to": second.node})
+
+            expect(events, "start first", "end first", "start second")
+            assert not old_client or time.monotonic() - moved > LOST_AFTER + grace
+
+
+@pytest.mark.long
+@pytest.mark.agents
+@pytest.mark.skipif(THIRD_RELEASED_JAR is None, reason="no released jar is named; hack/python does that")
+def test_a_released_agent_is_asked_as_before(tmp_path: Path) -> None:
+    events = tmp_path / "events"
+    with Cluster(tmp_path, 1, [Path(THIRD_RELEASED_JAR)]).running() as old, leading(old.urls, events, "new", 0):
+        expect(events, "start new")

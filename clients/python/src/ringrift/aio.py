@@ -133,7 +133,7 @@ class AsyncClient:
 
     async def leader(self) -> Leader:
         """Who leads, as the agent sees it."""
-        return read(Leader, await self.request("GET", "/leader"))
+        return read(Leader, await self.request("GET", "/leader", query={"lead": "false"}))
 
     def changes(self) -> AsyncIterator[Leader | Member]:
         """The present leader and members, and then every change, without end."""
@@ -156,13 +156,15 @@ class AsyncClient:
         on_stop: Callable[[], Any] | None = None,
         *,
         grace: Seconds = 5.0,
+        fenced: bool = False,
     ) -> None:
         """Calls `on_start` when this node begins to lead and `on_stop` when it ends, over and over, until it is cancelled.
 
         :param on_start: is given a client whose requests are refused once another leads; what still runs of it when the lead is lost is interrupted
-        :param grace: seconds that ending takes at most; the next leader waits for that long, so let it be the same everywhere
+        :param grace: seconds that ending takes at most; the next leader may have to wait that long, so let it be the same everywhere
+        :param fenced: the receivers of its writes check the epoch, so it starts at once and may overlap the former leader
         """
-        await Lead(self.transport, self.with_epoch, on_start, on_stop, to_seconds("grace", grace)).run()
+        await Lead(self.transport, self.with_epoch, on_start, on_stop, to_seconds("grace", grace), fenced).run()
 
     async def cordon(
         self, node_id: str, *, reason: str | None = None, ttl: Seconds | None = None, if_idle: bool = False

@@ -22,7 +22,7 @@ _FIELDS = [
         (r"/locks/.+", "owner"),
         (r"/status|/swim/instance|/members/[^/]+/cordon", "node_id"),
         (r"/members", "members"),
-        (r"/leader", "epoch"),
+        (r"/leader|/leader/tasks/[^/]+/renew", "epoch"),
     )
 ]
 _MARKUP = re.compile(r"<(style|script)\b.*?</\1>|<[^>]*>", re.DOTALL)

@@ -154,20 +154,26 @@ class Client:
         return Lock(self._portal, name, ttl, wait)
 
     def lead(
-        self, on_start: Callable[[Client], Any], on_stop: Callable[[], Any] | None = None, *, grace: Seconds = 5.0
+        self,
+        on_start: Callable[[Client], Any],
+        on_stop: Callable[[], Any] | None = None,
+        *,
+        grace: Seconds = 5.0,
+        fenced: bool = False,
     ) -> None:
         """Calls `on_start`, in a thread, when this node begins to lead, and `on_stop` when it ends, until SIGTERM or SIGINT comes.
 
         :param on_start: gets a client whose requests are refused once another node leads; it is interrupted then
-        :param grace: the time that ending takes at most. The next leader waits that long, so use one value everywhere
+        :param grace: the time that ending takes at most. The next leader may wait that long, so use one value everywhere
+        :param fenced: the receivers of its writes check the epoch, so it starts at once and may overlap the former leader
         """
 
-        def start(fenced: AsyncClient) -> Any:
-            assert fenced.epoch is not None
-            return on_start(self.with_epoch(fenced.epoch))
+        def start(leader: AsyncClient) -> Any:
+            assert leader.epoch is not None
+            return on_start(self.with_epoch(leader.epoch))
 
         async def begin(client: AsyncClient) -> asyncio.Task[None]:
-            return asyncio.create_task(client.lead(start, on_stop, grace=grace))
+            return asyncio.create_task(client.lead(start, on_stop, grace=grace, fenced=fenced))
 
         async def ended(client: AsyncClient) -> None:
             await asyncio.wait([leading])

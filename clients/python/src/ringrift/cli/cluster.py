@@ -32,7 +32,7 @@ def add_to(commands: Any) -> None:
 
 
 async def _leader(client: AsyncClient, parsed: Arguments) -> int:
-    answer = await client.request("GET", "/leader", timeout=parsed.timeout)
+    answer = await client.request("GET", "/leader", query={"lead": "false"}, timeout=parsed.timeout)
     print_answer(answer, parsed, lambda it: it["leader"] or it.get("message", "Nobody leads."))
     return 0 if answer["leader"] else REFUSED
 

@@ -46,19 +46,28 @@ async def under_lock(
     return status
 
 
-async def as_leader(client: AsyncClient, command: Sequence[str], *, grace: float) -> int:
+async def as_leader(client: AsyncClient, command: Sequence[str], *, grace: float, fenced: bool = False) -> int:
     """Runs a command whenever this node leads, until it ends by itself, and returns its status."""
-    async with Watch(client.transport, grace) as watch:
-
-        async def deposed() -> None:
-            await watch.until(lambda now: now != epoch)
-            log.warning("This node leads no more under epoch %s; the command is stopped.", epoch)
-
-        while True:
-            epoch = await watch.until(lambda now: now is not None)
-            log.info("This node leads under epoch %s.", epoch)
-            if (status := await _guard(command, {"RINGRIFT_EPOCH": str(epoch)}, deposed, grace)) is not None:
+    while True:
+        async with Watch(client.transport, grace, fenced) as watch:
+            epoch = await watch.begin()
+            if epoch is not None and (status := await _lead(watch, epoch, command, grace)) is not None:
                 return status
+
+
+async def _lead(watch: Watch, epoch: int, command: Sequence[str], grace: float) -> int | None:
+    async def deposed() -> None:
+        await watch.lost(epoch)
+        log.warning("This node leads no more under epoch %s; the command is stopped.", epoch)
+
+    log.info("This node leads under epoch %s.", epoch)
+    try:
+        status = await _guard(command, {"RINGRIFT_EPOCH": str(epoch)}, deposed, grace)
+    except EndedByCtrlC:
+        watch.ended()
+        raise
+    watch.ended()
+    return status
 
 
 async def _guard(

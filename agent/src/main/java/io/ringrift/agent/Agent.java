@@ -35,6 +35,8 @@ import io.ringrift.agent.ratis.storage.PodVolume;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsMaterial;
 import io.ringrift.agent.security.TlsWatch;
+import io.ringrift.agent.succession.io.NoticeSender;
+import io.ringrift.agent.succession.io.SuccessionService;
 import io.ringrift.agent.telemetry.Logs;
 import io.ringrift.agent.telemetry.Metrics;
 import io.ringrift.agent.telemetry.StartupValidation;
@@ -76,6 +78,7 @@ final class Agent {
     private PeerTransport forwards;
     private PeerTransport outputs;
     private LeavingVoter leavingVoter;
+    private SuccessionService succession;
     private Optional<TlsWatch> tls = Optional.empty();
 
     /** @param configState valid; this agent owns it from now on */
@@ -142,11 +145,13 @@ final class Agent {
         log.log(Level.INFO, "[Agent] Leaving");
         boolean endsWithPod = PodVolume.endsWithPod(configuration.config().dataDir());
         server.drain();
+        succession.observe();
         return configuration
                 .stop()
                 .transform(closed -> leavingVoter.prepare())
                 .transform(prepared -> endsWithPod ? loop.retireWithDisk() : loop.retire())
-                .transform(handedOver -> behindServices ? server.awaitQuiet() : Future.succeededFuture())
+                .transform(handedOver -> succession.awaitNotice())
+                .transform(announced -> behindServices ? server.awaitQuiet() : Future.succeededFuture())
                 .transform(quiet -> Future.join(loop.stop(), swim.stop()))
                 .transform(left -> server.close())
                 .transform(closed -> vertx.executeBlocking(() -> {
@@ -217,9 +222,12 @@ final class Agent {
                 new EventLog(config.nodeId(), System.getLogger(LoggerNames.EVENT_LOG)),
                 swim::seeds);
         raft = RaftHost.of(config, tls, cpu);
+        succession =
+                new SuccessionService(loops.rest(), loop::view, new NoticeSender(loops.cores(), transport, loop::view));
         loop.onView(new StartupValidation(log, delay -> vertx.setTimer(delay.toMillis() + 1, fired -> loop.wake()))
                 .andThen(now -> raft.queueConfigured(Course.isOff(now)))
-                .andThen(incidents::observe));
+                .andThen(incidents::observe)
+                .andThen(now -> succession.observe()));
         swim.onCameBack(member -> incidents.cameBack(member, loop.now()));
         raft.localLog().onHandOver(() -> incidents.handingOver(loop.now()));
         swim.subscribe(loop::wake);
@@ -247,6 +255,8 @@ final class Agent {
                         this::receive,
                         new SwimApi(swim::instance, swim::sync, swim::why),
                         this::drain,
+                        this::transfer,
+                        succession,
                         state,
                         output,
                         new RaftOperations(vertx, view, raft.localLog(), state, forwards),
@@ -274,7 +284,13 @@ final class Agent {
         log.log(
                 Level.INFO,
                 "[Agent] Draining: hands leadership over, and stands for no election until it is started again");
+        succession.observe();
         return loop.retire();
+    }
+
+    private Future<Boolean> transfer(String successor) {
+        incidents.handingOver(loop.now());
+        return loop.transfer(successor);
     }
 
     /** A message that is not taken is the sender's fault, and no more than a count here. */

@@ -74,7 +74,6 @@ final class AgentRoutes {
         return List.of(
                 document("/status", this::status),
                 document("/members", documents::members),
-                document("/leader", documents::leader),
                 document("/swim/status", documents::swimStatus),
                 document("/swim/members", documents::swimMembers),
                 document("/raft/status", seen -> documents.raftStatus(seen, state.use())),

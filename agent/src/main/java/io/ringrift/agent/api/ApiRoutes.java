@@ -10,7 +10,14 @@ final class ApiRoutes {
     private ApiRoutes() {}
 
     /** The state's routes come first, because they are called thousands of times a second. */
-    static RouteTable of(AgentRoutes agent, SwimRoutes swim, StateRoutes state, OutputRoutes output, RaftRoutes raft) {
-        return RouteTable.of(List.of(state.table(), output.table(), agent.table(), swim.table(), raft.table()));
+    static RouteTable of(
+            AgentRoutes agent,
+            LeaderRoutes leader,
+            SwimRoutes swim,
+            StateRoutes state,
+            OutputRoutes output,
+            RaftRoutes raft) {
+        return RouteTable.of(
+                List.of(state.table(), output.table(), agent.table(), leader.table(), swim.table(), raft.table()));
     }
 }

@@ -10,6 +10,7 @@ import io.ringrift.agent.incidents.Incidents;
 import io.ringrift.agent.output.io.OutputGateway;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsWatch;
+import io.ringrift.agent.succession.io.SuccessionService;
 import io.ringrift.agent.telemetry.Metrics;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -36,6 +38,7 @@ public final class RestServer {
      * @param tls empty: plain HTTP everywhere
      * @param credential what changes must present
      * @param drain has this node hand leadership over and stand no more; done when another leads, or after two seconds
+     * @param bullyTransfer has Bully's leader hand over to that member; false if it cannot
      * @param knownPeer whether a literal address is that of a configured or known peer
      */
     public record Dependencies(
@@ -52,6 +55,8 @@ public final class RestServer {
             MessageHandler messages,
             SwimApi swim,
             Supplier<Future<Void>> drain,
+            Function<String, Future<Boolean>> bullyTransfer,
+            SuccessionService succession,
             StateApi state,
             OutputGateway output,
             RaftApi raft,

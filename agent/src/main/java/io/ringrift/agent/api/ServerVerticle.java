@@ -133,6 +133,7 @@ final class ServerVerticle extends VerticleBase {
         Documents documents = new Documents(new WallClock(dependencies.startedAt()), dependencies.version());
         RouteTable routes = ApiRoutes.of(
                 new AgentRoutes(dependencies, documents, events),
+                new LeaderRoutes(dependencies, documents),
                 new SwimRoutes(dependencies.view(), dependencies.swim(), new WallClock(dependencies.startedAt())),
                 new StateRoutes(dependencies.state()),
                 new OutputRoutes(dependencies.output()),

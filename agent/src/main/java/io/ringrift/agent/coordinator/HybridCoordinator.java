@@ -181,6 +181,17 @@ public final class HybridCoordinator {
         return settle(now);
     }
 
+    /** Whether this node leads by Bully, and that member could take over. */
+    public boolean canTransfer(String successor) {
+        return leadership.bully().canTransfer(successor);
+    }
+
+    /** Hands what Bully won to that member. Unlike after {@link #retire}, this node may lead again. */
+    public List<Effect> transfer(String successor, Duration now) {
+        outbox.bully(leadership.bully().transfer(successor, now));
+        return settle(now);
+    }
+
     /** This node's disk is deleted when its process has ended: Raft's group is to let it go first. Before {@link #retire}, so that the next leader knows. */
     public List<Effect> endDisk(Duration now) {
         raft.endDisk();

@@ -54,7 +54,7 @@ public final class IncidentLog {
         }
     }
 
-    /** Raft's leader begins a handover. */
+    /** The leader begins a handover. */
     public synchronized void handingOver(Duration now) {
         handedOverBy = now.plus(HANDOVER);
     }
@@ -71,10 +71,10 @@ public final class IncidentLog {
                 .peer()
                 .filter(peer -> peer.role() == RaftRole.LEADER)
                 .map(AgentView.RaftPeer::term);
-        if (ledByBully && !leadsByBully && !view.draining()) {
+        boolean planned = view.draining() || view.now().compareTo(handedOverBy) < 0;
+        if (ledByBully && !leadsByBully && !planned) {
             add(Kind.LEADERSHIP_LOST, view.nodeId(), false, view.now());
         }
-        boolean planned = view.draining() || view.now().compareTo(handedOverBy) < 0;
         if (ledTerm.isPresent() && !term.equals(ledTerm) && !planned) {
             add(Kind.LEADERSHIP_LOST, view.nodeId(), bullyDecides, view.now());
         }

@@ -64,6 +64,17 @@ class IncidentLogTest {
     }
 
     @Test
+    void aHandoverByBullyIsNoIncident() {
+        view = view.withLeadership(new Leadership(Optional.of("demo-0"), 3, Optional.of(Leadership.Source.BULLY)));
+        raft(0, RaftRole.FOLLOWER, 1);
+        log.handingOver(Duration.ofSeconds(30));
+        view = view.withLeadership(Leadership.none(3));
+        raft(30, RaftRole.FOLLOWER, 1);
+
+        assertThat(seen()).noneMatch(incident -> incident.startsWith("leadership-lost"));
+    }
+
+    @Test
     void theStatusHasTheLastSixteenWithTheirAges() {
         view = view.withConfig(TestAgent.config(0, MembershipMode.SWIM, ConsensusMode.HYBRID));
         for (int fallbacks = 0; fallbacks <= 20; fallbacks++) {

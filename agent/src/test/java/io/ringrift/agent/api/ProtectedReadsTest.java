@@ -40,6 +40,7 @@ class ProtectedReadsTest {
             "/health/live",
             "/health/startup",
             "/health/ready",
+            "/health/leader",
             "/openapi.json",
             "/ui");
 

@@ -28,6 +28,8 @@ import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.ratis.RaftHost;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsWatch;
+import io.ringrift.agent.succession.io.NoticeSender;
+import io.ringrift.agent.succession.io.SuccessionService;
 import io.ringrift.agent.telemetry.Metrics;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -131,6 +133,8 @@ final class TestAgent implements AutoCloseable {
                 setup.messages(),
                 SwimApi.off(),
                 Future::succeededFuture,
+                successor -> Future.succeededFuture(false),
+                new SuccessionService(loop, view::get, new NoticeSender(loop, peers(), view::get)),
                 state,
                 new OutputGateway(loop, view::get, now::get, raft.localLog(), state, peers()),
                 new RaftOperations(vertx, view::get, raft.localLog(), state, peers()),
@@ -180,6 +184,7 @@ final class TestAgent implements AutoCloseable {
                 agent.now::get);
         return ApiRoutes.of(
                 new AgentRoutes(agent.dependencies, new Documents(new WallClock(STARTED), "0.1.0"), events),
+                new LeaderRoutes(agent.dependencies, new Documents(new WallClock(STARTED), "0.1.0")),
                 new SwimRoutes(agent.view::get, SwimApi.off(), new WallClock(STARTED)),
                 new StateRoutes(agent.dependencies.state()),
                 new OutputRoutes(agent.dependencies.output()),

@@ -74,6 +74,21 @@ class ElectionScenarioTest {
         assertThat(leader()).isEqualTo("node-2");
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+    void theBestNodeHandsOverToTheWorstAndMayLeadAgain(long seed) {
+        cluster(seed, 5);
+
+        simulation.transfer(node(4), "node-0");
+
+        assertThat(untilLeaderBut("node-4")).isLessThan(Duration.ofMillis(500));
+        simulation.runFor(Duration.ofMinutes(1));
+        assertThat(leader()).isEqualTo("node-0");
+        simulation.crash(node(0));
+        untilLeaderBut("node-0");
+        assertThat(leader()).isEqualTo("node-4");
+    }
+
     @Test
     void whereEverybodyIsDrainedOneLeads() {
         cluster(1, 3);

@@ -216,6 +216,12 @@ public final class Simulation {
         apply(node, node.core.retire(node.clock()));
     }
 
+    /** Has Bully's leader hand over to a chosen member. */
+    public void transfer(Node node, String successor) {
+        note(node, "transfer");
+        apply(node, node.core.transfer(successor, node.clock()));
+    }
+
     /** Ends a process in good order, after a moment for the hand-over where it leads by Raft. */
     public void leave(Node node, Runnable afterwards) {
         note(node, "leave");

@@ -157,6 +157,19 @@ public final class RingRift {
         return Lock.acquire(api, name, ttl, Optional.of(wait));
     }
 
+    /**
+     * Runs a task whenever this node leads, until the JVM exits or this thread is interrupted. The task is interrupted
+     * when another node leads. {@link #leadership} has the options.
+     */
+    public void lead(LeadTask task) {
+        leadership().run(task);
+    }
+
+    /** Prepares a task, or scheduled jobs, that run only on the leader. */
+    public Leadership.Builder leadership() {
+        return new Leadership.Builder(api, this::withEpoch);
+    }
+
     public Leader leader() {
         return Leader.of(api.get("/leader"));
     }

@@ -69,6 +69,25 @@ final class Transport {
         http = builder.build();
     }
 
+    private Transport(Settings settings, Transport shared) {
+        this.settings = settings;
+        this.token = shared.token;
+        this.http = shared.http;
+    }
+
+    /** A transport that asks only the first agent, which is that of this node. */
+    Transport toFirstAgent() {
+        return new Transport(
+                new Settings(
+                        settings.urls().subList(0, 1),
+                        settings.token(),
+                        settings.tokenFile(),
+                        settings.nodeId(),
+                        settings.epoch(),
+                        settings.proxy()),
+                this);
+    }
+
     /** From now on, any answer that is not an agent's counts as an outage. */
     void outlastProxies() {
         outlastsProxies = true;

@@ -82,6 +82,7 @@ final class RoleTable {
                     "GET /events",
                     "GET /metrics",
                     "GET /health/ready",
+                    "GET /health/leader",
                     "GET /health/startup",
                     "GET /openapi.json",
                     "GET /ui",

@@ -129,6 +129,17 @@ public final class CoreLoop {
         return done.future();
     }
 
+    /** Has Bully's leader begin to hand over to that member. The result is false if it cannot. */
+    public Future<Boolean> transfer(String successor) {
+        Promise<Boolean> begun = Promise.promise();
+        context.runOnContext(run -> {
+            boolean can = core.canTransfer(successor);
+            input(now -> core.transfer(successor, now));
+            begun.complete(can);
+        });
+        return begun.future();
+    }
+
     private boolean isHandedOver() {
         return !core.leadsRaft()
                 && snapshot.view.leadership().leader().isPresent()

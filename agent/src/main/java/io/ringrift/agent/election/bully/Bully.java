@@ -312,6 +312,21 @@ public final class Bully {
         return settled(now);
     }
 
+    /** Whether this node leads by Bully, and that member could take over. */
+    public boolean canTransfer(String successor) {
+        return leader.leads(Source.BULLY) && situation.couldTakeOver(successor);
+    }
+
+    /** Gives up what Bully won in favour of that member, and leaves it the time to claim. */
+    public List<BullyEffect> transfer(String successor, Duration now) {
+        if (canTransfer(successor)) {
+            parts.resign(Optional.of(successor));
+            candidacy.calm();
+            candidacy.letSucceed(now);
+        }
+        return settled(now);
+    }
+
     /** To whom this node would hand over what Bully won; empty where that is nothing, or nobody could take over. */
     public Optional<String> successor() {
         return leader.leads(Source.BULLY) ? situation.bestOther() : Optional.empty();

@@ -1,0 +1,178 @@
+package io.ringrift.agent.api;
+
+import static io.ringrift.agent.http.validation.Shape.required;
+
+import io.ringrift.agent.api.status.Documents;
+import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.election.Leadership;
+import io.ringrift.agent.http.Route;
+import io.ringrift.agent.http.message.ApiException;
+import io.ringrift.agent.http.message.ErrorCode;
+import io.ringrift.agent.http.message.Reply;
+import io.ringrift.agent.http.message.Request;
+import io.ringrift.agent.http.validation.Body;
+import io.ringrift.agent.http.validation.Check;
+import io.ringrift.agent.http.validation.Query;
+import io.ringrift.agent.http.validation.Shape;
+import io.ringrift.agent.succession.Succession;
+import io.ringrift.agent.succession.io.NoticeSender;
+import io.ringrift.agent.succession.io.SuccessionService;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The routes by which applications follow the leadership, and by which it is moved. */
+final class LeaderRoutes {
+    private static final Check TASK_ID = Check.text(64);
+    private static final long LONGEST_MILLIS = Duration.ofDays(36_500).toMillis();
+    private static final Duration HANDOVER = Duration.ofSeconds(2);
+    private static final long CHECK_MILLIS = 20;
+
+    private final Supplier<AgentView> view;
+    private final Documents documents;
+    private final SuccessionService succession;
+    private final Function<String, Future<Boolean>> bullyTransfer;
+    private final RaftApi raft;
+
+    LeaderRoutes(RestServer.Dependencies dependencies, Documents documents) {
+        this.view = dependencies.view();
+        this.documents = documents;
+        this.succession = dependencies.succession();
+        this.bullyTransfer = dependencies.bullyTransfer();
+        this.raft = dependencies.raft();
+    }
+
+    List<Route> table() {
+        Check millis = Check.whole(0, LONGEST_MILLIS);
+        Shape notice = Shape.of(
+                        required("cluster", Check.text(512)),
+                        required("epoch", Check.whole(1, Long.MAX_VALUE)),
+                        required("quiet_ms", millis))
+                .withMore();
+        return List.of(
+                Route.read("/leader", this::leader),
+                Route.read("/health/leader", request -> health()),
+                change("/leader/transfer", json(Shape.of(required("to", Check.nodeId()))), this::transfer),
+                change("/leader/tasks/{id}/renew", json(Shape.of(required("grace_ms", millis))), this::renew),
+                change("/leader/tasks/{id}/release", Body.NONE, this::release),
+                new Route("POST", NoticeSender.PATH, Route.Access.PEER, json(notice), Query.ANY, this::inherit));
+    }
+
+    private static Route change(String path, Body body, Function<Request, Future<Reply>> handler) {
+        return new Route("POST", path, Route.Access.CHANGE, body, Query.NONE, handler);
+    }
+
+    private static Body json(Shape shape) {
+        return new Body.Json(shape, true);
+    }
+
+    private Reply leader(Request request) {
+        if (isUntrackedLead(request)) {
+            succession.heardUntracked();
+        }
+        return Reply.ok(documents.leader(view.get()));
+    }
+
+    /** Python clients before 0.4.0 do not say why they ask, so each of their requests may come from {@code lead}. */
+    private static boolean isUntrackedLead(Request request) {
+        String lead = request.query().get("lead");
+        String client = request.headers().get("User-Agent");
+        return lead == null ? client != null && client.contains("aiohttp") : !lead.equals("false");
+    }
+
+    private Reply health() {
+        AgentView now = view.get();
+        if (!now.mayAct()) {
+            throw new ApiException(ErrorCode.NOT_READY, whoLeads(now));
+        }
+        return Reply.ok(JsonObject.of("status", "leader"));
+    }
+
+    private static String whoLeads(AgentView now) {
+        return now.leadership()
+                .leader()
+                .map(leader -> leader.equals(now.nodeId())
+                        ? "The lease of " + leader + " is not valid at the moment."
+                        : now.nodeId() + " does not lead; " + leader + " does.")
+                .orElse("Nobody leads.");
+    }
+
+    private Future<Reply> transfer(Request request) {
+        String to = ((JsonObject) request.body()).getString("to");
+        AgentView now = view.get();
+        if (!now.mayAct()) {
+            throw new ApiException(ErrorCode.WRONG_STATE, whoLeads(now) + " Send this request to the leader.");
+        }
+        if (to.equals(now.nodeId())) {
+            return Future.succeededFuture(Reply.ok(documents.leader(now)));
+        }
+        succession.observe();
+        Vertx vertx = Vertx.currentContext().owner();
+        Future<?> begun = now.leadership().source().equals(Optional.of(Leadership.Source.RAFT))
+                ? raft.transfer(Optional.of(to), true)
+                : bullyTransfer.apply(to).compose(can -> can ? Future.succeededFuture() : cannotLead(to));
+        return begun.compose(any ->
+                awaitLeader(vertx, now.leadership().epoch(), view.get().now().plus(HANDOVER)));
+    }
+
+    private Future<Reply> awaitLeader(Vertx vertx, long formerEpoch, Duration deadline) {
+        AgentView now = view.get();
+        boolean isLed =
+                now.leadership().leader().isPresent() && now.leadership().epoch() != formerEpoch;
+        return isLed || now.now().compareTo(deadline) >= 0
+                ? Future.succeededFuture(Reply.ok(documents.leader(now)))
+                : vertx.timer(CHECK_MILLIS).compose(due -> awaitLeader(vertx, formerEpoch, deadline));
+    }
+
+    private static Future<Void> cannotLead(String to) {
+        return Future.failedFuture(new ApiException(
+                ErrorCode.INVALID_REQUEST,
+                "to is " + to + ": allowed is a living member that is not draining. GET /members lists the members."));
+    }
+
+    private Future<Reply> renew(Request request) {
+        Duration grace = Duration.ofMillis(((JsonObject) request.body()).getLong("grace_ms"));
+        return succession
+                .renew(taskId(request), grace)
+                .orElseThrow(() -> new ApiException(
+                        ErrorCode.LIMIT_EXCEEDED,
+                        "This agent already has " + Succession.TASK_LIMIT + " lead tasks. Use GET /leader?lead=true."))
+                .map(held -> Reply.ok(new JsonObject()
+                        .put("leader", held.answer().leader().orElse(null))
+                        .put("epoch", held.answer().epoch())
+                        .put("is_self", held.answer().leads())
+                        .put("may_start", held.answer().mayStart())
+                        .put("held_ms", held.held().toMillis())));
+    }
+
+    private Future<Reply> release(Request request) {
+        succession.release(taskId(request));
+        return Future.succeededFuture(Reply.ok(new JsonObject()));
+    }
+
+    private static String taskId(Request request) {
+        String id = request.path().get("id");
+        if (!TASK_ID.holds().test(id)) {
+            throw new ApiException(ErrorCode.INVALID_REQUEST, "The task's id must be " + TASK_ID.allowed() + ".");
+        }
+        return id;
+    }
+
+    private Future<Reply> inherit(Request request) {
+        JsonObject notice = (JsonObject) request.body();
+        long epoch = notice.getLong("epoch");
+        boolean accepted =
+                notice.getString("cluster").equals(view.get().config().clusterName())
+                        && succession.inherit(epoch, Duration.ofMillis(notice.getLong("quiet_ms")));
+        if (!accepted) {
+            throw new ApiException(
+                    ErrorCode.WRONG_STATE, "This agent has not led that cluster under epoch " + epoch + ".");
+        }
+        return Future.succeededFuture(Reply.ok(new JsonObject()));
+    }
+}

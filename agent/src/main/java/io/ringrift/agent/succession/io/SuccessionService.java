@@ -1,0 +1,157 @@
+package io.ringrift.agent.succession.io;
+
+import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.succession.Succession;
+import io.ringrift.agent.succession.Succession.Answer;
+import io.ringrift.agent.succession.Succession.Notice;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/** Runs {@link Succession}: feeds it the agent's view, holds each task's request until there is news, and sends notices. Thread-safe. */
+public final class SuccessionService {
+    /** Well below the 2 s after which a client gives up its leadership. */
+    private static final long HOLD_MILLIS = 500;
+
+    /** By then the successor has started anyway, with the default grace. */
+    private static final Duration LONGEST_WAIT_AT_EXIT = Duration.ofSeconds(8);
+
+    private static final int ATTEMPTS = 3;
+    private static final long RETRY_MILLIS = 100;
+    private static final long CHECK_MILLIS = 10;
+
+    private final Context rest;
+    private final Supplier<AgentView> view;
+    private final NoticeSender sender;
+    private final Succession succession = new Succession();
+    private final Map<String, Poll> polls = new HashMap<>();
+    private final AtomicInteger noticesInFlight = new AtomicInteger();
+
+    /** @param held how long after the request's arrival the answer was made */
+    public record HeldAnswer(Answer answer, Duration held) {}
+
+    private record Poll(Duration arrived, Promise<HeldAnswer> reply) {}
+
+    /** @param rest the context on which requests are answered */
+    public SuccessionService(Context rest, Supplier<AgentView> view, NoticeSender sender) {
+        this.rest = rest;
+        this.view = view;
+        this.sender = sender;
+    }
+
+    /** Reads the agent's view. Call it whenever that may have changed. */
+    public synchronized void observe() {
+        refresh();
+    }
+
+    /** Answers once the task has news, or after half a second. Empty if there are too many tasks. */
+    public synchronized Optional<Future<HeldAnswer>> renew(String id, Duration grace) {
+        Duration now = refresh();
+        if (!succession.renew(id, grace, now)) {
+            return Optional.empty();
+        }
+        // A client that has sent another request no longer waits for the earlier one.
+        answer(id, now);
+        Poll poll = new Poll(now, Promise.promise());
+        polls.put(id, poll);
+        if (succession.hasNews(id, now)) {
+            answer(id, now);
+        } else {
+            rest.owner().setTimer(HOLD_MILLIS, due -> expire(id, poll));
+        }
+        return Optional.of(poll.reply.future());
+    }
+
+    public synchronized void release(String id) {
+        succession.release(id, refresh());
+        tell(refresh());
+    }
+
+    /** See {@link Succession#heardUntracked}. */
+    public synchronized void heardUntracked() {
+        succession.heardUntracked(view.get().now());
+    }
+
+    /** See {@link Succession#inherit}. */
+    public synchronized boolean inherit(long epoch, Duration quietFor) {
+        boolean accepted = succession.inherit(epoch, quietFor, refresh());
+        tell(refresh());
+        return accepted;
+    }
+
+    /** For an agent that exits: completes when its functions have ended and its successor knows, or that is unlikely. */
+    public Future<Void> awaitNotice() {
+        Promise<Void> done = Promise.promise();
+        awaitNotice(done, view.get().now().plus(LONGEST_WAIT_AT_EXIT));
+        return done.future();
+    }
+
+    private void awaitNotice(Promise<Void> done, Duration deadline) {
+        if (isNoticePending(deadline)) {
+            rest.owner().setTimer(CHECK_MILLIS, due -> awaitNotice(done, deadline));
+        } else {
+            done.complete();
+        }
+    }
+
+    private synchronized boolean isNoticePending(Duration deadline) {
+        Duration now = refresh();
+        return now.compareTo(deadline) < 0 && (noticesInFlight.get() > 0 || succession.awaitsRelease(now));
+    }
+
+    /** The view is read under the lock, so the times that the core sees never go back. */
+    private Duration refresh() {
+        AgentView seen = view.get();
+        if (succession.observe(seen.leadership(), seen.mayAct(), seen.now())) {
+            tell(seen.now());
+        }
+        succession.takeNotice(seen.now()).ifPresent(notice -> {
+            noticesInFlight.incrementAndGet();
+            rest.runOnContext(later -> deliver(notice, ATTEMPTS));
+        });
+        return seen.now();
+    }
+
+    /** A node succeeds itself when it takes a new epoch, as from stage 2 to 3. */
+    private void deliver(Notice notice, int attempts) {
+        Future<Boolean> delivered = notice.successor().equals(view.get().nodeId())
+                ? Future.succeededFuture(inherit(notice.epoch(), notice.quietFor()))
+                : sender.send(notice);
+        delivered.onSuccess(done -> {
+            if (done || attempts == 1) {
+                noticesInFlight.decrementAndGet();
+            } else {
+                rest.owner().setTimer(RETRY_MILLIS, due -> deliver(notice, attempts - 1));
+            }
+        });
+    }
+
+    private void tell(Duration now) {
+        for (String id : List.copyOf(polls.keySet())) {
+            if (succession.hasNews(id, now)) {
+                answer(id, now);
+            }
+        }
+    }
+
+    private synchronized void expire(String id, Poll poll) {
+        if (poll.equals(polls.get(id))) {
+            answer(id, refresh());
+        }
+    }
+
+    private void answer(String id, Duration now) {
+        Poll poll = polls.remove(id);
+        if (poll != null) {
+            HeldAnswer held = new HeldAnswer(succession.answer(id, now), now.minus(poll.arrived));
+            rest.runOnContext(here -> poll.reply.complete(held));
+        }
+    }
+}

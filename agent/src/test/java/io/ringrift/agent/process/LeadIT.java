@@ -1,0 +1,153 @@
+package io.ringrift.agent.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ringrift.client.LeadTask;
+import io.ringrift.client.Leadership;
+import io.ringrift.client.RingRift;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The Java client's {@code lead} at agents that are processes. */
+class LeadIT {
+    /** With this grace a successor starts only because it was told that its predecessor has ended. */
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    private final List<Leadership> leaderships = new ArrayList<>();
+    private AgentCluster cluster;
+
+    @TempDir
+    private Path root;
+
+    @AfterEach
+    void end() {
+        leaderships.forEach(Leadership::close);
+        cluster.close();
+    }
+
+    @Test
+    void underBullyTheSuccessorStartsWhenItsPredecessorHasEnded() throws Exception {
+        handOverTwice(new AgentCluster(root, 2, Map.of()));
+    }
+
+    @Test
+    @Tag("long")
+    void underRaftToo() throws Exception {
+        handOverTwice(new AgentCluster(root, 3, AgentCluster.THREE_VOTERS));
+    }
+
+    private void handOverTwice(AgentCluster agents) throws Exception {
+        AgentProcess first = start(agents);
+        AgentProcess second = cluster.agent(first.nodeId().equals("n-0") ? "n-1" : "n-0");
+        pretendToHaveLedForADay(first);
+        lead(first, options -> options.grace(HOUR));
+        Leadership standby = lead(second, options -> options.grace(HOUR));
+        expect("start " + first.nodeId());
+        assertThat(standby.runIfLeader(client -> events.add("job"))).isFalse();
+        assertThat(first.code("GET", "/health/leader", "")).isEqualTo(200);
+        assertThat(second.code("GET", "/health/leader", "")).isEqualTo(503);
+        assertThat(transfer(second, first.nodeId())).isEqualTo(409);
+        assertThat(transfer(first, "nobody")).isEqualTo(400);
+
+        assertThat(transfer(first, second.nodeId())).isEqualTo(200);
+        expect("end " + first.nodeId(), "start " + second.nodeId());
+        await().atMost(AgentCluster.PATIENCE).until(() -> standby.runIfLeader(client -> events.add("job")));
+        expect("job");
+
+        assertThat(transfer(second, first.nodeId())).isEqualTo(200);
+        expect("end " + second.nodeId(), "start " + first.nodeId());
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"KILL", "STOP", "TERM"})
+    void theTaskEndsWithItsAgentBeforeTheNextStarts(String signal) throws Exception {
+        AgentProcess first = start(new AgentCluster(root, 3, AgentCluster.THREE_VOTERS));
+        cluster.agents().forEach(agent -> lead(agent, options -> options.grace(Duration.ofSeconds(1))));
+        expect("start " + first.nodeId());
+
+        first.signal(signal);
+
+        expect("end " + first.nodeId());
+        assertThat(next()).startsWith("start ").doesNotEndWith(first.nodeId());
+        first.kill();
+    }
+
+    @Test
+    @Tag("long")
+    void aFencedTaskWaitsForNobody() throws Exception {
+        AgentProcess first = start(new AgentCluster(root, 3, AgentCluster.THREE_VOTERS));
+        cluster.agents()
+                .forEach(agent -> lead(agent, options -> options.grace(HOUR).fenced()));
+        expect("start " + first.nodeId());
+
+        first.kill();
+
+        assertThat(List.of(next(), next())).contains("end " + first.nodeId()).anyMatch(it -> it.startsWith("start "));
+    }
+
+    private AgentProcess start(AgentCluster agents) {
+        cluster = agents.start();
+        return cluster.agent(cluster.awaitLeader().getString("leader"));
+    }
+
+    private static void pretendToHaveLedForADay(AgentProcess leader) {
+        await().atMost(AgentCluster.PATIENCE).until(() -> {
+            long epoch = leader.get("/leader").orElseThrow().getLong("epoch");
+            JsonObject notice = JsonObject.of("cluster", "processes", "epoch", epoch, "quiet_ms", 86_400_000);
+            return post(leader, "/cluster/handover", notice) == 200;
+        });
+    }
+
+    private static int transfer(AgentProcess from, String to) {
+        return post(from, "/leader/transfer", JsonObject.of("to", to));
+    }
+
+    private static int post(AgentProcess agent, String path, JsonObject body) {
+        return agent.code("POST", path, body.encode());
+    }
+
+    private Leadership lead(AgentProcess agent, UnaryOperator<Leadership.Builder> options) {
+        LeadTask task = client -> {
+            events.add("start " + agent.nodeId());
+            try {
+                new CountDownLatch(1).await();
+            } finally {
+                // A slow end, during which a hasty successor would show.
+                Thread.sleep(300);
+                events.add("end " + agent.nodeId());
+            }
+        };
+        RingRift client =
+                RingRift.builder().url("http://127.0.0.1:" + agent.port()).build();
+        leaderships.add(options.apply(client.leadership()).start(task));
+        return leaderships.getLast();
+    }
+
+    private void expect(String... expected) throws InterruptedException {
+        for (String event : expected) {
+            assertThat(next()).isEqualTo(event);
+        }
+    }
+
+    private String next() throws InterruptedException {
+        return events.poll(AgentCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+}

@@ -1,0 +1,52 @@
+package io.ringrift.client;
+
+import java.time.Duration;
+import java.util.OptionalLong;
+
+/**
+ * Decides from the agent's answers whether a task may run, for one start of it. All times are {@link System#nanoTime}.
+ * The rules are those of Python's {@code Tenure}. Not thread-safe.
+ */
+final class Tenure {
+    private static final Duration LOST_AFTER = Duration.ofSeconds(2);
+    private static final Duration MARGIN = Duration.ofSeconds(1);
+
+    private final long settle;
+    private OptionalLong epoch = OptionalLong.empty();
+    private boolean superseded;
+    private long start;
+    private long end;
+
+    Tenure(Duration grace, boolean fenced) {
+        settle = fenced ? 0 : LOST_AFTER.plus(grace).plus(MARGIN).toNanos();
+    }
+
+    /**
+     * @param mayStart the agent knows that all earlier tasks have ended
+     * @param made the earliest time at which the agent can have made the answer
+     */
+    void heard(Leader leader, boolean mayStart, long made, long now) {
+        superseded |= epoch.isPresent() && epoch.getAsLong() != leader.epoch();
+        if (superseded || !leader.isSelf()) {
+            return;
+        }
+        if (epoch.isEmpty() || made - end >= 0) {
+            start = now + settle;
+        }
+        if (mayStart && now - start < 0) {
+            start = now;
+        }
+        epoch = OptionalLong.of(leader.epoch());
+        end = made + LOST_AFTER.toNanos();
+    }
+
+    /** The epoch under which the task may run now. */
+    OptionalLong epoch(long now) {
+        return !superseded && now - start >= 0 && now - end < 0 ? epoch : OptionalLong.empty();
+    }
+
+    /** Whether the agent has led, and has named another epoch since. */
+    boolean isSuperseded() {
+        return superseded;
+    }
+}
