@@ -297,6 +297,16 @@ spec:
                   shadow: false
                 description: "Leader election and Raft."
                 properties:
+                  leaderNeeds:
+                    description: "What the leader's pod needs: Agent (the default),\
+                      \ RunningWorkload or ReadyWorkload. If its containers have lacked\
+                      \ this for 10 s, the operator moves leadership to a pod that\
+                      \ has it."
+                    enum:
+                    - "Agent"
+                    - "ReadyWorkload"
+                    - "RunningWorkload"
+                    type: "string"
                   mode:
                     description: "The protocol that elects the leader: bully, raft,\
                       \ or hybrid (Raft with Bully as fallback). If set, it overrides\
@@ -4417,6 +4427,10 @@ spec:
                 \ != 'bully')) || ((!has(self.consensus.voters) || self.consensus.voters\
                 \ > 0) && (!has(self.consensus.voterNames) || self.consensus.voterNames.size()\
                 \ > 0))"
+            - message: "consensus.leaderNeeds cannot be ReadyWorkload with awaitReadiness:\
+                \ false, because no standby would be ready to take over: use RunningWorkload"
+              rule: "self.awaitReadiness || !has(self.consensus.leaderNeeds) || self.consensus.leaderNeeds\
+                \ != 'ReadyWorkload'"
             - message: "set template or workloadRef, not both"
               rule: "!(has(self.template) && has(self.workloadRef))"
             - message: "set storage or workloadRef, not both: the claims of a StatefulSet\

@@ -48,9 +48,10 @@ type Spec struct {
 		Shadow bool   `json:"shadow"`
 	} `json:"membership"`
 	Consensus struct {
-		Mode       string   `json:"mode"`
-		Shadow     bool     `json:"shadow"`
-		VoterNames []string `json:"voterNames"`
+		Mode        string   `json:"mode"`
+		Shadow      bool     `json:"shadow"`
+		VoterNames  []string `json:"voterNames"`
+		LeaderNeeds string   `json:"leaderNeeds"`
 	} `json:"consensus"`
 	Ports struct {
 		HTTP int `json:"http"`

@@ -76,6 +76,7 @@ func Examine(facts Facts) []Finding {
 	e.conditions()
 	e.rollout()
 	e.silent()
+	e.leader()
 	e.versions()
 	e.clocks()
 	e.nodes()

@@ -24,6 +24,7 @@ class OperatorArchitectureTest {
         "io.ringrift.operator.backup",
         "io.ringrift.operator.budget",
         "io.ringrift.operator.drill",
+        "io.ringrift.operator.leader",
         "io.ringrift.operator.injection",
         "io.ringrift.operator.model",
         "io.ringrift.operator.observation",

@@ -111,6 +111,22 @@ final class AgentClient {
         return order(endpoint, token, "/raft/transfer", Optional.of(body));
     }
 
+    /** Has it give up Bully's leadership to that member. */
+    Future<Void> transfer(AgentEndpoint endpoint, String token, String successor) {
+        RequestOptions options = to(endpoint, HttpMethod.POST, "/leader/transfer");
+        return send(
+                        options,
+                        Optional.of(token),
+                        Optional.of(JsonObject.of("to", successor).toBuffer()))
+                .compose(answer -> switch (answer.status()) {
+                    case HttpURLConnection.HTTP_OK -> Future.succeededFuture();
+                    case HttpURLConnection.HTTP_NOT_FOUND ->
+                        Future.failedFuture(new AgentException(
+                                "it is too old to do so below stage 3; set spec.agent.image to 0.4.0 or later"));
+                    default -> unexpected(answer.status(), options);
+                });
+    }
+
     /** Has it hand leadership over, whoever elected it, and stand no more. Done when another leads, or after two seconds. */
     Future<Void> drain(AgentEndpoint endpoint, String token) {
         return order(endpoint, token, "/drain", Optional.empty());

@@ -193,6 +193,11 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
         return onLoop(cluster, sync -> sync.handOver(leader, successor));
     }
 
+    /** Has an agent hand Bully's leadership over. Fails with an {@link AgentException}. */
+    public CompletionStage<Void> transfer(ResourceID cluster, String leader, String successor) {
+        return onLoop(cluster, sync -> sync.transfer(leader, successor));
+    }
+
     /** Has an agent whose pod is on its way out hand leadership over. Fails with an {@link AgentException}. */
     public CompletionStage<Void> drain(ResourceID cluster, AgentEndpoint leaving) {
         return onLoop(cluster, sync -> sync.drain(leaving));

@@ -214,6 +214,11 @@ final class ClusterSync {
         return withToken(member, token -> reach(member, endpoint -> client.handOver(endpoint, token, successor)));
     }
 
+    /** See {@link AgentSync#transfer}. */
+    Future<Void> transfer(String member, String successor) {
+        return withToken(member, token -> reach(member, endpoint -> client.transfer(endpoint, token, successor)));
+    }
+
     /** See {@link AgentSync#crash}. */
     Future<Optional<String>> crash(String member, long epoch) {
         return withToken(member, token -> reach(member, endpoint -> client.crash(endpoint, token, epoch)));

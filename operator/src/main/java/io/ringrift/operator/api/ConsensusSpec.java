@@ -20,6 +20,7 @@ import java.util.List;
  * @param voterNames which; never null, empty: the lowest ordinals
  * @param profile never null
  * @param recoveryGeneration never null
+ * @param leaderNeeds null: only the agent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -37,14 +38,17 @@ public record ConsensusSpec(
                 "The number of Raft voters: odd, at most replicas and at most 15. The pods with the lowest"
                         + " ordinals vote. Default: the number of voterNames, or else 3, or 1 if there are fewer than 3"
                         + " replicas.")
-        @Min(0) @Max(15) @ValidationRule(
+        @Min(0)
+        @Max(15)
+        @ValidationRule(
                 value = "self % 2 == 1",
                 message = "voters must be an odd number (1, 3, 5 ...): an even one tolerates no failure more")
         Integer voters,
 
         @JsonPropertyDescription(
                 "The Raft voters by pod name (demo-0, demo-1 ...): an odd number of names, at most 15.")
-        @Size(max = 15) @ValidationRule(
+        @Size(max = 15)
+        @ValidationRule(
                 value = "self.size() % 2 == 1",
                 message = "voterNames must name an odd number of members (1, 3, 5 ...)")
         List<@Size(min = 1, max = 63) String> voterNames,
@@ -58,9 +62,16 @@ public record ConsensusSpec(
         @JsonPropertyDescription(
                 "Raise this after a majority of the voters' disks is lost. Raft then continues from the"
                         + " newest remaining log. It cannot be lowered.")
-        @Min(0) @Default("0")
+        @Min(0)
+        @Default("0")
         @ValidationRule(value = "self >= oldSelf", message = "recoveryGeneration can only be raised")
-        Integer recoveryGeneration) {
+        Integer recoveryGeneration,
+
+        // It has no default in the CRD, so that the digest of a resource without it stays what it was.
+        @JsonPropertyDescription(
+                "What the leader's pod needs: Agent (the default), RunningWorkload or ReadyWorkload. If its containers"
+                        + " have lacked this for 10 s, the operator moves leadership to a pod that has it.")
+        LeaderNeeds leaderNeeds) {
     public ConsensusSpec {
         shadow = shadow != null && shadow;
         voterNames = voterNames == null ? List.of() : List.copyOf(voterNames);
@@ -69,5 +80,10 @@ public record ConsensusSpec(
     }
 
     /** What holds where a resource says nothing of consensus. */
-    static final ConsensusSpec UNSET = new ConsensusSpec(null, null, null, null, null, null);
+    static final ConsensusSpec UNSET = new ConsensusSpec(null, null, null, null, null, null, null);
+
+    /** What the leader's pod needs; never null. */
+    public LeaderNeeds knownLeaderNeeds() {
+        return leaderNeeds == null ? LeaderNeeds.AGENT : leaderNeeds;
+    }
 }

@@ -92,6 +92,11 @@ final class Rules {
             "stages 3 and 4 and the consensus modes raft and hybrid need voters: leave consensus.voters out for the"
                     + " default, or set an odd number";
 
+    static final String LEADER_NEEDS_READINESS = "self.awaitReadiness || !has(self.consensus.leaderNeeds)"
+            + " || self.consensus.leaderNeeds != 'ReadyWorkload'";
+    static final String LEADER_NEEDS_READINESS_MESSAGE = "consensus.leaderNeeds cannot be ReadyWorkload with"
+            + " awaitReadiness: false, because no standby would be ready to take over: use RunningWorkload";
+
     static final String TEMPLATE_OR_REFERENCE = "!(has(self.template) && has(self.workloadRef))";
     static final String TEMPLATE_OR_REFERENCE_MESSAGE = "set template or workloadRef, not both";
 

@@ -60,7 +60,8 @@ public record PodObservation(
         Optional<String> waitsFor,
         boolean dataInEmptyDir,
         Optional<LimitedAgent> limitedAgent,
-        Optional<Mesh.Proxy> proxy)
+        Optional<Mesh.Proxy> proxy,
+        WorkloadState workload)
         implements PodObservationBuilder.With {
     /**
      * The annotation that is changed on a pod so that its kubelet looks at the pod's volumes at once, not within a minute
@@ -101,7 +102,8 @@ public record PodObservation(
                 leaving || isReady(pod) ? Optional.empty() : waitsFor(pod),
                 PodAgent.hasDataInEmptyDir(pod.getSpec()),
                 LimitedAgent.of(pod),
-                Mesh.proxy(annotations));
+                Mesh.proxy(annotations),
+                WorkloadState.of(pod));
     }
 
     /**

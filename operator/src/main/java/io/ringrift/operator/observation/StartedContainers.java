@@ -44,7 +44,8 @@ final class StartedContainers {
                 .isPresent();
     }
 
-    private static Optional<Instant> start(ContainerStatus container) {
+    /** Empty unless the container runs and has passed its startup probe. */
+    static Optional<Instant> start(ContainerStatus container) {
         return Optional.ofNullable(container.getState())
                 .filter(state -> Boolean.TRUE.equals(container.getStarted()))
                 .map(ContainerState::getRunning)

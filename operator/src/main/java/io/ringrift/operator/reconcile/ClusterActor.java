@@ -5,6 +5,7 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.drill.io.DrillProber;
 import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.suspension.io.VoterPoll;
+import java.time.Duration;
 import java.util.Optional;
 
 /** The act step: carries out a plan that has been recorded. Every action may be repeated. */
@@ -28,6 +29,7 @@ final class ClusterActor {
 
     Outcome act(Observation observed, Plan plan, Context<RingRiftCluster> context) {
         leader.drainIfLeaving(observed.cluster(), observed.seen());
+        Optional<Duration> nextMove = leader.followWorkload(observed, plan);
         plan.question().ifPresent(question -> hooks.ask(observed.id(), observed.hooks(), question));
         if (plan.asksPrometheus(observed)) {
             hooks.queries().ask(observed.prometheus());
@@ -37,11 +39,12 @@ final class ClusterActor {
         voters.ask(observed.id(), plan.suspension());
         if (applied.awaitsAnswer() || !observed.complete()) {
             leader.moveLabel(observed, context);
-            return new Outcome(applied, Optional.empty());
+            return new Outcome(applied, Optional.empty(), nextMove);
         }
         return new Outcome(
                 applied,
-                Optional.of(pods.update(observed, plan, applied.secrets().rotation(), context)));
+                Optional.of(pods.update(observed, plan, applied.secrets().rotation(), context)),
+                nextMove);
     }
 
     /** Does the part that needs no plan, so that a failed step leaves the cluster with a leader that can be found. */

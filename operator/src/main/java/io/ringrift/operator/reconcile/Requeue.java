@@ -40,6 +40,7 @@ final class Requeue {
         List<Duration> due = new ArrayList<>();
         plan.decision().recheck().ifPresent(due::add);
         plan.drill().recheck().ifPresent(due::add);
+        outcome.nextMove().ifPresent(due::add);
         plan.suspension()
                 .flatMap(suspension -> VoterPoll.recheck(suspension, observed.now()))
                 .ifPresent(due::add);

@@ -30,6 +30,7 @@ import io.ringrift.operator.injection.io.WorkloadReleases;
 import io.ringrift.operator.kube.ObjectApplier;
 import io.ringrift.operator.kube.Refusals;
 import io.ringrift.operator.kube.UnansweredException;
+import io.ringrift.operator.leader.io.LeaderMover;
 import io.ringrift.operator.metrics.ClusterMetrics;
 import io.ringrift.operator.model.Platform;
 import io.ringrift.operator.node.io.NodeWatch;
@@ -130,7 +131,8 @@ public final class RingRiftClusterReconciler
         var voters = new VoterPoll(agents, clock);
         var observer = new ClusterObserver(
                 objects, agents, hooks, drills, voters, new PodFailures(client, clock), platform, agentImage, clock);
-        var leaderActor = new LeaderActor(observer, new LeaderDrainer(agents, clock), patcher, events);
+        var leaderActor =
+                new LeaderActor(observer, new LeaderDrainer(agents, clock), new LeaderMover(agents), patcher, events);
         var work = new WorkGuard(queues, nodes, patcher, clock);
         var objectActor = new ObjectActor(
                 objects,

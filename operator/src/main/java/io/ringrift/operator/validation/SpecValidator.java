@@ -6,6 +6,7 @@ import io.ringrift.operator.api.ConsensusSpec;
 import io.ringrift.operator.api.Durations;
 import io.ringrift.operator.api.HooksSpec;
 import io.ringrift.operator.api.KeepSpec;
+import io.ringrift.operator.api.LeaderNeeds;
 import io.ringrift.operator.api.MembershipSpec;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.api.OutputSpec;
@@ -146,6 +147,10 @@ public final class SpecValidator {
         ConsensusSpec consensus = spec.consensus();
         Integer voters = consensus.voters();
         List<String> names = consensus.voterNames();
+        require(
+                spec.awaitReadiness() || consensus.leaderNeeds() != LeaderNeeds.READY_WORKLOAD,
+                "spec.consensus.leaderNeeds is ReadyWorkload and spec.awaitReadiness is false: no standby would be"
+                        + " ready to take over; use RunningWorkload");
         if (voters != null) {
             // How many pods a workload of somebody else has is not ours to say.
             boolean enough = spec.workloadRef() != null || voters <= spec.replicas();

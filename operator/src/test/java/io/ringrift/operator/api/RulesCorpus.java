@@ -341,6 +341,10 @@ public final class RulesCorpus {
                         "waiting for pods that somebody else replaces",
                         "{stage: 3, workloadRef: {name: a}, work: {finishWithin: 1h}}",
                         "set work.finishWithin or workloadRef, not both"),
+                new Bad(
+                        "a ready workload where standbys are never ready",
+                        "{stage: 0, awaitReadiness: false, consensus: {leaderNeeds: ReadyWorkload}}",
+                        "use RunningWorkload"),
                 new Bad("work that never stays", "{stage: 3, work: {keep: {completed: 0s}}}", "from 1s to 365d"),
                 new Bad("work that stays too long", "{stage: 3, work: {keep: {failed: 365d1h}}}", "from 1s to 365d"),
                 new Bad("output of no size", "{stage: 3, work: {output: {size: 64MB}}}", "a quantity from 0 to 1Ti"),

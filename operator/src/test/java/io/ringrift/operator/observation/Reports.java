@@ -127,7 +127,8 @@ public final class Reports {
                 Optional.empty(),
                 false,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                new WorkloadState(true, ready, Optional.empty()));
     }
 
     /** A pod that was deleted and has not ended yet. */

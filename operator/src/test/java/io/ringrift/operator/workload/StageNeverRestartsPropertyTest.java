@@ -8,6 +8,7 @@ import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.ConsensusSpec;
 import io.ringrift.operator.api.HttpSpec;
 import io.ringrift.operator.api.KeepSpec;
+import io.ringrift.operator.api.LeaderNeeds;
 import io.ringrift.operator.api.LogLevel;
 import io.ringrift.operator.api.MembershipMode;
 import io.ringrift.operator.api.MembershipSpec;
@@ -134,7 +135,8 @@ class StageNeverRestartsPropertyTest {
                         Arbitraries.of(1, 3, 5).injectNull(0.3),
                         names,
                         Arbitraries.of(RaftProfile.class),
-                        Arbitraries.integers().between(0, 9))
+                        Arbitraries.integers().between(0, 9),
+                        Arbitraries.of(LeaderNeeds.class).injectNull(0.3))
                 .as(ConsensusSpec::new);
     }
 

@@ -1,0 +1,28 @@
+package doctor
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestNamesTheFieldIfTheLeadersWorkloadIsDown(t *testing.T) {
+	const crash = "container w ended with exit code 1 (Error)"
+	for _, c := range []struct{ leader, needs, trouble, want string }{
+		{"demo-1", "", crash, "set spec.consensus.leaderNeeds: RunningWorkload"},
+		{"demo-1", "RunningWorkload", "", "set spec.consensus.leaderNeeds: ReadyWorkload"},
+		{"demo-1", "RunningWorkload", crash, "only to a pod whose workload works"},
+		{"demo-0", "", crash, ""},
+	} {
+		facts := healthy(t, 0)
+		facts.Snapshot.Resource.Status.Consensus.Leader = c.leader
+		facts.Snapshot.Resource.Spec.Consensus.LeaderNeeds = c.needs
+		pod := &facts.Snapshot.Pods[1]
+		pod.Ready, pod.AgentReady, pod.Trouble = false, true, c.trouble
+		findings := Examine(facts)
+		at := slices.IndexFunc(findings, func(f Finding) bool { return f.Subject == "leader" })
+		if (at >= 0) != (c.want != "") || (at >= 0 && !strings.Contains(findings[at].Do, c.want)) {
+			t.Errorf("%+v: %+v", c, findings)
+		}
+	}
+}

@@ -1,0 +1,69 @@
+package io.ringrift.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The sample active-standby.yaml, with a server that keeps crashing in the leader's pod. */
+@Tag("long")
+@OnKubernetes
+@Order(4)
+class ActiveStandbyIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    /** While the file exists, each start of the server lasts 3 s. */
+    private static final String CRASHING = """
+            command: [sh, -c, "httpd -p 8080 -h /etc; sleep 2; until sleep 1; [ -e /dev/shm/crash ]; do :; done; exit 1"]""";
+
+    @ParameterizedTest
+    @CsvSource({"0, RunningWorkload", "4, ReadyWorkload"})
+    void leadershipAndTrafficLeaveAServerThatKeepsCrashing(
+            int stage, String needs, @TempDir Path directory, Kubernetes kubernetes, Release release)
+            throws IOException {
+        String sample = Files.readString(Tools.project("samples/active-standby.yaml"))
+                .replace("busybox:1.36", Release.image("helper"))
+                .replace("stage: 0", "stage: " + stage)
+                .replace("ReadyWorkload", needs)
+                .replaceFirst("command: .*", CRASHING);
+        Path file = Files.writeString(directory.resolve("sample.yaml"), sample);
+        try (RingRift cluster = RingRift.fromFile(kubernetes, "active-" + stage, file, "server")) {
+            cluster.awaitReadyWith(3);
+            String first = cluster.leader();
+            String standby = first.equals("server-0") ? "server-1" : "server-0";
+            await().atMost(PATIENCE).ignoreExceptions().until(() -> served(cluster, standby), first::equals);
+
+            Instant broken = Instant.now();
+            cluster.kubectl("exec", first, "-c", "server", "--", "touch", "/dev/shm/crash")
+                    .ok();
+            await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+                String leader = cluster.leader();
+                return !first.equals(leader) && served(cluster, standby).equals(leader);
+            });
+            Duration took = Duration.between(broken, Instant.now());
+            System.out.println("Stage " + stage + ": another pod served after " + took.toMillis() + " ms");
+
+            assertThat(took).isLessThan(Duration.ofSeconds(30));
+            assertThat(cluster.kubectl("get", "events", "--field-selector=reason=LeadershipHandOver")
+                            .ok())
+                    .contains("Asked " + first, "leaderNeeds: " + needs);
+            assertThat(cluster.agent(first, "/status").path("incidents").toString())
+                    .doesNotContain("leadership-lost");
+        }
+    }
+
+    private static String served(RingRift cluster, String from) {
+        return cluster.kubectl("exec", from, "-c", "server", "--", "wget", "-qO-", "-T2", "http://web/hostname")
+                .ok()
+                .strip();
+    }
+}

@@ -1,0 +1,15 @@
+package io.ringrift.operator.leader;
+
+import io.ringrift.operator.api.LeaderNeeds;
+import io.ringrift.operator.observation.ClusterObservation;
+import java.time.Instant;
+import java.util.Set;
+
+/**
+ * Everything that decides whether leadership moves.
+ *
+ * @param drillRunning a drill measures the leader's changes, so nothing else may cause one
+ * @param goingSoon the members that a roll, a scale-in or a node drain will remove
+ */
+public record LeaderView(
+        LeaderNeeds needs, ClusterObservation seen, boolean drillRunning, Set<String> goingSoon, Instant now) {}

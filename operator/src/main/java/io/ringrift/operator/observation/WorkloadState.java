@@ -1,0 +1,38 @@
+package io.ringrift.operator.observation;
+
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.ringrift.operator.workload.AgentContainer;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The state of a pod's own containers, without the agent and other init containers.
+ *
+ * @param running all run and have passed their startup probes
+ * @param ready all are ready
+ * @param restartedAt when a container last began to run again, by its node's clock
+ */
+public record WorkloadState(boolean running, boolean ready, Optional<Instant> restartedAt) {
+    /** Of a pod whose kubelet has reported nothing, or whose containers are down. */
+    public static final WorkloadState DOWN = new WorkloadState(false, false, Optional.empty());
+
+    static WorkloadState of(Pod pod) {
+        if (pod.getStatus() == null || pod.getStatus().getContainerStatuses().isEmpty()) {
+            return DOWN;
+        }
+        List<ContainerStatus> containers = pod.getStatus().getContainerStatuses().stream()
+                .filter(container -> !AgentContainer.NAME.equals(container.getName()))
+                .toList();
+        return new WorkloadState(
+                containers.stream().map(StartedContainers::start).allMatch(Optional::isPresent),
+                containers.stream().allMatch(container -> Boolean.TRUE.equals(container.getReady())),
+                containers.stream()
+                        .filter(container -> Objects.requireNonNullElse(container.getRestartCount(), 0) > 0)
+                        .flatMap(container -> StartedContainers.start(container).stream())
+                        .max(Comparator.naturalOrder()));
+    }
+}
