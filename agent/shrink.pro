@@ -46,3 +46,6 @@
 
 # Netty's adaptive allocator, its default, looks this up where there is no Unsafe.
 -keepclassmembers class io.netty.util.concurrent.ConcurrentSkipListIntObjMultimap { static void acquireFenceFallback(); }
+
+# Schemas call the constructors of these records by reflection.
+-keepclassmembers class io.ringrift.agent.state.** extends java.lang.Record { public <init>(...); }

@@ -93,7 +93,11 @@ final class Admission {
             when log.mayAct() && log.newestEntry() < EntryKinds.SWEEPS ->
                 Future.failedFuture(new StateLogException(
                         StateLogException.Kind.UPGRADE_PENDING, "A voter runs an earlier version, or is away."));
-            case QueueCommands.Downgrade _ when isDowngraded() -> Future.succeededFuture(new Answer.Done().encode());
+            case Command.DowngradeTo(var kind)
+            when isDowngraded(kind, EntryKinds.TAGGED) -> Future.succeededFuture(new Answer.Done().encode());
+            case QueueCommands.Downgrade _
+            when isDowngraded(EntryKinds.CORDONS, EntryKinds.SWEEPS) ->
+                Future.succeededFuture(new Answer.Done().encode());
             case Command.Overview overview -> read(overview, request.epoch());
             case Command.AcquireLock acquire ->
                 awaitTurn(acquire, clock.get().plus(LONGEST_DELAY))
@@ -106,11 +110,11 @@ final class Admission {
     }
 
     /** If so, the log would refuse another downgrade. */
-    private boolean isDowngraded() {
+    private boolean isDowngraded(int target, int needed) {
         try {
             return log.mayAct()
-                    && log.newestEntry() < EntryKinds.SWEEPS
-                    && log.readLocal(state -> !state.work().retention.isUpgraded());
+                    && log.newestEntry() < needed
+                    && log.readLocal(state -> state.isQueueReadableBy(target));
         } catch (StateLogException stopped) {
             return false;
         }

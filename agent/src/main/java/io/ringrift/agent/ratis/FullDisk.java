@@ -5,6 +5,7 @@ import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.Rules;
 import io.ringrift.agent.state.model.StateRequest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -58,7 +59,7 @@ final class FullDisk {
                         ? Optional.of(answered(applied.apply(state -> state.read(read, request.epoch()))))
                         : Optional.empty();
             }
-            return room == Room.NONE || request.command().traits().addsData()
+            return room == Room.NONE || Rules.addsData(request.command())
                     ? Optional.of(answered(refusal(room)))
                     : Optional.empty();
         } catch (IOException unreadable) {

@@ -375,7 +375,7 @@ public final class RaftHost implements RaftPort {
     private Optional<byte[]> firstEntry(Peer running, long term, long epoch) {
         byte[] plain = ReplicatedState.begin(epoch, directory.nodeId());
         if (!running.read(
-                state -> state.work().size() > 0 && state.work().retention.isUpgraded())) {
+                state -> state.work().size() > 0 && state.work().rules().recordsHistory())) {
             return Optional.of(plain);
         }
         long millis = running.clock().millis();

@@ -328,12 +328,17 @@ public final class ReplicatedState {
 
     /** Whether the next entry should be of {@link EntryKinds#SWEEPS}. A state without work stays readable for older versions. */
     public boolean wantsUpgrade() {
-        return tables.work.size() > 0 && !tables.work.retention.isUpgraded();
+        return tables.work.size() > 0 && !tables.work.rules().recordsHistory();
     }
 
     /** The highest kind of entry that a leader may write, whatever the voters read. */
     public int allowedKind() {
-        return !tables.work.retention.isUpgraded() && downgrade.isRecent(now) ? Downgrade.KIND : EntryKinds.NEWEST;
+        return downgrade.allowedKind(tables.work.rules(), now);
+    }
+
+    /** Whether a voter whose newest kind of entry is this one can read the queue. */
+    public boolean isQueueReadableBy(int kind) {
+        return tables.work.version() <= Formats.readBy(kind);
     }
 
     /** What users have put in, estimated: see {@link Budget}. */
@@ -415,6 +420,7 @@ public final class ReplicatedState {
         if (under != epoch) {
             return applied(false, List.of());
         }
+        long before = now;
         now = Math.max(now, time);
         journal.advance(now, epoch);
         newestKind = Math.max(newestKind, kind);
@@ -422,7 +428,7 @@ public final class ReplicatedState {
         tables.follow(kind);
         if (begun || isLate()) {
             begun = false;
-            tables.work.renew(now);
+            tables.work.renew(before, now);
         }
         tables.advance(now);
         deduplicator.advance(now);
@@ -431,9 +437,7 @@ public final class ReplicatedState {
             results.add(answer(request, kind));
             tables.makeRoom(now);
         }
-        if (downgrade.finish(tables, deduplicator, now)) {
-            newestKind = Downgrade.KIND;
-        }
+        newestKind = downgrade.finish(tables, deduplicator, now).orElse(newestKind);
         return applied(true, results);
     }
 
@@ -507,7 +511,9 @@ public final class ReplicatedState {
             case Command.UncordonNode(var node, var owner) -> tables.work.cordons.uncordon(node, owner, now);
             case Command.LimitType(var type, var limit) -> tables.work.types.limit(type, limit, now);
             case Command.PauseType(var type, var paused) -> tables.work.types.pause(type, paused, now);
-            case QueueCommands.Downgrade _ -> downgrade.request();
+            case QueueCommands.Downgrade _ -> downgrade.request(EntryKinds.CORDONS);
+            case Command.DowngradeTo(var kind) -> downgrade.request(kind);
+            case Command.OnSweeps onSweeps -> tables.work.requests.apply(onSweeps, now);
             case Command.QueueChange change -> tables.work.requests.apply(change, now);
             case Command.Overview overview -> overview(overview, now);
             case Command.AssignJob(var id, var node, var details) ->
@@ -544,6 +550,7 @@ public final class ReplicatedState {
             case Command.WatchKeys watch -> journal.read(watch, tables.keys);
             case Command.ListNodes() -> tables.work.cordons.list(at);
             case Command.CountTypes(var types) -> tables.work.types.count(types, at);
+            case Command.OnSweeps onSweeps -> tables.work.requests.apply(onSweeps, at);
             case Command.QueueQuery query -> tables.work.requests.read(query, at);
         };
     }

@@ -6,6 +6,7 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Formats;
+import io.ringrift.agent.state.model.Rules;
 import io.ringrift.agent.state.model.WorkHistory;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
@@ -39,7 +40,7 @@ class InterruptionTest {
 
     private void propose(Housekeeping.Members members, int kind) {
         Housekeeping.next(replica.state, members, kind, replica.now).forEach(command -> {
-            assertThat(command.traits().kind()).isLessThanOrEqualTo(kind);
+            assertThat(Rules.neededBy(command)).isLessThanOrEqualTo(kind);
             replica.ask(command);
         });
     }

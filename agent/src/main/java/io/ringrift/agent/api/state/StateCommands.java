@@ -79,7 +79,7 @@ final class StateCommands {
                         : List.of(newWork(body(request))));
     }
 
-    private static Command.NewWork newWork(JsonObject item) {
+    static Command.NewWork newWork(JsonObject item) {
         List<String> dependsOn = texts(item.getJsonArray("depends_on"));
         Command.Terms terms = new Command.Terms(
                 or(item.getLong("heartbeat_seconds"), 0L) * 1_000,
@@ -93,11 +93,15 @@ final class StateCommands {
         return new Command.NewWork(
                 Optional.ofNullable(item.getString("work_id")),
                 item.getString("work_type"),
-                raw(item, "config", EMPTY),
+                config(item),
                 or(item.getInteger("priority"), PRIORITY),
                 or(item.getInteger("max_attempts"), ATTEMPTS),
                 or(item.getLong("timeout_seconds"), timeout) * 1_000,
                 terms);
+    }
+
+    static byte[] config(JsonObject item) {
+        return raw(item, "config", EMPTY);
     }
 
     /** The same request is the same bytes, whatever order its sender's library chose. */
@@ -305,7 +309,7 @@ final class StateCommands {
         return Optional.ofNullable(node(request));
     }
 
-    private static byte[] raw(JsonObject from, String name, byte[] otherwise) {
+    static byte[] raw(JsonObject from, String name, byte[] otherwise) {
         Map<String, Object> members = from.getMap();
         return members.get(name) instanceof RawJson json && !json.isNull() ? json.utf8() : otherwise;
     }

@@ -113,6 +113,7 @@ final class StateDocuments {
             case Answer.Type(var type) -> json(JsonBytes.object(type, QueueDocuments::type));
             case Answer.Types types -> json(JsonBytes.object(types, QueueDocuments::types));
             case Answer.QueueAnswer ofQueue -> WorkDocuments.reply(ofQueue, work);
+            case Answer.SweepAnswer ofSweeps -> json(JsonBytes.object(ofSweeps, SweepDocuments::write));
             case Answer.Done() -> Reply.ok(new JsonObject());
             case Answer.Refusal refusal -> throw exception(refusal);
         };

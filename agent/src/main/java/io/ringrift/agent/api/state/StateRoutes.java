@@ -56,7 +56,11 @@ public final class StateRoutes {
     }
 
     public List<Route> table() {
-        return Stream.of(own(), new WorkRoutes(routes).table(), new SweepRoutes(routes).table())
+        return Stream.of(
+                        own(),
+                        new WorkRoutes(routes).table(),
+                        new SweepRoutes(routes).table(),
+                        new SweepRecordRoutes(routes).table())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -105,7 +109,10 @@ public final class StateRoutes {
                                 required("since", time()),
                                 optional("until", time())),
                         WorkCommands::evict),
-                routes.changeMaybe("/raft/downgrade", Shape.of(), request -> new QueueCommands.Downgrade()),
+                routes.changeMaybe(
+                        "/raft/downgrade",
+                        Shape.of(optional("to", Check.oneOf("0.2.0", "0.3.0"))),
+                        WorkCommands::downgrade),
                 routes.change("PUT", "/jobs/{id}", job(), StateCommands::assignJob),
                 routes.changeMaybe(
                         "/jobs/{id}/start", Shape.of(optional("node_id", nodeId())), StateCommands::startJob),

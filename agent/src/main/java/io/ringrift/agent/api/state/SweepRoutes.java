@@ -46,6 +46,8 @@ final class SweepRoutes {
                         PREFIX,
                         "type",
                         text(ID),
+                        "sweep",
+                        text(ID),
                         "brief",
                         FLAG,
                         "cursor",
@@ -65,6 +67,7 @@ final class SweepRoutes {
                 Shape.of(
                         optional("work_ids", texts(1, 1000, ID)),
                         optional("prefix", PREFIX),
+                        optional("sweep", text(ID)),
                         optional("type", text(ID)),
                         optional("status", WorkRoutes.STATUS),
                         optional("all", flag()),

@@ -11,6 +11,7 @@ import io.ringrift.agent.state.model.QueueCommands.Filter;
 import io.ringrift.agent.state.model.QueueCommands.Scope;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.StateRequest.Once;
+import io.ringrift.agent.state.model.SweepCommands;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.tables.StateUse;
 import io.vertx.core.Future;
@@ -103,6 +104,9 @@ public record TokenState(StateApi state, LimitedToken token) implements StateApi
                     QueueCommands.Rest _ -> command;
             case Command.AddWork(var items) -> new Command.AddWork(signed(items));
             case QueueCommands.Submit(var items, var skips) -> new QueueCommands.Submit(signed(items), skips);
+            case SweepCommands.Submit submit ->
+                submit.withTemplate(submit.template().submittedBy(token.name()));
+            case SweepCommands.Heartbeat beat -> new SweepCommands.Heartbeat(beat.name(), changeable());
             case Command.CancelWork _, Command.RetryWork _, Command.DeleteWork _ -> command;
             case QueueCommands.Bulk(var action, var ids, var filter, var after) ->
                 new QueueCommands.Bulk(action, ids, filter.within(changeable()), after);
@@ -121,6 +125,8 @@ public record TokenState(StateApi state, LimitedToken token) implements StateApi
             case Command.CountTypes(var types) when !types.isEmpty() -> read;
             case Command.CountTypes _, Command.CountWork _ ->
                 new QueueCommands.Count(Filter.of("").within(scope));
+            case SweepCommands.Get get -> new SweepCommands.Get(get.name(), scope);
+            case SweepCommands.Search search -> new SweepCommands.Search(search.prefix(), scope, search.limit());
             case QueueCommands.Count(var filter) -> new QueueCommands.Count(filter.within(scope));
             case Command.ListWork(var status, var node, var type, var after, var limit) ->
                 new QueueCommands.Search(new Filter("", type, status, node, scope), false, false, after, limit);

@@ -9,6 +9,7 @@ import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.http.message.Request;
 import io.ringrift.agent.http.validation.Problems;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.QueueCommands.Action;
 import io.ringrift.agent.state.model.QueueCommands.Filter;
@@ -20,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Makes commands of the requests for work that may need {@link EntryKinds#SWEEPS}. Older commands serve if they can. */
@@ -113,11 +115,7 @@ final class WorkCommands {
     static Command bulk(Action action, Request request) {
         JsonObject body = body(request);
         List<String> ids = StateCommands.texts(body.getJsonArray("work_ids"));
-        Filter filter = new Filter(
-                text(body, "prefix").orElse(""),
-                text(body, "type"),
-                text(body, "status").map(WorkCommands::status),
-                Optional.empty());
+        Filter filter = filter(field -> text(body, field));
         boolean all = Boolean.TRUE.equals(body.getBoolean("all"));
         // An empty body must not mean everything: it is what a script with an unset variable sends.
         if (Stream.of(!ids.isEmpty(), !filter.equals(Filter.of("")), all)
@@ -126,7 +124,7 @@ final class WorkCommands {
                 != 1) {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST,
-                    "Select the work in exactly one way: by work_ids, by any of prefix, type and status, or by \"all\": true.");
+                    "Select the work in exactly one way: by work_ids, by any of sweep, prefix, type and status, or by \"all\": true.");
         }
         return new QueueCommands.Bulk(action, ids, filter, text(body, "after"));
     }
@@ -135,12 +133,28 @@ final class WorkCommands {
         return query(request, "brief").equals(Optional.of("true"));
     }
 
+    /** 0.2.0 stays the default, which it was before there was a choice. */
+    static Command downgrade(Request request) {
+        return text(body(request), "to").equals(Optional.of("0.3.0"))
+                ? new Command.DowngradeTo(EntryKinds.SWEEPS)
+                : new QueueCommands.Downgrade();
+    }
+
     private static Filter filter(Request request) {
-        return new Filter(
-                query(request, "prefix").orElse(""),
-                query(request, "type"),
-                query(request, "status").map(WorkCommands::status),
-                query(request, "node"));
+        return filter(parameter -> query(request, parameter));
+    }
+
+    private static Filter filter(Function<String, Optional<String>> values) {
+        Filter filter = new Filter(
+                values.apply("prefix").orElse(""),
+                values.apply("type"),
+                values.apply("status").map(WorkCommands::status),
+                values.apply("node"));
+        Optional<String> sweep = values.apply("sweep");
+        if (sweep.isPresent() && !filter.prefix().isEmpty()) {
+            throw new ApiException(ErrorCode.INVALID_REQUEST, "Select the work by sweep or by prefix, not by both.");
+        }
+        return sweep.map(filter::ofSweep).orElse(filter);
     }
 
     private static WorkItem.Status status(String name) {

@@ -80,6 +80,9 @@ final class WorkDocuments {
         if (!brief) {
             to.many("history", item.history(), WorkDocuments::attempt);
         }
+        if (item.isOfSweep()) {
+            to.text("sweep", item.sweep()).number("number", item.number());
+        }
         if (item.timeline().holdMillis() > 0) {
             to.seconds("hold_seconds", item.timeline().holdMillis());
         }
@@ -117,12 +120,16 @@ final class WorkDocuments {
                 .textOrNull("error", Optional.of(attempt.error()).filter(error -> !error.isEmpty()));
     }
 
-    private static void receipt(JsonBytes to, Receipt receipt) {
+    static void receipt(JsonBytes to, Receipt receipt) {
         to.text("work_id", receipt.id())
                 .text("status", StateDocuments.lower(receipt.status()))
-                .flag("created", receipt.disposition() == Disposition.CREATED);
+                .flag(
+                        "created",
+                        receipt.disposition() == Disposition.CREATED
+                                || receipt.disposition() == Disposition.CREATED_AGAIN);
         switch (receipt.disposition()) {
             case CREATED, EXISTS -> {}
+            case CREATED_AGAIN -> to.flag("rerun", true);
             case DIFFERS -> to.flag("differs", true);
             case FORGOTTEN -> to.flag("forgotten", true);
         }

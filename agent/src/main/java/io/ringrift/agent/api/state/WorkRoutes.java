@@ -137,7 +137,7 @@ final class WorkRoutes {
                 routes.changeMaybe("/work/{id}/retry", Shape.of(), StateCommands::retryWork),
                 RouteBuilder.readRoute(
                         "/work/stats",
-                        Map.of("by", oneOf("type"), "prefix", SweepRoutes.PREFIX, "type", text(ID)),
+                        Map.of("by", oneOf("type"), "prefix", SweepRoutes.PREFIX, "sweep", text(ID), "type", text(ID)),
                         this::countWork),
                 routes.readWork(
                         "/work/{id}", Map.of("wait_seconds", digits(0, MAX_WAIT_SECONDS)), StateCommands::getWork),
@@ -149,6 +149,8 @@ final class WorkRoutes {
                                 STATUS,
                                 "prefix",
                                 SweepRoutes.PREFIX,
+                                "sweep",
+                                text(ID),
                                 "order",
                                 oneOf("id", "newest"),
                                 "brief",
@@ -162,7 +164,7 @@ final class WorkRoutes {
                         WorkCommands::list));
     }
 
-    private static Shape workItem() {
+    static Shape workItem() {
         return Shape.of(
                 optional("work_id", name("stats", "claim")),
                 required("work_type", name()),

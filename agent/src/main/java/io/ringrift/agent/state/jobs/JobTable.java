@@ -1,6 +1,7 @@
 package io.ringrift.agent.state.jobs;
 
 import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.codec.RowCodec;
 import io.ringrift.agent.state.codec.TableReader;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Answer.JobState;
@@ -115,12 +116,12 @@ public final class JobTable {
         }
     }
 
-    public void write(Encoder out) throws IOException {
-        out.many(jobs.values(), (to, job) -> job.write(to));
+    public void write(Encoder out, RowCodec<Job> codec) throws IOException {
+        out.many(jobs.values(), codec::write);
     }
 
-    public TableReader rows() {
-        return new TableReader(in -> {}, in -> put(Job.read(in)));
+    public TableReader rows(RowCodec<Job> codec) {
+        return new TableReader(in -> {}, in -> put(codec.read(in)));
     }
 
     public int size() {

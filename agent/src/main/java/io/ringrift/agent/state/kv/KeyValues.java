@@ -1,6 +1,7 @@
 package io.ringrift.agent.state.kv;
 
 import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.codec.RowCodec;
 import io.ringrift.agent.state.codec.TableReader;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
@@ -100,13 +101,13 @@ public final class KeyValues {
         before.values.values().forEach(old -> floor = Math.max(floor, old.version()));
     }
 
-    public void write(Encoder out) throws IOException {
-        out.number(floor).many(values.values(), (to, value) -> value.write(to));
+    public void write(Encoder out, RowCodec<KeyValue> codec) throws IOException {
+        out.number(floor).many(values.values(), codec::write);
     }
 
-    public TableReader rows() {
+    public TableReader rows(RowCodec<KeyValue> codec) {
         return new TableReader(in -> floor = in.counter(), in -> {
-            KeyValue value = KeyValue.read(in);
+            KeyValue value = codec.read(in);
             values.put(value.key(), value);
             budget.adjust(0, value.size());
         });

@@ -1,6 +1,7 @@
 package io.ringrift.agent.state.locks;
 
 import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.codec.RowCodec;
 import io.ringrift.agent.state.codec.TableReader;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
@@ -115,19 +116,13 @@ public final class Locks {
         return locks.values().stream().allMatch(Lock::isPlain);
     }
 
-    public void write(Encoder out, boolean plain) throws IOException {
-        out.number(lastToken).many(locks.values(), (to, lock) -> {
-            if (plain) {
-                lock.write(to);
-            } else {
-                lock.writeWhole(to);
-            }
-        });
+    public void write(Encoder out, RowCodec<Lock> codec) throws IOException {
+        out.number(lastToken).many(locks.values(), codec::write);
     }
 
-    public TableReader rows(boolean plain) {
+    public TableReader rows(RowCodec<Lock> codec) {
         return new TableReader(in -> lastToken = in.counter(), in -> {
-            Lock lock = plain ? Lock.read(in) : Lock.readWhole(in);
+            Lock lock = codec.read(in);
             put(lock);
             budget.adjust(0, lock.size());
         });

@@ -94,6 +94,10 @@ public sealed interface Answer {
                     QueueAnswers.Ended,
                     QueueAnswers.Explained {}
 
+    /** The answer to one of the {@link SweepCommands}. */
+    sealed interface SweepAnswer extends Answer
+            permits SweepCommands.Progress, SweepCommands.Submitted, SweepCommands.Found {}
+
     /**
      * Nothing was changed.
      *
@@ -125,15 +129,12 @@ public sealed interface Answer {
 
     /** The lowest of the {@link Formats} whose readers can decode it. */
     static int version(byte[] encoded) {
-        return AnswerCodec.version(encoded);
+        return Encodings.version(encoded);
     }
 
     /** The same answer without what is unknown to an agent that reads entries up to this kind. */
     static byte[] readableBy(int entryKind, byte[] encoded) throws IOException {
-        int version = Formats.readBy(entryKind);
-        return version(encoded) <= version
-                ? encoded
-                : AnswerCodec.reduced(decode(encoded), version).encode();
+        return Encodings.readableBy(entryKind, encoded);
     }
 
     /** Whether a leader could not read the request, and nothing has changed. */
@@ -149,11 +150,11 @@ public sealed interface Answer {
 
     /** As the result of a command on the log. */
     default byte[] encode() {
-        return AnswerCodec.encode(this);
+        return Encodings.encode(this);
     }
 
     /** Reads the result of a command. @throws IOException for anything else */
     static Answer decode(byte[] bytes) throws IOException {
-        return AnswerCodec.decode(bytes);
+        return Encodings.decode(bytes);
     }
 }

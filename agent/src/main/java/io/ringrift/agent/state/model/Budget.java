@@ -19,8 +19,8 @@ public final class Budget {
     private boolean makesRoom;
 
     /** Before {@link EntryKinds#ROOM} whatever is finished counts like all else, and so does what ends something. */
-    public void follow(int kind) {
-        makesRoom = kind >= EntryKinds.ROOM;
+    public void follow(Rules rules, int kind) {
+        makesRoom = rules.makesRoom(kind);
     }
 
     public boolean makesRoom() {

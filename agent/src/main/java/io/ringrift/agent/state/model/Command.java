@@ -1,5 +1,6 @@
 package io.ringrift.agent.state.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -8,35 +9,13 @@ import java.util.Set;
 
 /** What can be asked of the replicated state. JSON documents are bytes here: nobody on the log looks into them. */
 public sealed interface Command {
-    /** Has no default, so that a new command does not compile without it. */
-    Traits traits();
-
-    /**
-     * What the log has to know of a command.
-     *
-     * @param kind the lowest kind of entry that may hold it; see {@link EntryKinds}
-     * @param addsData whether full disks refuse it; they still take what ends, renews or deletes something
-     */
-    record Traits(int kind, boolean addsData) {
-        static Traits addsData(int kind) {
-            return new Traits(kind, true);
-        }
-
-        static Traits addsNoData(int kind) {
-            return new Traits(kind, false);
-        }
-    }
 
     /** Changes nothing, so that it may be answered from what was applied here, where that is good enough. */
     sealed interface Read extends Command {}
 
     /** A read that the leader answers under its lease. It stays out of the log, so older voters can still open that. */
-    sealed interface Overview extends Read {
-        @Override
-        default Traits traits() {
-            return Traits.addsNoData(EntryKinds.CORDONS);
-        }
-    }
+    sealed interface Overview extends Read
+            permits WatchKeys, GetNode, ListNodes, CountTypes, QueueQuery, SweepCommands.Get, SweepCommands.Search {}
 
     /** A change of the queue that needs {@link EntryKinds#SWEEPS}. */
     sealed interface QueueChange extends Command
@@ -48,12 +27,7 @@ public sealed interface Command {
                     QueueCommands.Heard,
                     QueueCommands.Keep,
                     QueueCommands.Upgrade,
-                    QueueCommands.Downgrade {
-        @Override
-        default Traits traits() {
-            return Traits.addsNoData(EntryKinds.SWEEPS);
-        }
-    }
+                    QueueCommands.Downgrade {}
 
     /** An overview of the queue that only a leader with {@link EntryKinds#SWEEPS} answers. */
     sealed interface QueueQuery extends Overview
@@ -62,45 +36,24 @@ public sealed interface Command {
                     QueueCommands.ReadEnded,
                     QueueCommands.Explain,
                     QueueCommands.ReadAsWorker,
-                    QueueCommands.ListOutside {
-        @Override
-        default Traits traits() {
-            return Traits.addsNoData(EntryKinds.SWEEPS);
-        }
-    }
+                    QueueCommands.ListOutside {}
+
+    /** One of the {@link SweepCommands}. */
+    sealed interface OnSweeps extends Command
+            permits SweepCommands.Submit, SweepCommands.Heartbeat, SweepCommands.Get, SweepCommands.Search {}
 
     // ---------------------------------------------------------------- key-value
 
     /** @param ifVersion the version that the key must have; 0: it must not exist */
-    record PutKey(String key, byte[] value, OptionalLong ifVersion) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsData(EntryKinds.FIRST);
-        }
-    }
+    record PutKey(String key, byte[] value, OptionalLong ifVersion) implements Command {}
 
     /** @param ifVersion the version that the key must have */
-    record DeleteKey(String key, OptionalLong ifVersion) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(ifVersion.isEmpty() ? EntryKinds.FIRST : EntryKinds.CONDITIONAL_DELETES);
-        }
-    }
+    record DeleteKey(String key, OptionalLong ifVersion) implements Command {}
 
-    record GetKey(String key) implements Read {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.FIRST);
-        }
-    }
+    record GetKey(String key) implements Read {}
 
     /** @param after the last key of the page before; keys come in the order of their UTF-16 code units */
-    record ListKeys(String prefix, Optional<String> after, int limit) implements Read {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.FIRST);
-        }
-    }
+    record ListKeys(String prefix, Optional<String> after, int limit) implements Read {}
 
     /**
      * Asks which keys changed after a cursor.
@@ -117,13 +70,7 @@ public sealed interface Command {
     // ---------------------------------------------------------------- work
 
     /** All of them or none. */
-    record AddWork(List<NewWork> items) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsData(
-                    items.stream().mapToInt(work -> work.terms().kind()).max().orElse(EntryKinds.FIRST));
-        }
-    }
+    record AddWork(List<NewWork> items) implements Command {}
 
     /** @param id empty: one is made up */
     record NewWork(
@@ -142,18 +89,6 @@ public sealed interface Command {
         public NewWork submittedBy(String token) {
             return new NewWork(id, type, config, priority, maxAttempts, timeoutMillis, terms.submittedBy(token));
         }
-
-        NewWork withoutInputs() {
-            return new NewWork(
-                    id,
-                    type,
-                    config,
-                    priority,
-                    maxAttempts,
-                    timeoutMillis,
-                    new Terms(
-                            terms.heartbeatMillis(), terms.notBeforeMillis(), terms.retryMillis(), terms.dependsOn()));
-        }
     }
 
     /**
@@ -167,6 +102,7 @@ public sealed interface Command {
      * @param holdMillis how long after its end it waits to be acknowledged; 0: not at all
      * @param submitter the name of the limited token that submits it; empty for the cluster's credential
      */
+    @RecordBuilder
     record Terms(
             long heartbeatMillis,
             long notBeforeMillis,
@@ -201,22 +137,11 @@ public sealed interface Command {
         }
 
         Terms submittedBy(String token) {
-            return new Terms(heartbeatMillis, notBeforeMillis, retryMillis, dependsOn, keepsInputs, holdMillis, token);
+            return CommandTermsBuilder.builder(this).submitter(token).build();
         }
 
         boolean isNone() {
             return equals(NONE);
-        }
-
-        int kind() {
-            // Older voters would shorten a longer pause.
-            if (holdMillis > 0 || retryMillis > WorkLease.LONGEST_PAUSE_MILLIS || !submitter.isEmpty()) {
-                return EntryKinds.SWEEPS;
-            }
-            if (keepsInputs) {
-                return EntryKinds.CORDONS;
-            }
-            return isNone() ? EntryKinds.FIRST : EntryKinds.LEASES;
         }
     }
 
@@ -234,11 +159,6 @@ public sealed interface Command {
         public ClaimWork(String node, Set<String> types, int max) {
             this(node, types, max, Set.of());
         }
-
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(spared.isEmpty() && leaseMillis == 0 ? EntryKinds.FIRST : EntryKinds.SWEEPS);
-        }
     }
 
     /** @param attempt of a claim, here and below: refused where that is over, though the same node may hold the work again */
@@ -246,21 +166,11 @@ public sealed interface Command {
         public StartWork(String id, String node) {
             this(id, node, OptionalInt.empty());
         }
-
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(attempt.isEmpty() ? EntryKinds.FIRST : EntryKinds.LEASES);
-        }
     }
 
     record CompleteWork(String id, String node, OptionalInt attempt, byte[] result) implements Command {
         public CompleteWork(String id, String node, byte[] result) {
             this(id, node, OptionalInt.empty(), result);
-        }
-
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(attempt.isEmpty() ? EntryKinds.FIRST : EntryKinds.LEASES);
         }
     }
 
@@ -273,67 +183,26 @@ public sealed interface Command {
         public FailWork(String id, String node, byte[] error) {
             this(id, node, OptionalInt.empty(), error, true, OptionalLong.empty());
         }
-
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(
-                    attempt.isEmpty() && retry && pauseMillis.isEmpty() ? EntryKinds.FIRST : EntryKinds.LEASES);
-        }
     }
 
     /** @param progress empty: as it was */
-    record HeartbeatWork(String id, String node, OptionalInt attempt, Optional<byte[]> progress) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.LEASES);
-        }
-    }
+    record HeartbeatWork(String id, String node, OptionalInt attempt, Optional<byte[]> progress) implements Command {}
 
-    record CancelWork(String id) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.LEASES);
-        }
-    }
+    record CancelWork(String id) implements Command {}
 
     /** Nobody took the answer to a claim. */
-    record ReturnWork(String id, String node, int attempt) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.LEASES);
-        }
-    }
+    record ReturnWork(String id, String node, int attempt) implements Command {}
 
     /** Gives back work whose worker was told to stop; this costs no attempt. Without progress the last one stays. */
-    record InterruptWork(String id, String node, int attempt, Optional<byte[]> progress) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.CORDONS);
-        }
-    }
+    record InterruptWork(String id, String node, int attempt, Optional<byte[]> progress) implements Command {}
 
     /** Makes failed or cancelled work pending again, with the work that failed because of it. */
-    record RetryWork(String id) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsData(EntryKinds.CORDONS);
-        }
-    }
+    record RetryWork(String id) implements Command {}
 
     /** What nobody holds. */
-    record DeleteWork(String id) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.ROOM);
-        }
-    }
+    record DeleteWork(String id) implements Command {}
 
-    record GetWork(String id) implements Read {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.FIRST);
-        }
-    }
+    record GetWork(String id) implements Read {}
 
     /** @param after the last id of the page before */
     record ListWork(
@@ -346,39 +215,18 @@ public sealed interface Command {
         public ListWork(Optional<WorkItem.Status> status, Optional<String> node, Optional<String> after, int limit) {
             this(status, node, Optional.empty(), after, limit);
         }
-
-        @Override
-        public Traits traits() {
-            boolean cancelled = status.equals(Optional.of(WorkItem.Status.CANCELLED));
-            return Traits.addsNoData(type.isEmpty() && !cancelled ? EntryKinds.FIRST : EntryKinds.LEASES);
-        }
     }
 
-    record CountWork() implements Read {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.FIRST);
-        }
-    }
+    record CountWork() implements Read {}
 
     // ---------------------------------------------------------------- nodes and work types
 
     /** With {@code ifIdle} it is refused if the node holds work. */
     record CordonNode(String node, String owner, Optional<String> reason, OptionalLong ttlMillis, boolean ifIdle)
-            implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.CORDONS);
-        }
-    }
+            implements Command {}
 
     /** Without an owner it removes all cordons of the node. */
-    record UncordonNode(String node, Optional<String> owner) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.CORDONS);
-        }
-    }
+    record UncordonNode(String node, Optional<String> owner) implements Command {}
 
     record GetNode(String node) implements Overview {}
 
@@ -386,62 +234,27 @@ public sealed interface Command {
     record ListNodes() implements Overview {}
 
     /** Without a limit it removes the present one. */
-    record LimitType(String type, OptionalLong limit) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.CORDONS);
-        }
-    }
+    record LimitType(String type, OptionalLong limit) implements Command {}
 
-    record PauseType(String type, boolean paused) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.CORDONS);
-        }
-    }
+    record PauseType(String type, boolean paused) implements Command {}
 
     /** Counts these types or, if none is named, those with the most unfinished work. */
     record CountTypes(Set<String> types) implements Overview {}
 
     // ---------------------------------------------------------------- jobs
 
-    record AssignJob(String id, String node, byte[] details) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsData(EntryKinds.FIRST);
-        }
-    }
+    record AssignJob(String id, String node, byte[] details) implements Command {}
 
     /** @param node who says so; empty: whoever it was given to */
-    record StartJob(String id, Optional<String> node) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.FIRST);
-        }
-    }
+    record StartJob(String id, Optional<String> node) implements Command {}
 
-    record EndJob(String id, Optional<String> node, boolean success, byte[] outcome) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.FIRST);
-        }
-    }
+    record EndJob(String id, Optional<String> node, boolean success, byte[] outcome) implements Command {}
 
     /** What is finished. */
-    record DeleteJob(String id) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.ROOM);
-        }
-    }
+    record DeleteJob(String id) implements Command {}
 
     /** @param after the last id of the page before */
-    record ListJobs(Optional<String> node, Optional<String> after, int limit) implements Read {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.FIRST);
-        }
-    }
+    record ListJobs(Optional<String> node, Optional<String> after, int limit) implements Read {}
 
     // ---------------------------------------------------------------- locks
 
@@ -450,51 +263,21 @@ public sealed interface Command {
         public AcquireLock(String name, String owner, long ttlMillis) {
             this(name, owner, Optional.empty(), ttlMillis);
         }
-
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(holder.isEmpty() ? EntryKinds.FIRST : EntryKinds.LEASES);
-        }
     }
 
-    record RenewLock(String name, String owner, long token) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.FIRST);
-        }
-    }
+    record RenewLock(String name, String owner, long token) implements Command {}
 
-    record ReleaseLock(String name, String owner, long token) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.FIRST);
-        }
-    }
+    record ReleaseLock(String name, String owner, long token) implements Command {}
 
-    record GetLock(String name) implements Read {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.FIRST);
-        }
-    }
+    record GetLock(String name) implements Read {}
 
     // ---------------------------------------------------------------- housekeeping, by the leader
 
     /** Nothing but the time that comes with its entry: what is overdue ends. */
-    record Tick() implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.FIRST);
-        }
-    }
+    record Tick() implements Command {}
 
     /** Who is FAILED or LEFT, all of them: what they hold goes back to pending. */
-    record NodesDown(Set<String> nodes) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.FIRST);
-        }
-    }
+    record NodesDown(Set<String> nodes) implements Command {}
 
     /**
      * Like {@link NodesDown}, but it tells apart how the nodes went.
@@ -502,28 +285,16 @@ public sealed interface Command {
      * @param left those that left in good order: their work is interrupted, and their cordons end
      * @param restarting those whose host still answers: they keep the work that has a heartbeat
      */
-    record NodesGone(Set<String> nodes, Set<String> left, Set<String> restarting) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.CORDONS);
-        }
-    }
+    record NodesGone(Set<String> nodes, Set<String> left, Set<String> restarting) implements Command {}
 
     /** Changes nothing. Once it is in the log, a voter that is away is taken to read its kind. */
-    record AdoptCordons() implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.CORDONS);
-        }
-    }
+    record AdoptCordons() implements Command {}
+
+    /** Drops what voters cannot read whose newest kind of entry is this one. */
+    record DowngradeTo(int kind) implements Command {}
 
     /** How much the state may hold from now on, in bytes: what the voter with the least memory can. */
-    record LimitState(long bytes) implements Command {
-        @Override
-        public Traits traits() {
-            return Traits.addsNoData(EntryKinds.LEASES);
-        }
-    }
+    record LimitState(long bytes) implements Command {}
 
     /** One piece of a backup, in order; the last one replaces keys, work, jobs and locks. */
     sealed interface RestorePiece extends Command {
@@ -537,13 +308,7 @@ public sealed interface Command {
     }
 
     /** A piece of a backup that every version takes. */
-    record Restore(long id, int piece, boolean last, byte[] content) implements RestorePiece {
-        @Override
-        public Traits traits() {
-            // The empty piece that ends an abandoned restore frees space.
-            return new Traits(EntryKinds.FIRST, content.length > 0);
-        }
-    }
+    record Restore(long id, int piece, boolean last, byte[] content) implements RestorePiece {}
 
     /** What ends a restore that is under way, and is refused itself. */
     static Command endOfRestore() {
@@ -551,34 +316,14 @@ public sealed interface Command {
     }
 
     /** The same of a backup that is larger than {@link Restore} takes. */
-    record RestoreLarge(long id, int piece, boolean last, byte[] content) implements RestorePiece {
-        @Override
-        public Traits traits() {
-            return Traits.addsData(EntryKinds.LARGE_RESTORES);
-        }
-    }
+    record RestoreLarge(long id, int piece, boolean last, byte[] content) implements RestorePiece {}
 
     /** The same of any backup that the voters have memory for, and of what came with leases. */
-    record RestoreAny(long id, int piece, boolean last, byte[] content) implements RestorePiece {
-        @Override
-        public Traits traits() {
-            return Traits.addsData(EntryKinds.LEASES);
-        }
-    }
+    record RestoreAny(long id, int piece, boolean last, byte[] content) implements RestorePiece {}
 
     /** Like {@link RestoreAny}, for a backup in {@link Formats#CORDONS}. */
-    record RestoreVersion3(long id, int piece, boolean last, byte[] content) implements RestorePiece {
-        @Override
-        public Traits traits() {
-            return Traits.addsData(EntryKinds.CORDONS);
-        }
-    }
+    record RestoreVersion3(long id, int piece, boolean last, byte[] content) implements RestorePiece {}
 
     /** Like {@link RestoreAny}, for a backup in {@link Formats#SWEEPS} or any later version. */
-    record RestoreVersioned(int version, long id, int piece, boolean last, byte[] content) implements RestorePiece {
-        @Override
-        public Traits traits() {
-            return Traits.addsData(EntryKinds.SWEEPS);
-        }
-    }
+    record RestoreVersioned(int version, long id, int piece, boolean last, byte[] content) implements RestorePiece {}
 }

@@ -3,7 +3,6 @@ package io.ringrift.agent.state.model;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -52,11 +51,11 @@ public final class EntryKinds {
      */
     public static final int RESUME = 9;
 
-    /** The newest that is read here. */
-    public static final int NEWEST = RESUME;
+    /** Commands with tagged fields, and the records of sweeps. Their rules concern only the items of those sweeps. */
+    public static final int TAGGED = 10;
 
-    /** The newest that holds requests. */
-    private static final int NEWEST_WITH_REQUESTS = SWEEPS;
+    /** The newest that is read here. */
+    public static final int NEWEST = TAGGED;
 
     /** What came with each kind above the first, for people who wait for it. */
     private static final Map<Integer, String> FEATURES = new TreeMap<>(Map.of(
@@ -73,7 +72,9 @@ public final class EntryKinds {
             SWEEPS,
             "sweeps and history",
             RESUME,
-            "suspensions"));
+            "suspensions",
+            TAGGED,
+            "records of sweeps"));
 
     private EntryKinds() {}
 
@@ -87,30 +88,10 @@ public final class EntryKinds {
         return entry.length == 0 ? 0 : entry[0] & 0xFF;
     }
 
-    /**
-     * The same for older voters, without what later ones guard besides; empty where there is no such command.
-     *
-     * @param command of a later kind
-     */
-    static Optional<Command> older(Command command) {
-        return switch (command) {
-            case Command.StartWork(var id, var node, var attempt) -> Optional.of(new Command.StartWork(id, node));
-            case Command.CompleteWork(var id, var node, var attempt, var result) ->
-                Optional.of(new Command.CompleteWork(id, node, result));
-            case Command.FailWork(var id, var node, var attempt, var error, var retry, var pause)
-            when retry && pause.isEmpty() -> Optional.of(new Command.FailWork(id, node, error));
-            case Command.AddWork(var items)
-            when command.traits().kind() == CORDONS ->
-                Optional.of(new Command.AddWork(
-                        items.stream().map(Command.NewWork::withoutInputs).toList()));
-            default -> Optional.empty();
-        };
-    }
-
     /** The kind of an entry with these encoded requests; one that is not known here makes none that would not be either. */
     public static int of(Collection<byte[]> requests) {
-        return Math.min(
-                NEWEST_WITH_REQUESTS,
-                requests.stream().mapToInt(StateRequest::kind).max().orElse(FIRST));
+        int kind = Math.min(
+                NEWEST, requests.stream().mapToInt(StateRequest::kind).max().orElse(FIRST));
+        return kind == RESUME ? SWEEPS : kind;
     }
 }

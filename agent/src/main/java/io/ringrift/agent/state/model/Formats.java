@@ -20,12 +20,18 @@ public final class Formats {
     /** Adds what came with {@link EntryKinds#SWEEPS}. */
     public static final int SWEEPS = 4;
 
-    public static final int NEWEST = SWEEPS;
+    /** Rows are tagged fields, so a new field needs no further version. */
+    public static final int TAGGED = 5;
+
+    public static final int NEWEST = TAGGED;
 
     private Formats() {}
 
     /** The highest version that an agent reads, given the highest kind of entry that it reads. */
     public static int readBy(int entryKind) {
+        if (entryKind >= EntryKinds.TAGGED) {
+            return TAGGED;
+        }
         if (entryKind >= EntryKinds.SWEEPS) {
             return SWEEPS;
         }

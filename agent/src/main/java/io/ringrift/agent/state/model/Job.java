@@ -1,10 +1,5 @@
 package io.ringrift.agent.state.model;
 
-import io.ringrift.agent.state.codec.Decoder;
-import io.ringrift.agent.state.codec.Encoder;
-import java.io.IOException;
-import java.util.List;
-
 /**
  * A job that was given to a node.
  *
@@ -33,7 +28,6 @@ public record Job(
         }
     }
 
-    private static final List<Status> STATUSES = List.of(Status.values());
     private static final int OVERHEAD = 300;
 
     /** What it takes, in bytes, estimated. */
@@ -48,21 +42,5 @@ public record Job(
     /** The same with other documents. */
     public Job with(byte[] otherDetails, byte[] otherOutcome) {
         return new Job(id, node, otherDetails, status, assignedMillis, changedMillis, otherOutcome);
-    }
-
-    public void write(Encoder out) throws IOException {
-        out.text(id).text(node).bytes(details).tag(status.ordinal());
-        out.number(assignedMillis).number(changedMillis).bytes(outcome);
-    }
-
-    public static Job read(Decoder in) throws IOException {
-        String id = in.text();
-        String node = in.text();
-        byte[] details = in.bytes();
-        int status = in.tag();
-        if (status >= STATUSES.size()) {
-            throw Decoder.malformed("status " + status);
-        }
-        return new Job(id, node, details, STATUSES.get(status), in.number(), in.number(), in.bytes());
     }
 }

@@ -39,11 +39,11 @@ public record KeyCursor(long millis, long epoch, long count) {
         return epoch != other.epoch ? epoch < other.epoch : count < other.count;
     }
 
-    void write(Encoder out) throws IOException {
+    public void write(Encoder out) throws IOException {
         out.number(millis).number(epoch).number(count);
     }
 
-    static KeyCursor read(Decoder in) throws IOException {
+    public static KeyCursor read(Decoder in) throws IOException {
         return new KeyCursor(in.number(), in.number(), in.number());
     }
 }

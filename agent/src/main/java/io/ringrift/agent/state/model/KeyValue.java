@@ -1,9 +1,5 @@
 package io.ringrift.agent.state.model;
 
-import io.ringrift.agent.state.codec.Decoder;
-import io.ringrift.agent.state.codec.Encoder;
-import java.io.IOException;
-
 /**
  * A key and its value.
  *
@@ -17,13 +13,5 @@ public record KeyValue(String key, byte[] value, long version) {
     /** What it takes, in bytes, estimated. */
     public long size() {
         return OVERHEAD + 2L * key.length() + value.length;
-    }
-
-    public void write(Encoder out) throws IOException {
-        out.text(key).bytes(value).number(version);
-    }
-
-    public static KeyValue read(Decoder in) throws IOException {
-        return new KeyValue(in.text(), in.bytes(), in.counter());
     }
 }

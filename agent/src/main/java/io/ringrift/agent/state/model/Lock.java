@@ -1,8 +1,5 @@
 package io.ringrift.agent.state.model;
 
-import io.ringrift.agent.state.codec.Decoder;
-import io.ringrift.agent.state.codec.Encoder;
-import java.io.IOException;
 import java.util.Optional;
 
 /**
@@ -35,24 +32,7 @@ public record Lock(String name, String owner, long token, long expiresMillis, lo
         return holder.isEmpty();
     }
 
-    Lock plain() {
+    public Lock plain() {
         return new Lock(name, owner, token, expiresMillis, ttlMillis, Optional.empty());
-    }
-
-    public void write(Encoder out) throws IOException {
-        out.text(name).text(owner).number(token).number(expiresMillis).number(ttlMillis);
-    }
-
-    public void writeWhole(Encoder out) throws IOException {
-        write(out);
-        out.optional(holder);
-    }
-
-    public static Lock read(Decoder in) throws IOException {
-        return new Lock(in.text(), in.text(), in.counter(), in.number(), in.number(), Optional.empty());
-    }
-
-    public static Lock readWhole(Decoder in) throws IOException {
-        return new Lock(in.text(), in.text(), in.counter(), in.number(), in.number(), in.optionalText());
     }
 }

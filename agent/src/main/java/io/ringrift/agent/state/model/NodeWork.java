@@ -2,6 +2,7 @@ package io.ringrift.agent.state.model;
 
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.model.released.RowCodecs;
 import java.io.IOException;
 import java.util.List;
 
@@ -16,8 +17,8 @@ public record NodeWork(String node, List<Cordon> cordons, long held, List<Item> 
     /** @param sinceMillis when it was claimed or, if it is running, started */
     public record Item(String id, String type, boolean running, long sinceMillis) {}
 
-    void write(Encoder out) throws IOException {
-        out.text(node).many(cordons, (to, cordon) -> cordon.write(to)).number(held);
+    public void write(Encoder out) throws IOException {
+        out.text(node).many(cordons, RowCodecs.CORDON::write).number(held);
         out.many(
                 oldest,
                 (to, item) -> to.text(item.id())
@@ -27,10 +28,10 @@ public record NodeWork(String node, List<Cordon> cordons, long held, List<Item> 
         out.number(nowMillis);
     }
 
-    static NodeWork read(Decoder in) throws IOException {
+    public static NodeWork read(Decoder in) throws IOException {
         return new NodeWork(
                 in.text(),
-                in.many(Cordon::read),
+                in.many(RowCodecs.CORDON::read),
                 in.number(),
                 in.many(each -> new Item(each.text(), each.text(), each.flag(), each.number())),
                 in.number());

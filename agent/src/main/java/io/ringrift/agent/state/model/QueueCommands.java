@@ -22,9 +22,19 @@ public final class QueueCommands {
         public static final Scope ALL = new Scope(Set.of(), Optional.empty());
 
         public boolean contains(WorkItem item) {
-            return (types.isEmpty() || types.contains(item.type()))
-                    && (submitter.isEmpty()
-                            || submitter.get().equals(item.timeline().submitter()));
+            return contains(item.type(), item.timeline().submitter());
+        }
+
+        public boolean contains(Sweep sweep) {
+            return contains(sweep.type(), sweep.submitter());
+        }
+
+        private boolean contains(String type, String submittedBy) {
+            return hasType(type) && submitter.orElse(submittedBy).equals(submittedBy);
+        }
+
+        public boolean hasType(String type) {
+            return types.isEmpty() || types.contains(type);
         }
     }
 
@@ -34,13 +44,28 @@ public final class QueueCommands {
             Optional<String> type,
             Optional<WorkItem.Status> status,
             Optional<String> node,
-            Scope scope) {
+            Scope scope,
+            Optional<String> sweep) {
+        public Filter(
+                String prefix,
+                Optional<String> type,
+                Optional<WorkItem.Status> status,
+                Optional<String> node,
+                Scope scope) {
+            this(prefix, type, status, node, scope, Optional.empty());
+        }
+
         public Filter(String prefix, Optional<String> type, Optional<WorkItem.Status> status, Optional<String> node) {
             this(prefix, type, status, node, Scope.ALL);
         }
 
         public Filter within(Scope other) {
-            return new Filter(prefix, type, status, node, other);
+            return new Filter(prefix, type, status, node, other, sweep);
+        }
+
+        /** It gets the sweep's prefix too, which narrows the ids that are examined. */
+        public Filter ofSweep(String name) {
+            return new Filter(Sweep.idPrefix(name), type, status, node, scope, Optional.of(name));
         }
 
         public static Filter of(String prefix) {
@@ -52,6 +77,7 @@ public final class QueueCommands {
                     && (type.isEmpty() || type.get().equals(item.type()))
                     && (status.isEmpty() || status.get() == item.status())
                     && (node.isEmpty() || node.equals(item.claimant()))
+                    && (sweep.isEmpty() || sweep.get().equals(item.sweep()))
                     && scope.contains(item);
         }
     }
@@ -61,12 +87,7 @@ public final class QueueCommands {
      *
      * @param skipsForgotten whether an item that was completed and forgotten early counts as existing
      */
-    public record Submit(List<Command.NewWork> items, boolean skipsForgotten) implements QueueChange {
-        @Override
-        public Command.Traits traits() {
-            return Command.Traits.addsData(EntryKinds.SWEEPS);
-        }
-    }
+    public record Submit(List<Command.NewWork> items, boolean skipsForgotten) implements QueueChange {}
 
     /** Gives a held item back until later, at no cost in attempts. */
     public record Postpone(
@@ -90,12 +111,7 @@ public final class QueueCommands {
      * @param ids if empty, the filter selects the items
      * @param after the id at which the previous request stopped
      */
-    public record Bulk(Action action, List<String> ids, Filter filter, Optional<String> after) implements QueueChange {
-        @Override
-        public Command.Traits traits() {
-            return new Command.Traits(EntryKinds.SWEEPS, action == Action.RETRY);
-        }
-    }
+    public record Bulk(Action action, List<String> ids, Filter filter, Optional<String> after) implements QueueChange {}
 
     /** A worker holds back after failures: it takes no item of the resting types, and no last attempt of the spared. */
     public record Rest(String node, Set<String> resting, Set<String> spared) implements QueueChange {}

@@ -2,6 +2,7 @@ package io.ringrift.agent.state.model;
 
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.model.released.CommandCodec;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -60,7 +61,7 @@ public record StateRequest(Optional<Once> once, OptionalLong epoch, Command comm
     }
 
     public byte[] encode() {
-        int kind = command.traits().kind();
+        int kind = Rules.neededBy(command);
         return Encoder.bytes(out -> {
             if (kind > EntryKinds.FIRST) {
                 out.tag(LATER | kind);
@@ -71,21 +72,21 @@ public record StateRequest(Optional<Once> once, OptionalLong epoch, Command comm
                 case Once.Attempt(String agent, long number, long settled) ->
                     out.tag(2).text(agent).number(number).number(settled);
             }
-            CommandCodec.write(out.optional(epoch), command);
+            Encodings.write(out.optional(epoch), command, kind);
         });
     }
 
     /** The bytes of the command alone, as any voter would get it: what a key stands for. */
     public byte[] content() {
-        Command same = EntryKinds.older(command).orElse(command);
-        return Encoder.bytes(out -> CommandCodec.write(out.optional(epoch), same));
+        Command same = CommandCodec.older(command).orElse(command);
+        return Encoder.bytes(out -> Encodings.write(out.optional(epoch), same, Rules.neededBy(same)));
     }
 
     /** The same for voters that cannot read this one, where it comes to nearly the same there. */
     public Optional<StateRequest> older() {
-        return command.traits().kind() == EntryKinds.FIRST
+        return Rules.neededBy(command) == EntryKinds.FIRST
                 ? Optional.empty()
-                : EntryKinds.older(command).map(same -> new StateRequest(once, epoch, same));
+                : CommandCodec.older(command).map(same -> new StateRequest(once, epoch, same));
     }
 
     /** The lowest kind of entry that may hold an encoded request. */
@@ -109,7 +110,7 @@ public record StateRequest(Optional<Once> once, OptionalLong epoch, Command comm
             in.tag();
         }
         Optional<Once> once = once(in);
-        StateRequest request = new StateRequest(once, in.optionalNumber(), CommandCodec.read(in, own));
+        StateRequest request = new StateRequest(once, in.optionalNumber(), Encodings.readCommand(in, own));
         in.end();
         return request;
     }

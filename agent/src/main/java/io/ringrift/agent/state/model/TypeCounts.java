@@ -2,6 +2,7 @@ package io.ringrift.agent.state.model;
 
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.model.released.RowCodecs;
 import java.io.IOException;
 import java.util.List;
 
@@ -18,7 +19,7 @@ public record TypeCounts(TypeRule rule, List<Long> byStatus, long claimable, lon
     }
 
     public long count(WorkItem.Status status) {
-        return byStatus.get(WorkItem.STATUSES.indexOf(status));
+        return byStatus.get(List.of(WorkItem.Status.values()).indexOf(status));
     }
 
     /** The pending items that wait for a time or for other work. */
@@ -30,12 +31,12 @@ public record TypeCounts(TypeRule rule, List<Long> byStatus, long claimable, lon
         return count(WorkItem.Status.CLAIMED) + count(WorkItem.Status.RUNNING);
     }
 
-    void write(Encoder out) throws IOException {
-        rule.write(out);
+    public void write(Encoder out) throws IOException {
+        RowCodecs.TYPE_RULE.write(out, rule);
         out.many(byStatus, Encoder::number).number(claimable).number(oldestMillis);
     }
 
-    static TypeCounts read(Decoder in) throws IOException {
-        return new TypeCounts(TypeRule.read(in), in.many(Decoder::number), in.number(), in.number());
+    public static TypeCounts read(Decoder in) throws IOException {
+        return new TypeCounts(RowCodecs.TYPE_RULE.read(in), in.many(Decoder::number), in.number(), in.number());
     }
 }

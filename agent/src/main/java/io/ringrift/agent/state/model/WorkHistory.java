@@ -1,8 +1,5 @@
 package io.ringrift.agent.state.model;
 
-import io.ringrift.agent.state.codec.Decoder;
-import io.ringrift.agent.state.codec.Encoder;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,29 +11,12 @@ import java.util.Optional;
  * @param resumable its status when its node left; that node may continue it until somebody claims it
  */
 public record WorkHistory(int interruptions, List<String> inputs, Optional<WorkItem.Status> resumable) {
-    static final WorkHistory NONE = new WorkHistory(0, List.of(), Optional.empty());
+    public static final WorkHistory NONE = new WorkHistory(0, List.of(), Optional.empty());
 
     /** Further interruptions count as failed attempts, so that work that is never allowed to finish still ends. */
     public static final int MAX_INTERRUPTIONS = 1_000;
 
     WorkHistory with(int count, Optional<WorkItem.Status> status) {
         return new WorkHistory(count, inputs, status);
-    }
-
-    void write(Encoder out) throws IOException {
-        out.number(interruptions).texts(inputs).tag(resumable.isPresent() ? 1 : 0);
-        if (resumable.isPresent()) {
-            out.tag(resumable.get() == WorkItem.Status.RUNNING ? 1 : 0);
-        }
-    }
-
-    static WorkHistory read(Decoder in) throws IOException {
-        WorkHistory history = new WorkHistory(
-                in.number(MAX_INTERRUPTIONS),
-                in.texts(),
-                in.flag()
-                        ? Optional.of(in.flag() ? WorkItem.Status.RUNNING : WorkItem.Status.CLAIMED)
-                        : Optional.empty());
-        return history.equals(NONE) ? NONE : history;
     }
 }

@@ -1,10 +1,9 @@
 package io.ringrift.agent.state.model;
 
-import io.ringrift.agent.state.codec.Decoder;
-import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.model.tagged.RowSchemas;
 import io.ringrift.agent.state.timeline.Attempt;
 import io.ringrift.agent.state.timeline.Timeline;
-import java.io.IOException;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +22,10 @@ import java.util.Optional;
  * @param outcome a JSON document: the result of what is completed, else the last error; {@code null} in JSON where there is none
  * @param lease what else was agreed
  * @param timeline empty until the state is upgraded to {@link EntryKinds#SWEEPS}
+ * @param sweep the name of its sweep's record; empty if it has none
+ * @param number its number in that sweep
  */
+@RecordBuilder
 public record WorkItem(
         String id,
         String type,
@@ -40,7 +42,10 @@ public record WorkItem(
         long deadlineMillis,
         byte[] outcome,
         WorkLease lease,
-        Timeline timeline) {
+        Timeline timeline,
+        String sweep,
+        long number)
+        implements WorkItemBuilder.With {
 
     /** In the order of their numbers on the log. */
     public enum Status {
@@ -62,8 +67,8 @@ public record WorkItem(
         }
     }
 
-    static final List<Status> STATUSES = List.of(Status.values());
     private static final int OVERHEAD = 400;
+    private static final int SWEEP_OVERHEAD = 100;
 
     /** What it takes, in bytes, estimated. */
     public long size() {
@@ -72,7 +77,17 @@ public record WorkItem(
                 + config.length
                 + outcome.length
                 + lease.size()
-                + timeline.size();
+                + timeline.size()
+                + (isOfSweep() ? SWEEP_OVERHEAD + sweep.length() : 0);
+    }
+
+    public boolean isOfSweep() {
+        return !sweep.isEmpty();
+    }
+
+    /** Begins a pending item that has nothing in any field. */
+    public static WorkItemBuilder blank() {
+        return WorkItemBuilder.builder(RowSchemas.ITEM.absent());
     }
 
     /** Names the present claim, or the last one: no two claims of one piece of work have the same. */
@@ -88,17 +103,6 @@ public record WorkItem(
     /** Whether a worker with a limited token holds it. */
     public boolean isHeldWithToken() {
         return status.isHeld() && timeline.leaseMillis() > 0;
-    }
-
-    /** The lowest of the {@link Formats} that can hold all of this. */
-    public int version() {
-        if (!timeline.isNone()) {
-            return Formats.SWEEPS;
-        }
-        if (!lease.history().equals(WorkHistory.NONE)) {
-            return Formats.CORDONS;
-        }
-        return status != Status.CANCELLED && lease.isNone() ? Formats.PLAIN : Formats.LEASES;
     }
 
     /** Whether nothing has to happen before it can be claimed. */
@@ -248,7 +252,7 @@ public record WorkItem(
     }
 
     public WorkItem with(Timeline other) {
-        return with(config, outcome, other.isNone() ? Timeline.NONE : other);
+        return withTimeline(other.isNone() ? Timeline.NONE : other);
     }
 
     public WorkItem with(WorkLease other) {
@@ -275,109 +279,22 @@ public record WorkItem(
             long deadline,
             byte[] newOutcome,
             WorkLease newLease) {
-        return new WorkItem(
-                id,
-                type,
-                config,
-                priority,
-                maxAttempts,
-                timeoutMillis,
-                sequence,
-                createdMillis,
-                next,
-                tries,
-                by,
-                changed,
-                deadline,
-                newOutcome,
-                newLease,
-                timeline);
+        return WorkItemBuilder.builder(this)
+                .status(next)
+                .attempts(tries)
+                .claimant(by)
+                .changedMillis(changed)
+                .deadlineMillis(deadline)
+                .outcome(newOutcome)
+                .lease(newLease)
+                .build();
     }
 
     /** The same with other documents. */
     public WorkItem with(byte[] otherConfig, byte[] otherOutcome) {
-        return with(otherConfig, otherOutcome, timeline);
-    }
-
-    private WorkItem with(byte[] otherConfig, byte[] otherOutcome, Timeline otherTimeline) {
-        return new WorkItem(
-                id,
-                type,
-                otherConfig,
-                priority,
-                maxAttempts,
-                timeoutMillis,
-                sequence,
-                createdMillis,
-                status,
-                attempts,
-                claimant,
-                changedMillis,
-                deadlineMillis,
-                otherOutcome,
-                lease,
-                otherTimeline);
-    }
-
-    /** As agents know it that read no higher version. For the first version, cancelled work has failed. */
-    WorkItem reducedTo(int version) {
-        if (version < Formats.SWEEPS && !timeline.isNone()) {
-            return with(Timeline.NONE).reducedTo(version);
-        }
-        if (version > Formats.PLAIN) {
-            return version >= Formats.CORDONS ? this : with(lease.withHistory(WorkHistory.NONE));
-        }
-        Status known = status == Status.CANCELLED ? Status.FAILED : status;
-        return with(known, attempts, claimant, changedMillis, deadlineMillis, outcome, WorkLease.NONE);
-    }
-
-    /** @param version at least its own */
-    public void write(Encoder out, int version) throws IOException {
-        out.text(id)
-                .text(type)
-                .bytes(config)
-                .number(priority)
-                .number(maxAttempts)
-                .number(timeoutMillis);
-        out.number(sequence)
-                .number(createdMillis)
-                .tag(status.ordinal())
-                .number(attempts)
-                .optional(claimant);
-        out.number(changedMillis).number(deadlineMillis).bytes(outcome);
-        if (version > Formats.PLAIN) {
-            lease.write(out, version);
-        }
-        if (version >= Formats.SWEEPS) {
-            timeline.write(out);
-        }
-    }
-
-    public static WorkItem read(Decoder in, int version) throws IOException {
-        WorkItem item = version == Formats.PLAIN
-                ? read(in, Status.FAILED)
-                : read(in, Status.CANCELLED).with(WorkLease.read(in, version));
-        return version >= Formats.SWEEPS ? item.with(Timeline.read(in)) : item;
-    }
-
-    /** @param last the highest status that there may be */
-    private static WorkItem read(Decoder in, Status last) throws IOException {
-        return new WorkItem(
-                in.text(),
-                in.text(),
-                in.bytes(),
-                in.number(Integer.MAX_VALUE),
-                in.number(Integer.MAX_VALUE),
-                in.number(),
-                in.number(),
-                in.number(),
-                STATUSES.get(in.tag(last.ordinal() + 1, "status")),
-                in.number(Integer.MAX_VALUE),
-                in.optionalText(),
-                in.number(),
-                in.number(),
-                in.bytes(),
-                WorkLease.NONE,
-                Timeline.NONE);
+        return WorkItemBuilder.builder(this)
+                .config(otherConfig)
+                .outcome(otherOutcome)
+                .build();
     }
 }

@@ -1,9 +1,6 @@
 package io.ringrift.agent.state.model;
 
-import io.ringrift.agent.state.codec.Decoder;
-import io.ringrift.agent.state.codec.Encoder;
 import io.soabase.recordbuilder.core.RecordBuilder;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -35,7 +32,7 @@ public record WorkLease(
         byte[] progress,
         WorkHistory history)
         implements WorkLeaseBuilder.With {
-    static final WorkLease NONE = new WorkLease(
+    public static final WorkLease NONE = new WorkLease(
             0, 0, 0, List.of(), 0, false, false, "null".getBytes(StandardCharsets.US_ASCII), WorkHistory.NONE);
 
     static final long LONGEST_PAUSE_MILLIS = 3_600_000;
@@ -101,31 +98,5 @@ public record WorkLease(
     /** Forgets a cancellation and the interruptions. */
     WorkLease reset() {
         return withCancelled(false).withDelivered(false).withHistory(history.with(0, Optional.empty()));
-    }
-
-    void write(Encoder out, int version) throws IOException {
-        out.number(heartbeatMillis)
-                .number(retryMillis)
-                .number(notBeforeMillis)
-                .texts(dependsOn)
-                .number(untaken);
-        out.tag(cancelled ? 1 : 0).tag(delivered ? 1 : 0).bytes(progress);
-        if (version >= Formats.CORDONS) {
-            history.write(out);
-        }
-    }
-
-    static WorkLease read(Decoder in, int version) throws IOException {
-        WorkLease workLease = new WorkLease(
-                in.number(),
-                in.number(),
-                in.number(),
-                in.texts(),
-                in.number(Integer.MAX_VALUE),
-                in.flag(),
-                in.flag(),
-                in.bytes(),
-                version >= Formats.CORDONS ? WorkHistory.read(in) : WorkHistory.NONE);
-        return workLease.isNone() ? NONE : workLease;
     }
 }

@@ -11,6 +11,7 @@ import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.Job;
 import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.sweep.SweepTable;
 import io.ringrift.agent.state.work.WorkQueue;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,8 +31,8 @@ public final class Tables {
 
     /** The lowest version of a snapshot that can hold all of them. @param withCordons false for a backup */
     public int version(boolean withCordons) {
-        if (work.retention.isUpgraded()) {
-            return Formats.SWEEPS;
+        if (work.rules().recordsHistory()) {
+            return work.version();
         }
         if (work.types.hasRules() || !cordons(withCordons).isEmpty()) {
             return Formats.CORDONS;
@@ -41,28 +42,42 @@ public final class Tables {
 
     /** What reads each table into these empty ones, in the order of a snapshot of that version. */
     public List<TableReader> rows(int version) {
-        List<TableReader> all = new ArrayList<>(
-                List.of(keys.rows(), work.rows(version), jobs.rows(), locks.rows(version == Formats.PLAIN)));
+        RowFormat format = RowFormat.of(version);
+        if (version >= Formats.SWEEPS) {
+            work.retention.follow(EntryKinds.SWEEPS);
+        }
+        List<TableReader> all = new ArrayList<>(List.of(
+                keys.rows(format.keys()),
+                work.rows(format.items()),
+                jobs.rows(format.jobs()),
+                locks.rows(format.locks())));
         if (version >= Formats.CORDONS) {
-            all.addAll(List.of(work.types.rows(), work.cordons.rows()));
+            all.addAll(List.of(work.types.rows(format.types()), work.cordons.rows(format.cordons())));
         }
         if (version >= Formats.SWEEPS) {
             all.addAll(work.retention.rows());
+        }
+        if (version >= Formats.TAGGED) {
+            all.add(work.retention.sweepRows());
         }
         return all;
     }
 
     public void write(Encoder out, int version, boolean withCordons) throws IOException {
-        keys.write(out);
-        work.write(out, version);
-        jobs.write(out);
-        locks.write(out, version == Formats.PLAIN);
+        RowFormat format = RowFormat.of(version);
+        keys.write(out, format.keys());
+        work.write(out, format.items());
+        jobs.write(out, format.jobs());
+        locks.write(out, format.locks());
         if (version >= Formats.CORDONS) {
-            work.types.write(out);
-            out.many(cordons(withCordons), (to, cordon) -> cordon.write(to));
+            work.types.write(out, format.types());
+            out.many(cordons(withCordons), format.cordons()::write);
         }
         if (version >= Formats.SWEEPS) {
             work.retention.write(out, withCordons);
+        }
+        if (version >= Formats.TAGGED) {
+            work.retention.writeSweeps(out);
         }
     }
 
@@ -86,10 +101,8 @@ public final class Tables {
 
     /** Does as entries of that kind say. */
     public void follow(int kind) {
-        if (kind >= EntryKinds.SWEEPS) {
-            work.retention.upgrade();
-        }
-        budget.follow(work.retention.isUpgraded() ? EntryKinds.SWEEPS : kind);
+        work.retention.follow(kind);
+        budget.follow(work.rules(), kind);
     }
 
     public boolean isNearlyFull() {
@@ -155,7 +168,9 @@ public final class Tables {
 
     /** The limit counts {@link #bytes} alone, because the log's answers depend on it. */
     public long heapBytes() {
-        return bytes() + (long) work.typeCount() * WorkQueue.TYPE_BYTES;
+        return bytes()
+                + (long) work.typeCount() * WorkQueue.TYPE_BYTES
+                + (long) work.sweepCount() * SweepTable.RECORD_BYTES;
     }
 
     public long bytes() {

@@ -1,9 +1,5 @@
 package io.ringrift.agent.state.timeline;
 
-import io.ringrift.agent.state.codec.Decoder;
-import io.ringrift.agent.state.codec.Encoder;
-import java.io.IOException;
-
 /**
  * One claim of a work item that has ended.
  *
@@ -40,20 +36,5 @@ public record Attempt(int number, String node, long startedMillis, long endedMil
     /** The estimated heap in bytes. */
     long size() {
         return OVERHEAD + node.length() + 2L * error.length();
-    }
-
-    void write(Encoder out) throws IOException {
-        out.number(number).text(node).number(startedMillis).number(endedMillis);
-        out.constant(outcome).text(error);
-    }
-
-    static Attempt read(Decoder in) throws IOException {
-        return new Attempt(
-                in.number(Integer.MAX_VALUE),
-                in.text(),
-                in.number(),
-                in.number(),
-                in.constant(Outcome.values()),
-                in.text());
     }
 }

@@ -1,9 +1,6 @@
 package io.ringrift.agent.state.timeline;
 
-import io.ringrift.agent.state.codec.Decoder;
-import io.ringrift.agent.state.codec.Encoder;
 import io.soabase.recordbuilder.core.RecordBuilder;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,9 +34,6 @@ public record Timeline(
 
     private static final int INDEX_BYTES = 100;
     private static final int TEXT_BYTES = 48;
-
-    private static final int RESTORED = 1;
-    private static final int HAS_TOKEN_FIELDS = 2;
 
     public boolean isNone() {
         return equals(NONE);
@@ -76,32 +70,5 @@ public record Timeline(
     public Timeline without(int number) {
         return withAttempts(
                 attempts.stream().filter(attempt -> attempt.number() != number).toList());
-    }
-
-    public void write(Encoder out) throws IOException {
-        boolean hasTokenFields = !submitter.isEmpty() || leaseMillis > 0;
-        out.number(startedMillis).number(endNumber).number(holdMillis);
-        out.tag((restored ? RESTORED : 0) | (hasTokenFields ? HAS_TOKEN_FIELDS : 0));
-        out.many(attempts, (to, attempt) -> attempt.write(to));
-        if (hasTokenFields) {
-            out.text(submitter).number(leaseMillis);
-        }
-    }
-
-    public static Timeline read(Decoder in) throws IOException {
-        long started = in.number();
-        long endNumber = in.number();
-        long hold = in.number();
-        int flags = in.tag((RESTORED | HAS_TOKEN_FIELDS) + 1, "flags of a timeline");
-        boolean hasTokenFields = (flags & HAS_TOKEN_FIELDS) != 0;
-        Timeline timeline = new Timeline(
-                started,
-                endNumber,
-                hold,
-                (flags & RESTORED) != 0,
-                List.copyOf(in.many(Attempt::read)),
-                hasTokenFields ? in.text() : "",
-                hasTokenFields ? in.number() : 0);
-        return timeline.isNone() ? NONE : timeline;
     }
 }

@@ -81,7 +81,7 @@ final class AttemptRecorder {
             return false;
         }
         lose(held, Outcome.TIMED_OUT, "timed out after " + held.timeoutMillis() / 1000.0 + " s", now);
-        return table.isUpgraded() && heartbeat > 0 && !held.timeline().restored();
+        return table.rules.recordsHistory() && heartbeat > 0 && !held.timeline().restored();
     }
 
     private static boolean isUnconfirmed(WorkItem held) {
@@ -108,7 +108,10 @@ final class AttemptRecorder {
         Outcome outcome = after.status() == Status.CANCELLED ? Outcome.CANCELLED : cause;
         long started = held.timeline().startedMillis() > 0 ? held.timeline().startedMillis() : held.changedMillis();
         Attempt attempt = new Attempt(held.attempt(), held.claimant().orElse(""), started, now, outcome, error);
-        WorkItem stored = store(table.isUpgraded() ? recorded(after, attempt) : after, now);
+        WorkItem stored = store(table.rules.recordsHistory() ? recorded(after, attempt) : after, now);
+        if (outcome != Outcome.COMPLETED && outcome != Outcome.CANCELLED && !outcome.isFree()) {
+            table.sweeps.noteFailedAttempt(stored, error, now);
+        }
         table.observer.attemptEnded(stored, outcome, Math.max(0, now - started));
         return stored;
     }
@@ -157,12 +160,13 @@ final class AttemptRecorder {
         }
         return after.with(Stream.of(attempt, attempt.with(attempt.outcome(), ""))
                 .map(timeline::plus)
-                .filter(longer -> after.status().isFinished() || table.space.fits(longer.size() - timeline.size()))
+                .filter(longer ->
+                        after.status().isFinished() || table.space.fits(after, longer.size() - timeline.size()))
                 .findFirst()
                 .orElse(timeline));
     }
 
     private WorkItem startedAt(WorkItem item, long millis) {
-        return table.isUpgraded() ? item.with(item.timeline().withStartedMillis(millis)) : item;
+        return table.rules.recordsHistory() ? item.with(item.timeline().withStartedMillis(millis)) : item;
     }
 }

@@ -9,6 +9,7 @@ import io.ringrift.agent.state.model.QueueCommands.Filter;
 import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
+import io.ringrift.agent.state.sweep.SweepSearch;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -23,8 +24,10 @@ final class BulkChanges {
 
     private final WorkQueue queue;
     private final WorkTable table;
+    private final SweepSearch sweeps;
 
-    BulkChanges(WorkQueue queue, WorkTable table) {
+    BulkChanges(WorkQueue queue, WorkTable table, SweepSearch sweeps) {
+        this.sweeps = sweeps;
         this.queue = queue;
         this.table = table;
     }
@@ -49,8 +52,24 @@ final class BulkChanges {
                 refused.add(rejection(item.id(), refusal));
             }
         }
+        noteSweeps(by, selected, now);
         return new QueueAnswers.Changed(
                 changed, refused.stream().limit(MAX_NAMED).toList(), refused.size(), next);
+    }
+
+    /** Whoever acknowledges single items collects their sweep. A delete also takes the records that have no items. */
+    private void noteSweeps(QueueCommands.Bulk by, List<WorkItem> selected, long now) {
+        if (by.action() == Action.ACKNOWLEDGE && !by.ids().isEmpty()) {
+            selected.stream()
+                    .filter(WorkItem::isOfSweep)
+                    .map(WorkItem::sweep)
+                    .distinct()
+                    .forEach(name -> table.noteReader(name, now));
+        } else if (by.action() == Action.DELETE && by.ids().isEmpty()) {
+            sweeps.coveredBy(by.filter()).stream()
+                    .filter(name -> table.sweeps.itemCount(name) == 0)
+                    .forEach(table.sweeps::remove);
+        }
     }
 
     /** Selects by the filter. Returns where the next request continues. */

@@ -2,6 +2,7 @@ package io.ringrift.agent.state.work;
 
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.model.released.UncollectedResults;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -21,28 +22,30 @@ import java.util.function.Predicate;
  * looks only at the first item of each lane.
  */
 final class ClaimLanes {
-    private static final Comparator<WorkItem> BY_INDEX =
-            Comparator.comparingInt((WorkItem item) -> -item.priority()).thenComparing(UncollectedResults.BY_INDEX);
+    private static final Comparator<WorkItem> BY_INDEX = Comparator.comparingInt((WorkItem item) -> -item.priority())
+            .thenComparingLong(WorkItem::number)
+            .thenComparing(UncollectedResults.BY_INDEX);
 
     /** Counting stops here. The count only decides how many waiting claims are woken at once. */
     private static final int MAX_COUNTED = 64;
 
-    private final UncollectedResults uncollected;
+    private final Holds uncollected;
     private final Map<Key, NavigableSet<WorkItem>> lanes = new HashMap<>();
     private final Map<String, NavigableSet<WorkItem>> headsByType = new HashMap<>();
     private final NavigableSet<WorkItem> heads = new TreeSet<>(WorkIndex.BY_URGENCY);
 
-    /** @param sweep empty for items without a hold */
-    private record Key(String type, Optional<String> sweep, int attempts, boolean last) {
+    /** @param sweep its name, or what its ids begin with if it has no record; empty for items without a hold */
+    private record Key(String type, Optional<String> sweep, boolean hasRecord, int attempts, boolean last) {
         static Key of(WorkItem item) {
-            Optional<String> sweep = item.timeline().holdMillis() > 0
-                    ? Optional.of(UncollectedResults.sweep(item.id()))
-                    : Optional.empty();
-            return new Key(item.type(), sweep, item.attempts(), item.isOnLastAttempt());
+            Optional<String> sweep = Optional.of(item)
+                    .filter(any -> item.timeline().holdMillis() > 0)
+                    .map(any -> item.isOfSweep() ? item.sweep() : UncollectedResults.sweep(item.id()));
+            return new Key(
+                    item.type(), sweep, sweep.isPresent() && item.isOfSweep(), item.attempts(), item.isOnLastAttempt());
         }
     }
 
-    ClaimLanes(UncollectedResults uncollected) {
+    ClaimLanes(Holds uncollected) {
         this.uncollected = uncollected;
     }
 
@@ -103,7 +106,7 @@ final class ClaimLanes {
 
     /** Counts the claimable items of this type that a claim would skip. */
     long withheld(String type, boolean spared) {
-        if (!spared && !uncollected.isUnderPressure()) {
+        if (!spared && !uncollected.mayWithhold()) {
             return 0;
         }
         long withheld = 0;
@@ -124,13 +127,13 @@ final class ClaimLanes {
 
     /** Whether a submitter that is behind waits for a claimable item of this type. */
     boolean hasAwaited(String type) {
-        return uncollected.isUnderPressure()
+        return uncollected.mayWithhold()
                 && headsOf(type).stream().anyMatch(head -> uncollected.isBehind(head) && uncollected.isAwaited(head));
     }
 
     /** The types that may have items which wait for their submitter. */
     Set<String> typesUnderPressure() {
-        return uncollected.isUnderPressure() ? headsByType.keySet() : Set.of();
+        return uncollected.mayWithhold() ? headsByType.keySet() : Set.of();
     }
 
     private NavigableSet<WorkItem> headsOf(String type) {

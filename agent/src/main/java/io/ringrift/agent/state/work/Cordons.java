@@ -1,5 +1,6 @@
 package io.ringrift.agent.state.work;
 
+import io.ringrift.agent.state.codec.RowCodec;
 import io.ringrift.agent.state.codec.TableReader;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
@@ -167,8 +168,8 @@ public final class Cordons {
         return byExpiry;
     }
 
-    public TableReader rows() {
-        return new TableReader(in -> {}, in -> put(Cordon.read(in)));
+    public TableReader rows(RowCodec<Cordon> codec) {
+        return new TableReader(in -> {}, in -> put(codec.read(in)));
     }
 
     private void put(Cordon cordon) {

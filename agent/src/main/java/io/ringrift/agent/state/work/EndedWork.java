@@ -3,10 +3,10 @@ package io.ringrift.agent.state.work;
 import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.codec.TableReader;
 import io.ringrift.agent.state.model.Answer;
-import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
+import io.ringrift.agent.state.model.released.ForgottenIds;
 import io.ringrift.agent.state.timeline.EndCursor;
 import io.ringrift.agent.state.timeline.Retention;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * counter never falls behind the time in microseconds, so it also rises across a restore into a new cluster.
  */
 final class EndedWork {
-    final UncollectedResults uncollected;
+    final Holds uncollected;
     final ForgottenIds forgotten = new ForgottenIds();
     final ForgettableWork failures = new ForgettableWork();
 
@@ -34,8 +34,8 @@ final class EndedWork {
     private long counter;
     private long restoreCounter;
 
-    EndedWork(Budget budget, WorkSpace space) {
-        this.uncollected = new UncollectedResults(budget, space);
+    EndedWork(Holds uncollected) {
+        this.uncollected = uncollected;
     }
 
     /** Gives a finished item its number, and takes it from one that is pending again. */

@@ -6,13 +6,15 @@ import io.ringrift.agent.state.model.QueueAnswers;
 import io.ringrift.agent.state.model.QueueAnswers.Explanation;
 import io.ringrift.agent.state.model.QueueAnswers.Obstacle;
 import io.ringrift.agent.state.model.QueueCommands;
+import io.ringrift.agent.state.model.SweepCommands;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.outside.OutsideWorkers;
+import io.ringrift.agent.state.sweep.SweepSearch;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Hands each of the {@link QueueCommands} to the class that carries it out. */
+/** Hands each of the {@link QueueCommands} and {@link SweepCommands} to the class that carries it out. */
 public final class QueueRequests {
     public final OutsideWorkers outside = new OutsideWorkers();
 
@@ -23,6 +25,8 @@ public final class QueueRequests {
     private final Evictions evictions;
     private final BulkChanges bulk;
     private final WorkSearch search;
+    private final SweepSearch sweeps;
+    private final SweepSubmissions sweepSubmissions;
 
     QueueRequests(
             WorkQueue queue,
@@ -35,8 +39,10 @@ public final class QueueRequests {
         this.submissions = submissions;
         this.resting = resting;
         this.evictions = new Evictions(table, attempts);
-        this.bulk = new BulkChanges(queue, table);
-        this.search = new WorkSearch(table, queue.types);
+        this.sweeps = new SweepSearch(table.sweeps, table.space.sweeps);
+        this.sweepSubmissions = new SweepSubmissions(table, submissions);
+        this.bulk = new BulkChanges(queue, table, sweeps);
+        this.search = new WorkSearch(table, queue.types, sweeps);
     }
 
     public Answer apply(Command.QueueChange change, long now) {
@@ -59,6 +65,18 @@ public final class QueueRequests {
             }
             // These act on the entry as a whole.
             case QueueCommands.Upgrade _, QueueCommands.Downgrade _ -> new Answer.Done();
+        };
+    }
+
+    public Answer apply(Command.OnSweeps command, long now) {
+        return switch (command) {
+            case SweepCommands.Submit submit -> sweepSubmissions.submit(submit, now);
+            case SweepCommands.Get(var name, var scope) -> sweeps.get(name, scope, now);
+            case SweepCommands.Search list -> sweeps.search(list, now);
+            case SweepCommands.Heartbeat(var name, var scope) -> {
+                table.sweeps.find(name).filter(scope::contains).ifPresent(sweep -> table.noteReader(name, now));
+                yield sweeps.get(name, scope, now);
+            }
         };
     }
 

@@ -23,6 +23,7 @@ final class Resumption {
                     result.timeline().withHoldMillis(result.timeline().holdMillis() + now - since)));
         }
         table.ended.retention = table.ended.retention.deferred(since, now);
+        table.sweeps.renewReaders(since, now);
         cordons.prolong(since, now, GRACE_MILLIS);
     }
 }

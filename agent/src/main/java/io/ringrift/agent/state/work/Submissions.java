@@ -1,6 +1,7 @@
 package io.ringrift.agent.state.work;
 
 import io.ringrift.agent.state.model.Answer;
+import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Command.NewWork;
 import io.ringrift.agent.state.model.QueueAnswers;
 import io.ringrift.agent.state.model.QueueAnswers.Disposition;
@@ -18,7 +19,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** Adds work items: all of a request, or none. */
@@ -56,7 +56,12 @@ final class Submissions {
             added.add(item(work, next, unused(work, next, ids), now));
         }
         table.space.require(added);
-        sequence = next;
+        return store(added, now);
+    }
+
+    /** @param added they have the next numbers of {@link #sequence} */
+    List<WorkItem> store(List<WorkItem> added, long now) {
+        sequence += added.size();
         added.forEach(item -> table.ended.forgotten.clear(item.id()));
         return added.stream().map(item -> dependencies.begin(item, now)).toList();
     }
@@ -91,19 +96,26 @@ final class Submissions {
         if (!item.type().equals(work.type()) || !Arrays.equals(item.config(), work.config())) {
             return new Receipt(id, item.status(), Disposition.DIFFERS);
         }
-        String submitter = work.terms().submitter();
-        if (work.terms().holdMillis() > 0
-                && (submitter.isEmpty() || submitter.equals(item.timeline().submitter()))) {
-            // A hold counts from the item's end, and the submitter has only just come back for it.
-            long sinceEnd = item.status().isFinished() ? Math.max(0, now - item.changedMillis()) : 0;
-            table.put(item.with(
-                    item.timeline().withHoldMillis(sinceEnd + work.terms().holdMillis())));
-        }
+        holdAgain(item, work.terms(), now);
         return new Receipt(id, item.status(), Disposition.EXISTS);
     }
 
+    /** Gives an existing item the hold of a submitter that has come back for it. */
+    void holdAgain(WorkItem item, Command.Terms terms, long now) {
+        boolean isOwn = terms.submitter().isEmpty()
+                || terms.submitter().equals(item.timeline().submitter());
+        boolean needsRoom = item.isOfSweep()
+                && item.status().isFinished()
+                && item.timeline().holdMillis() == 0;
+        if (terms.holdMillis() > 0 && isOwn && (!needsRoom || table.space.sweeps.mayHoldAgain(item))) {
+            // A hold counts from the item's end.
+            long sinceEnd = item.status().isFinished() ? Math.max(0, now - item.changedMillis()) : 0;
+            table.put(item.with(item.timeline().withHoldMillis(sinceEnd + terms.holdMillis())));
+        }
+    }
+
     /** @param before the ids of the earlier items in the same request */
-    private void requireDependencies(NewWork work, Set<String> before) {
+    void requireDependencies(NewWork work, Set<String> before) {
         for (String id : work.terms().dependsOn()) {
             if (!table.items().containsKey(id) && !before.contains(id)) {
                 throw new Refused(
@@ -126,27 +138,25 @@ final class Submissions {
         return id;
     }
 
-    private static WorkItem item(NewWork work, long number, String id, long now) {
+    static WorkItem item(NewWork work, long number, String id, long now) {
         long hold = work.terms().holdMillis();
         String submitter = work.terms().submitter();
-        return new WorkItem(
-                id,
-                work.type(),
-                work.config(),
-                work.priority(),
-                work.maxAttempts(),
-                work.timeoutMillis(),
-                number,
-                now,
-                Status.PENDING,
-                0,
-                Optional.empty(),
-                now,
-                0,
-                NOTHING,
-                WorkLease.of(work.terms(), now),
-                hold == 0 && submitter.isEmpty()
-                        ? Timeline.NONE
-                        : Timeline.NONE.withHoldMillis(hold).withSubmitter(submitter));
+        return WorkItem.blank()
+                .id(id)
+                .type(work.type())
+                .config(work.config())
+                .priority(work.priority())
+                .maxAttempts(work.maxAttempts())
+                .timeoutMillis(work.timeoutMillis())
+                .sequence(number)
+                .createdMillis(now)
+                .changedMillis(now)
+                .outcome(NOTHING)
+                .lease(WorkLease.of(work.terms(), now))
+                .timeline(
+                        hold == 0 && submitter.isEmpty()
+                                ? Timeline.NONE
+                                : Timeline.NONE.withHoldMillis(hold).withSubmitter(submitter))
+                .build();
     }
 }

@@ -52,27 +52,7 @@ final class TypeIndex {
 
     /** Like {@link #best}, but the newest item of that priority. */
     Optional<WorkItem> newestOfBest() {
-        return best().map(first -> claimable.floor(afterAllOfItsPriority(first)));
-    }
-
-    private static WorkItem afterAllOfItsPriority(WorkItem item) {
-        return new WorkItem(
-                item.id(),
-                item.type(),
-                item.config(),
-                item.priority(),
-                item.maxAttempts(),
-                item.timeoutMillis(),
-                Long.MAX_VALUE,
-                item.createdMillis(),
-                item.status(),
-                item.attempts(),
-                item.claimant(),
-                item.changedMillis(),
-                item.deadlineMillis(),
-                item.outcome(),
-                item.lease(),
-                item.timeline());
+        return best().map(first -> claimable.floor(first.withSequence(Long.MAX_VALUE)));
     }
 
     long claimable() {

@@ -1,15 +1,16 @@
 package io.ringrift.agent.state.work;
 
 import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.codec.RowCodec;
 import io.ringrift.agent.state.codec.TableReader;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Command.NewWork;
-import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.RecentChanges;
 import io.ringrift.agent.state.model.Refused;
+import io.ringrift.agent.state.model.Rules;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
 import io.ringrift.agent.state.timeline.Attempt.Outcome;
@@ -123,7 +124,7 @@ public final class WorkQueue {
         if (!budget.makesRoom()) {
             budget.require(by.error().length);
         }
-        boolean fits = table.space.fits(by.error().length - item.outcome().length);
+        boolean fits = table.space.fits(item, by.error().length - item.outcome().length);
         WorkItem whole = released(item, by, by.error(), now);
         WorkItem after = fits || whole.status().isFinished() ? whole : released(item, by, TOO_LARGE, now);
         // The leader reports a replaced host with this command, which voters of every version know.
@@ -150,7 +151,7 @@ public final class WorkQueue {
 
     private WorkItem beaten(WorkItem item, Optional<byte[]> reported, long now) {
         byte[] progress = reported.orElse(item.lease().progress());
-        boolean fits = table.space.fits(progress.length - item.lease().progress().length);
+        boolean fits = table.space.fits(item, progress.length - item.lease().progress().length);
         return item.beaten(fits ? progress : item.lease().progress(), now);
     }
 
@@ -198,6 +199,7 @@ public final class WorkQueue {
             dependencies.settle(item.failed(WorkErrors.quoted("deleted"), now), now);
         }
         table.remove(item);
+        table.sweeps.noteDeleted(item, now);
         return new Answer.Work(item);
     }
 
@@ -261,6 +263,7 @@ public final class WorkQueue {
 
     /** Ends claims that are overdue, lets begin what was to wait until now, and forgets what ended long ago. */
     public void advance(long now) {
+        table.space.sweeps.advance(now);
         cordons.advance(now);
         for (Optional<WorkItem> due = index.overdue(now); due.isPresent(); due = index.overdue(now)) {
             WorkItem item = due.get();
@@ -277,7 +280,8 @@ public final class WorkQueue {
     }
 
     /** Gives everybody who has to send heartbeats the whole time for the next one: while nobody led they could not. */
-    public void renew(long now) {
+    public void renew(long since, long now) {
+        table.sweeps.renewReaders(since, now);
         for (WorkItem item : index.held()) {
             if (item.heartbeatMillis() > 0) {
                 table.put(item.beaten(item.lease().progress(), now));
@@ -287,7 +291,7 @@ public final class WorkQueue {
 
     /** The queue was off between these times. That is to cost no job an attempt, and no submitter a result. */
     public void resume(long since, long now) {
-        if (table.isUpgraded()) {
+        if (rules().recordsHistory()) {
             Resumption.apply(table, cordons, since, now);
         }
     }
@@ -355,18 +359,15 @@ public final class WorkQueue {
 
     /** The lowest version of a snapshot that can hold all work items. */
     public int version() {
-        return table.isUpgraded() ? Formats.SWEEPS : Formats.of(table.items().values(), WorkItem::version);
+        return table.version();
     }
 
-    public void write(Encoder out, int version) throws IOException {
-        out.number(submissions.sequence).many(table.items().values(), (to, item) -> item.write(to, version));
+    public void write(Encoder out, RowCodec<WorkItem> codec) throws IOException {
+        out.number(submissions.sequence).many(table.items().values(), codec::write);
     }
 
-    public TableReader rows(int version) {
-        if (version >= Formats.SWEEPS) {
-            table.upgrade();
-        }
-        return new TableReader(in -> submissions.sequence = in.counter(), in -> table.put(WorkItem.read(in, version)));
+    public TableReader rows(RowCodec<WorkItem> codec) {
+        return new TableReader(in -> submissions.sequence = in.counter(), in -> table.put(codec.read(in)));
     }
 
     /** After a restore: no number comes a second time. */
@@ -379,7 +380,7 @@ public final class WorkQueue {
 
     /** This queue has come from a backup. Its claims are as old as that, so their workers get time to report. */
     public void restored(long now) {
-        if (table.isUpgraded()) {
+        if (rules().recordsHistory()) {
             table.ended.noteRestore(now);
             index.held().forEach(item -> attempts.restore(item, now));
         }
@@ -387,6 +388,14 @@ public final class WorkQueue {
 
     public Collection<WorkItem> items() {
         return Collections.unmodifiableCollection(table.items().values());
+    }
+
+    public Rules rules() {
+        return table.rules;
+    }
+
+    public int sweepCount() {
+        return table.sweeps.all().size();
     }
 
     /** The number of types that have items. */

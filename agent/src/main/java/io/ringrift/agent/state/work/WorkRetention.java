@@ -5,8 +5,11 @@ import io.ringrift.agent.state.codec.TableReader;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Refused;
+import io.ringrift.agent.state.model.Sweep;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
+import io.ringrift.agent.state.model.released.UncollectedResults;
+import io.ringrift.agent.state.model.tagged.RowSchemas;
 import io.ringrift.agent.state.timeline.Retention;
 import java.io.IOException;
 import java.util.List;
@@ -36,18 +39,15 @@ public final class WorkRetention {
         this.stopping = stopping;
     }
 
-    /** Whether the rules of {@link io.ringrift.agent.state.model.EntryKinds#SWEEPS} apply. */
-    public boolean isUpgraded() {
-        return table.isUpgraded();
+    public void follow(int kind) {
+        table.follow(kind);
     }
 
-    public void upgrade() {
-        table.upgrade();
-    }
-
-    public void downgrade() {
-        table.downgrade();
-        stopping.advance(Long.MAX_VALUE);
+    public void downgradeTo(int kind) {
+        table.downgradeTo(kind);
+        if (!table.rules.recordsHistory()) {
+            stopping.advance(Long.MAX_VALUE);
+        }
     }
 
     public Retention present() {
@@ -56,7 +56,7 @@ public final class WorkRetention {
 
     /** The item to forget if space is short. */
     public Optional<WorkItem> nextToForget() {
-        if (!isUpgraded()) {
+        if (!table.rules.recordsHistory()) {
             return table.index.oldestFinished();
         }
         long least = Math.min(LEAST_FOR_RESULTS, (ended.others.bytes() + ended.failures.bytes()) / 2);
@@ -94,7 +94,10 @@ public final class WorkRetention {
     public Optional<Answer> earlyRefusal(String id, String node, int bytes, long proposedBytes) {
         return table.find(id)
                 .filter(item -> item.claimant().equals(Optional.of(node)))
-                .filter(item -> lacksRoom(item, bytes + keptForEarlier(item, bytes, proposedBytes)))
+                .filter(item -> lacksRoom(
+                        item,
+                        item.isOfSweep() ? bytes : bytes + keptForEarlier(item, bytes, proposedBytes),
+                        proposedBytes))
                 .map(item -> noRoom(item).answer());
     }
 
@@ -113,14 +116,18 @@ public final class WorkRetention {
     }
 
     private void requireRoom(Optional<WorkItem> ending, int bytes) {
-        ending.filter(item -> lacksRoom(item, bytes)).ifPresent(item -> {
+        ending.filter(item -> lacksRoom(item, bytes, 0)).ifPresent(item -> {
             throw noRoom(item);
         });
     }
 
-    private boolean lacksRoom(WorkItem item, long bytes) {
-        return item.status().isHeld()
-                && !ended.uncollected.hasRoomFor(item, bytes, table.lanes.hasAwaited(item.type()));
+    private boolean lacksRoom(WorkItem item, long bytes, long proposedBytes) {
+        if (!item.status().isHeld()) {
+            return false;
+        }
+        return item.isOfSweep()
+                ? table.space.sweeps.mustWait(item, bytes, proposedBytes)
+                : !ended.uncollected.withoutRecord.hasRoomFor(item, bytes, table.lanes.hasAwaited(item.type()));
     }
 
     private static Refused noRoom(WorkItem item) {
@@ -134,9 +141,10 @@ public final class WorkRetention {
     /** When the next hold or retention ends. */
     public OptionalLong nextDeadline() {
         return Stream.of(
-                        ended.uncollected.nextToExpire().map(UncollectedResults::expiresMillis),
+                        ended.uncollected.nextToExpire().map(Holds::expiresMillis),
                         ended.others.oldest().map(this::expiresMillis),
-                        ended.failures.oldest().map(this::expiresMillis))
+                        ended.failures.oldest().map(this::expiresMillis),
+                        table.sweeps.oldestEmpty().map(this::expiresMillis))
                 .flatMap(Optional::stream)
                 .mapToLong(Long::longValue)
                 .min();
@@ -156,9 +164,14 @@ public final class WorkRetention {
 
     private boolean expireOne(long now) {
         Optional<WorkItem> abandoned =
-                ended.uncollected.nextToExpire().filter(item -> UncollectedResults.expiresMillis(item) <= now);
+                ended.uncollected.nextToExpire().filter(item -> Holds.expiresMillis(item) <= now);
         if (abandoned.isPresent()) {
             table.put(abandoned.get().with(abandoned.get().timeline().withHoldMillis(0)));
+            return true;
+        }
+        Optional<Sweep> unused = table.sweeps.oldestEmpty().filter(sweep -> expiresMillis(sweep) <= now);
+        if (unused.isPresent()) {
+            table.sweeps.remove(unused.get().name());
             return true;
         }
         Predicate<WorkItem> expired = item -> expiresMillis(item) <= now;
@@ -170,6 +183,10 @@ public final class WorkRetention {
         return old.isPresent();
     }
 
+    private long expiresMillis(Sweep sweep) {
+        return sweep.changedMillis() + Math.max(ended.retention.completedMillis(), ended.retention.failedMillis());
+    }
+
     private long expiresMillis(WorkItem item) {
         Retention retention = ended.retention;
         return item.changedMillis()
@@ -179,9 +196,7 @@ public final class WorkRetention {
     /** The rules and the retention belong to the running cluster, so a restore keeps them. */
     void continueFrom(WorkRetention before) {
         ended.continueFrom(before.ended);
-        if (before.isUpgraded()) {
-            upgrade();
-        }
+        follow(before.table.rules.kind());
     }
 
     /** @param withRunningJobs false for a backup */
@@ -192,5 +207,17 @@ public final class WorkRetention {
 
     public List<TableReader> rows() {
         return List.of(ended.rows(), stopping.rows());
+    }
+
+    public void writeSweeps(Encoder out) throws IOException {
+        RowSchemas.SWEEP_LIMITS.codec().write(out, table.rules.sweeps());
+        out.many(table.sweeps.all(), RowSchemas.SWEEP.codec()::write);
+    }
+
+    public TableReader sweepRows() {
+        return new TableReader(
+                in -> table.rules =
+                        table.rules.with(RowSchemas.SWEEP_LIMITS.codec().read(in)),
+                in -> table.sweeps.put(RowSchemas.SWEEP.codec().read(in)));
     }
 }

@@ -8,6 +8,7 @@ import io.ringrift.agent.state.model.TypeCounts;
 import io.ringrift.agent.state.model.TypeRule;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
+import io.ringrift.agent.state.sweep.SweepSearch;
 import io.ringrift.agent.state.timeline.EndCursor;
 import io.ringrift.agent.state.timeline.ErrorText;
 import java.nio.charset.StandardCharsets;
@@ -35,8 +36,10 @@ final class WorkSearch {
 
     private final WorkTable table;
     private final WorkTypes types;
+    private final SweepSearch sweeps;
 
-    WorkSearch(WorkTable table, WorkTypes types) {
+    WorkSearch(WorkTable table, WorkTypes types, SweepSearch sweeps) {
+        this.sweeps = sweeps;
         this.table = table;
         this.types = types;
     }
@@ -182,7 +185,11 @@ final class WorkSearch {
             return new QueueAnswers.Ended(List.of(), present, false, false);
         }
         boolean outdated = ended.isOutdated(by.after());
-        boolean missed = outdated || ended.forgotten.wasMissed(by.filter(), by.after());
+        boolean missed = outdated
+                || by.filter()
+                        .sweep()
+                        .map(name -> sweeps.wasMissed(name, by.after()))
+                        .orElseGet(() -> ended.forgotten.wasMissed(by.filter(), by.after()));
         long position = outdated ? 0 : by.after().position();
         Page page = new Page(by.limit(), by.brief());
         int examined = 0;

@@ -1,8 +1,14 @@
 package io.ringrift.agent.state.work;
 
 import io.ringrift.agent.state.model.Budget;
+import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.Formats;
 import io.ringrift.agent.state.model.RecentChanges;
+import io.ringrift.agent.state.model.Rules;
 import io.ringrift.agent.state.model.WorkItem;
+import io.ringrift.agent.state.model.released.ItemCodec;
+import io.ringrift.agent.state.model.tagged.RowSchemas;
+import io.ringrift.agent.state.sweep.SweepTable;
 import io.ringrift.agent.state.timeline.Timeline;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +28,8 @@ final class WorkTable {
     final EndedWork ended;
     final ClaimLanes lanes;
     final WorkSpace space;
+    final SweepTable sweeps = new SweepTable(() -> this.rules.sweeps());
+    Rules rules = Rules.INITIAL;
 
     WorkObserver observer = WorkObserver.NONE;
 
@@ -30,25 +38,23 @@ final class WorkTable {
     /** For each id, the number of unfinished items that have it as an input. */
     private final Map<String, Integer> readers = new HashMap<>();
 
-    private boolean upgraded;
+    /** How many items have a field that no released format holds. */
+    private int taggedItems;
+
     private long unfinishedBytes;
 
     WorkTable(Budget budget) {
         this.budget = budget;
         this.space = new WorkSpace(budget, this);
-        this.ended = new EndedWork(budget, space);
+        this.ended = new EndedWork(new Holds(budget, space, sweeps));
         this.lanes = new ClaimLanes(ended.uncollected);
     }
 
-    /** Whether the rules of {@link io.ringrift.agent.state.model.EntryKinds#SWEEPS} apply. */
-    boolean isUpgraded() {
-        return upgraded;
-    }
-
-    /** Numbers the finished items in the order in which they ended. */
-    void upgrade() {
-        if (!upgraded) {
-            upgraded = true;
+    /** Takes up the rules of this kind. Once ends have an order, it numbers the finished items by the time of their end. */
+    void follow(int kind) {
+        boolean hadHistory = rules.recordsHistory();
+        rules = rules.after(kind);
+        if (rules.recordsHistory() && !hadHistory) {
             items.values().stream()
                     .filter(item -> item.status().isFinished())
                     .sorted(WorkIndex.BY_CHANGE)
@@ -57,13 +63,31 @@ final class WorkTable {
         }
     }
 
-    /** Drops whatever an older snapshot cannot hold. All items stay. */
-    void downgrade() {
-        upgraded = false;
-        List.copyOf(items.values()).stream()
-                .filter(item -> !item.timeline().isNone())
-                .forEach(item -> put(item.with(Timeline.NONE)));
-        ended.reset();
+    /** Drops whatever a voter cannot read whose newest kind is this one. All items stay. */
+    void downgradeTo(int kind) {
+        rules = rules.downgradedTo(kind);
+        for (WorkItem item : List.copyOf(items.values())) {
+            WorkItem reduced = RowSchemas.ITEM.reducedTo(kind, item);
+            if (!rules.recordsHistory() && !item.timeline().isNone()) {
+                put(reduced.with(Timeline.NONE));
+            } else if (!reduced.equals(item)) {
+                put(reduced);
+            }
+        }
+        if (kind < EntryKinds.TAGGED) {
+            List.copyOf(sweeps.all()).forEach(sweep -> sweeps.remove(sweep.name()));
+        }
+        if (!rules.recordsHistory()) {
+            ended.reset();
+        }
+    }
+
+    /** The lowest version of a snapshot that can hold the items, the sweeps and the rules. */
+    int version() {
+        if (taggedItems > 0 || !sweeps.all().isEmpty()) {
+            return Formats.TAGGED;
+        }
+        return rules.recordsHistory() ? rules.snapshotVersion() : Formats.of(items.values(), ItemCodec::version);
     }
 
     /** The bytes of all items that cannot be forgotten yet. */
@@ -87,20 +111,25 @@ final class WorkTable {
 
     /** Stores an item that may have stopped waiting. After the upgrade, its time in the queue counts from then. */
     WorkItem putReady(WorkItem item, long now) {
-        return put(upgraded && TypeIndex.isClaimable(item) ? item.with(item.status(), now, 0) : item);
+        return put(rules.recordsHistory() && TypeIndex.isClaimable(item) ? item.with(item.status(), now, 0) : item);
     }
 
     /** Adds the item, or replaces the one with its id. Returns it as it is stored. */
     WorkItem put(WorkItem changed) {
         WorkItem before = items.get(changed.id());
+        boolean wasReading = before != null && !before.status().isFinished();
+        boolean ends = wasReading && changed.status().isFinished();
+        WorkItem fitting = ends ? withHoldIfItFits(changed) : changed;
         if (before != null) {
             unlink(before);
         }
-        WorkItem item = upgraded ? ended.numbered(changed) : changed;
+        WorkItem item = rules.recordsHistory() ? ended.numbered(fitting) : fitting;
         items.put(item.id(), item);
         link(item);
         noteChange(item);
-        boolean wasReading = before != null && !before.status().isFinished();
+        if (ends) {
+            sweeps.noteEnded(item);
+        }
         if (wasReading == item.status().isFinished()) {
             countReader(item, wasReading ? -1 : 1);
         }
@@ -108,6 +137,14 @@ final class WorkTable {
             observer.finished(item);
         }
         return item;
+    }
+
+    /** A result that has no room is still taken, so that its worker comes free. It may then be forgotten. */
+    private WorkItem withHoldIfItFits(WorkItem item) {
+        boolean losesHold = item.isOfSweep()
+                && item.timeline().holdMillis() > 0
+                && !space.sweeps.keepsHold(item, item.outcome().length);
+        return losesHold ? item.with(item.timeline().withHoldMillis(0)) : item;
     }
 
     void remove(WorkItem item) {
@@ -122,9 +159,17 @@ final class WorkTable {
     /** Removes a finished item, and remembers that it was there. */
     void forget(WorkItem item, long now) {
         remove(item);
-        if (upgraded) {
+        if (rules.recordsHistory()) {
             ended.noteForgotten(item, now);
+            boolean expired = now >= item.changedMillis() + ended.retention.completedMillis();
+            sweeps.noteForgotten(item, ended.counter(), expired, now);
         }
+    }
+
+    /** Somebody collects the sweep's results, so claims may get items that were withheld. */
+    void noteReader(String sweep, long now) {
+        sweeps.noteReader(sweep, now);
+        sweeps.find(sweep).ifPresent(found -> index.changedTypes.add(found.type()));
     }
 
     private void noteChange(WorkItem item) {
@@ -145,6 +190,8 @@ final class WorkTable {
         boolean kept = isKept(item);
         index.add(item, kept);
         lanes.add(item);
+        sweeps.link(item);
+        taggedItems += Integer.signum(RowSchemas.ITEM.kind(item));
         ended.add(item, kept);
         unfinishedBytes += item.status().isFinished() && !kept ? 0 : item.size();
         budget.add(item.size(), item.status().isFinished() && !kept);
@@ -154,6 +201,8 @@ final class WorkTable {
         boolean kept = isKept(item);
         index.remove(item, kept);
         lanes.remove(item);
+        sweeps.unlink(item);
+        taggedItems -= Integer.signum(RowSchemas.ITEM.kind(item));
         ended.remove(item, kept);
         unfinishedBytes -= item.status().isFinished() && !kept ? 0 : item.size();
         budget.remove(item.size(), item.status().isFinished() && !kept);

@@ -1,6 +1,7 @@
 package io.ringrift.agent.state.work;
 
 import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.codec.RowCodec;
 import io.ringrift.agent.state.codec.TableReader;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.RecentChanges;
@@ -124,13 +125,13 @@ public final class WorkTypes {
         return !rules.isEmpty();
     }
 
-    public void write(Encoder out) throws IOException {
-        out.many(rules.values(), (to, rule) -> rule.write(to));
+    public void write(Encoder out, RowCodec<TypeRule> codec) throws IOException {
+        out.many(rules.values(), codec::write);
     }
 
-    public TableReader rows() {
+    public TableReader rows(RowCodec<TypeRule> codec) {
         return new TableReader(in -> {}, in -> {
-            TypeRule rule = TypeRule.read(in);
+            TypeRule rule = codec.read(in);
             rules.put(rule.type(), rule);
         });
     }

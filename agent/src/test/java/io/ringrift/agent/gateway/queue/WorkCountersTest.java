@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.timeline.Attempt;
-import io.ringrift.agent.state.timeline.Timeline;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -17,24 +15,13 @@ class WorkCountersTest {
     private final WorkCounters counters = new WorkCounters(() -> now);
 
     private static WorkItem item(String type) {
-        byte[] none = new byte[0];
-        return new WorkItem(
-                "a",
-                type,
-                none,
-                0,
-                1,
-                0,
-                0,
-                0,
-                WorkItem.Status.FAILED,
-                1,
-                Optional.empty(),
-                0,
-                0,
-                none,
-                null,
-                Timeline.NONE);
+        return WorkItem.blank()
+                .id("a")
+                .type(type)
+                .maxAttempts(1)
+                .status(WorkItem.Status.FAILED)
+                .attempts(1)
+                .build();
     }
 
     private List<String> scrape(String... present) {

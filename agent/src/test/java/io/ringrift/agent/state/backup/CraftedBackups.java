@@ -6,6 +6,7 @@ import io.ringrift.agent.state.Replica;
 import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.KeyValue;
+import io.ringrift.agent.state.model.released.RowCodecs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collections;
@@ -95,7 +96,7 @@ public final class CraftedBackups {
                 out -> {
                     out.number(0).number(count);
                     for (int i = 0; i < count; i++) {
-                        new KeyValue("k" + i, value.get(), 1).write(out);
+                        RowCodecs.KEY.write(out, new KeyValue("k" + i, value.get(), 1));
                     }
                 },
                 NO_WORK);

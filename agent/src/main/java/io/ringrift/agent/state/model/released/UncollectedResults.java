@@ -1,47 +1,44 @@
-package io.ringrift.agent.state.work;
+package io.ringrift.agent.state.model.released;
 
 import io.ringrift.agent.state.model.Budget;
 import io.ringrift.agent.state.model.WorkItem;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 
 /**
- * The ended items that wait for their submitter's acknowledgement, and the back-pressure that bounds them. A sweep is
+ * The back-pressure on items that have a hold and no sweep's record. Their ids say which belong together. A sweep is
  * behind if its results take more than half of the space that is still free, so an abandoned sweep slows no other. Its
  * items are then withheld, except those before its first uncollected result: a submitter that collects in order is
  * waiting for exactly these.
  */
-final class UncollectedResults {
+public final class UncollectedResults {
     /** Sorts the ids of one sweep by the number at their end. */
-    static final Comparator<WorkItem> BY_INDEX =
+    public static final Comparator<WorkItem> BY_INDEX =
             Comparator.comparingInt((WorkItem item) -> item.id().length()).thenComparing(WorkItem::id);
 
     /** A smaller result is always taken, since it adds little to what its item takes already. */
     private static final int SMALL_RESULT = 1_024;
 
     private final Budget budget;
-    private final WorkSpace space;
+    private final LongSupplier resultRoom;
     private final Map<String, Sweep> sweeps = new HashMap<>();
-    private final NavigableSet<WorkItem> byExpiry = new TreeSet<>(
-            Comparator.comparingLong(UncollectedResults::expiresMillis).thenComparingLong(WorkItem::sequence));
 
     private static final class Sweep {
         private final NavigableSet<WorkItem> items = new TreeSet<>(BY_INDEX);
         private long bytes;
     }
 
-    UncollectedResults(Budget budget, WorkSpace space) {
+    public UncollectedResults(Budget budget, LongSupplier resultRoom) {
         this.budget = budget;
-        this.space = space;
+        this.resultRoom = resultRoom;
     }
 
     /** Returns the id without the digits at its end. */
-    static String sweep(String id) {
+    public static String sweep(String id) {
         int end = id.length();
         while (end > 0 && id.charAt(end - 1) >= '0' && id.charAt(end - 1) <= '9') {
             end--;
@@ -49,19 +46,13 @@ final class UncollectedResults {
         return id.substring(0, end);
     }
 
-    static long expiresMillis(WorkItem item) {
-        return item.changedMillis() + item.timeline().holdMillis();
-    }
-
-    void add(WorkItem item) {
+    public void add(WorkItem item) {
         Sweep sweep = sweeps.computeIfAbsent(sweep(item.id()), name -> new Sweep());
         sweep.items.add(item);
         sweep.bytes += item.size();
-        byExpiry.add(item);
-        budget.addUncollected(item.size());
     }
 
-    void remove(WorkItem item) {
+    public void remove(WorkItem item) {
         String name = sweep(item.id());
         Sweep sweep = sweeps.get(name);
         sweep.items.remove(item);
@@ -69,25 +60,15 @@ final class UncollectedResults {
         if (sweep.items.isEmpty()) {
             sweeps.remove(name);
         }
-        byExpiry.remove(item);
-        budget.addUncollected(-item.size());
-    }
-
-    List<WorkItem> all() {
-        return List.copyOf(byExpiry);
-    }
-
-    Optional<WorkItem> nextToExpire() {
-        return byExpiry.isEmpty() ? Optional.empty() : Optional.of(byExpiry.first());
     }
 
     /** If not, no sweep is behind. */
-    boolean isUnderPressure() {
+    public boolean isUnderPressure() {
         return exceedsShare(budget.uncollected());
     }
 
     /** Whether this item has a hold, and its submitter is behind. */
-    boolean isBehind(WorkItem item) {
+    public boolean isBehind(WorkItem item) {
         if (item.timeline().holdMillis() == 0 || !isUnderPressure()) {
             return false;
         }
@@ -95,17 +76,13 @@ final class UncollectedResults {
         return sweep != null && exceedsShare(sweep.bytes);
     }
 
-    boolean withholds(WorkItem pending) {
-        return isBehind(pending) && !isAwaited(pending);
-    }
-
     /**
      * Whether the item can end with a result or error of this size. Many jobs may have begun before the pressure. The
      * item that the submitter waits for gets extra space, and so does one whose worker is needed to run that item.
      */
-    boolean hasRoomFor(WorkItem held, long bytes, boolean workerIsNeeded) {
+    public boolean hasRoomFor(WorkItem held, long bytes, boolean workerIsNeeded) {
         long extra = workerIsNeeded ? budget.limit() / 16 : 0;
-        long room = space.resultRoom() + (isAwaited(held) ? budget.limit() / 8 : extra);
+        long room = resultRoom.getAsLong() + (isAwaited(held) ? budget.limit() / 8 : extra);
         return held.timeline().holdMillis() == 0
                 || bytes <= SMALL_RESULT
                 || budget.uncollected() == 0
@@ -113,12 +90,12 @@ final class UncollectedResults {
     }
 
     /** Whether it comes before the first uncollected result of its sweep. */
-    boolean isAwaited(WorkItem item) {
+    public boolean isAwaited(WorkItem item) {
         Sweep sweep = sweeps.get(sweep(item.id()));
         return sweep == null || BY_INDEX.compare(item, sweep.items.first()) < 0;
     }
 
     private boolean exceedsShare(long bytes) {
-        return 2 * bytes > space.resultRoom() - budget.uncollected();
+        return 2 * bytes > resultRoom.getAsLong() - budget.uncollected();
     }
 }

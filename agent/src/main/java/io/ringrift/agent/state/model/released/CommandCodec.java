@@ -1,8 +1,14 @@
-package io.ringrift.agent.state.model;
+package io.ringrift.agent.state.model.released;
 
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Command.NewWork;
+import io.ringrift.agent.state.model.CommandTermsBuilder;
+import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.KeyCursor;
+import io.ringrift.agent.state.model.Rules;
+import io.ringrift.agent.state.model.WorkItem;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -14,7 +20,7 @@ import java.util.TreeSet;
  * Commands on the log. The numbers are part of every log that exists: they are never given to another command, and what stands in an entry of a kind that does
  * not have the command yet is unreadable, as it is to the agents of that time ({@link EntryKinds}).
  */
-final class CommandCodec {
+public final class CommandCodec {
     private static final int MAX_PAGE = 10_000;
 
     /** The lowest tag of the commands of {@link EntryKinds#CORDONS}. */
@@ -22,7 +28,7 @@ final class CommandCodec {
 
     private CommandCodec() {}
 
-    static void write(Encoder out, Command command) throws IOException {
+    public static void write(Encoder out, Command command) throws IOException {
         switch (command) {
             case Command.PutKey(var key, var value, var version) ->
                 out.tag(1).text(key).bytes(value).optional(version);
@@ -33,17 +39,17 @@ final class CommandCodec {
             case Command.ListKeys(var prefix, var after, var limit) ->
                 out.tag(4).text(prefix).optional(after).number(limit);
             case Command.AddWork(var items)
-            when command.traits().kind() == EntryKinds.FIRST -> out.tag(10).many(items, CommandCodec::write);
+            when Rules.neededBy(command) == EntryKinds.FIRST -> out.tag(10).many(items, CommandCodec::write);
             case Command.AddWork(var items)
-            when command.traits().kind() == EntryKinds.CORDONS ->
+            when Rules.neededBy(command) == EntryKinds.CORDONS ->
                 out.tag(61).many(items, (to, work) -> {
                     write(to, work, work.terms());
                     to.tag(work.terms().keepsInputs() ? 1 : 0);
                 });
-            case Command.AddWork add when add.traits().kind() == EntryKinds.SWEEPS -> QueueCommandCodec.write(out, add);
+            case Command.AddWork add when Rules.neededBy(add) == EntryKinds.SWEEPS -> QueueCommandCodec.write(out, add);
             case Command.AddWork(var items) -> out.tag(50).many(items, (to, work) -> write(to, work, work.terms()));
             case Command.ClaimWork claim
-            when claim.traits().kind() == EntryKinds.FIRST ->
+            when Rules.neededBy(claim) == EntryKinds.FIRST ->
                 out.tag(11).text(claim.node()).texts(claim.types()).number(claim.max());
             case Command.ClaimWork claim -> QueueCommandCodec.write(out, claim);
             case Command.StartWork(var id, var node, var attempt)
@@ -55,7 +61,7 @@ final class CommandCodec {
             case Command.CompleteWork(var id, var node, var attempt, var result) ->
                 out.tag(52).text(id).text(node).number(attempt.getAsInt()).bytes(result);
             case Command.FailWork fail
-            when fail.traits().kind() == EntryKinds.FIRST ->
+            when Rules.neededBy(fail) == EntryKinds.FIRST ->
                 out.tag(14).text(fail.id()).text(fail.node()).bytes(fail.error());
             case Command.FailWork(var id, var node, var attempt, var error, var retry, var pause) ->
                 attempt(out.tag(53).text(id).text(node), attempt)
@@ -69,7 +75,7 @@ final class CommandCodec {
             case Command.ReturnWork(var id, var node, var attempt) ->
                 out.tag(56).text(id).text(node).number(attempt);
             case Command.GetWork(var id) -> out.tag(15).text(id);
-            case Command.ListWork list when list.traits().kind() == EntryKinds.FIRST -> page(list, out.tag(16));
+            case Command.ListWork list when Rules.neededBy(list) == EntryKinds.FIRST -> page(list, out.tag(16));
             case Command.ListWork list -> page(list, out.tag(57).optional(list.type()));
             case Command.CountWork() -> out.tag(17);
             case Command.DeleteWork(var id) -> out.tag(18).text(id);
@@ -132,22 +138,19 @@ final class CommandCodec {
             case Command.RestoreVersioned piece -> QueueCommandCodec.write(out, piece);
             case Command.QueueChange change -> QueueCommandCodec.write(out, change);
             case Command.QueueQuery query -> QueueCommandCodec.write(out, query);
+            default -> throw new IllegalArgumentException("No released format has " + command.getClass());
         }
     }
 
     /** @param kind of the entry that it stands in */
-    static Command read(Decoder in, int kind) throws IOException {
+    public static Command read(Decoder in, int kind) throws IOException {
         int tag = in.tag();
         if ((tag >= FIRST_OF_CORDONS && kind < EntryKinds.CORDONS)
                 || (tag >= QueueCommandCodec.FIRST && kind < EntryKinds.SWEEPS)) {
             // Older voters do not know the tag, and all voters must give the same answer.
             throw Decoder.malformed("command " + tag);
         }
-        Command command = tag >= QueueCommandCodec.FIRST ? QueueCommandCodec.read(tag, in) : command(tag, in);
-        if (command.traits().kind() > kind) {
-            throw Decoder.malformed("a command that entries of kind " + kind + " do not have");
-        }
-        return command;
+        return tag >= QueueCommandCodec.FIRST ? QueueCommandCodec.read(tag, in) : command(tag, in);
     }
 
     private static Command command(int tag, Decoder in) throws IOException {
@@ -266,14 +269,15 @@ final class CommandCodec {
                 in.number(),
                 kind == EntryKinds.FIRST
                         ? Command.Terms.NONE
-                        : new Command.Terms(
-                                in.number(),
-                                in.number(),
-                                in.number(),
-                                in.texts(),
-                                kind >= EntryKinds.CORDONS && in.flag(),
-                                kind >= EntryKinds.SWEEPS ? in.number() : 0,
-                                kind >= EntryKinds.SWEEPS ? in.text() : ""));
+                        : CommandTermsBuilder.builder(Command.Terms.NONE)
+                                .heartbeatMillis(in.number())
+                                .notBeforeMillis(in.number())
+                                .retryMillis(in.number())
+                                .dependsOn(in.texts())
+                                .keepsInputs(kind >= EntryKinds.CORDONS && in.flag())
+                                .holdMillis(kind >= EntryKinds.SWEEPS ? in.number() : 0)
+                                .submitter(kind >= EntryKinds.SWEEPS ? in.text() : "")
+                                .build());
     }
 
     static Optional<WorkItem.Status> status(Decoder in) throws IOException {
@@ -288,5 +292,38 @@ final class CommandCodec {
     /** Sorted: what is done in its order is the same on every node. */
     static Set<String> set(Decoder in) throws IOException {
         return new TreeSet<>(in.texts());
+    }
+
+    /**
+     * The same for older voters, without what later ones guard besides; empty where there is no such command.
+     *
+     * @param command of a later kind
+     */
+    public static Optional<Command> older(Command command) {
+        return switch (command) {
+            case Command.StartWork(var id, var node, var attempt) -> Optional.of(new Command.StartWork(id, node));
+            case Command.CompleteWork(var id, var node, var attempt, var result) ->
+                Optional.of(new Command.CompleteWork(id, node, result));
+            case Command.FailWork(var id, var node, var attempt, var error, var retry, var pause)
+            when retry && pause.isEmpty() -> Optional.of(new Command.FailWork(id, node, error));
+            case Command.AddWork(var items)
+            when Rules.neededBy(command) == EntryKinds.CORDONS ->
+                Optional.of(new Command.AddWork(
+                        items.stream().map(CommandCodec::withoutInputs).toList()));
+            default -> Optional.empty();
+        };
+    }
+
+    private static NewWork withoutInputs(NewWork work) {
+        Command.Terms terms =
+                CommandTermsBuilder.builder(work.terms()).keepsInputs(false).build();
+        return new NewWork(
+                work.id(),
+                work.type(),
+                work.config(),
+                work.priority(),
+                work.maxAttempts(),
+                work.timeoutMillis(),
+                terms);
     }
 }

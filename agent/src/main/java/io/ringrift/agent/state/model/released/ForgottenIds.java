@@ -1,4 +1,4 @@
-package io.ringrift.agent.state.work;
+package io.ringrift.agent.state.model.released;
 
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Encoder;
@@ -17,7 +17,7 @@ import java.util.SequencedMap;
  * one bit for each id, so a sweep of 200,000 items takes 50 KB. If there are too many blocks, the least recent one is
  * dropped, and from then on any id may have been forgotten.
  */
-final class ForgottenIds {
+public final class ForgottenIds {
     private static final int MAX_BLOCKS = 256;
     private static final int DIGITS = 4;
     private static final int MAX_BITMAP_BYTES = 2_500;
@@ -50,7 +50,7 @@ final class ForgottenIds {
     }
 
     /** @param keepMillis how long a completed item would have stayed */
-    void add(WorkItem item, long counter, long keepMillis, long now) {
+    public void add(WorkItem item, long counter, long keepMillis, long now) {
         String start = start(item.id());
         Block before = blocks.remove(start);
         boolean current = before != null && now < before.millis() + keepMillis;
@@ -63,12 +63,12 @@ final class ForgottenIds {
         put(new Block(start, type, endNumber, counter, now, completed));
     }
 
-    boolean mayContain(String id) {
+    public boolean mayContain(String id) {
         return droppedCounter > 0 || blocks.containsKey(start(id));
     }
 
     /** Whether this item was completed and would still be there if there had been space. */
-    boolean wasCompleted(String id, long keepMillis, long now) {
+    public boolean wasCompleted(String id, long keepMillis, long now) {
         Block block = blocks.get(start(id));
         return block != null
                 && now < block.millis() + keepMillis
@@ -76,7 +76,7 @@ final class ForgottenIds {
     }
 
     /** Whether a matching item beyond this cursor may have been forgotten since the cursor was issued. */
-    boolean wasMissed(Filter filter, EndCursor cursor) {
+    public boolean wasMissed(Filter filter, EndCursor cursor) {
         return (droppedCounter > cursor.issued() && droppedEndNumber > cursor.position())
                 || blocks.sequencedValues().reversed().stream()
                         .takeWhile(block -> block.counter() > cursor.issued())
@@ -84,7 +84,7 @@ final class ForgottenIds {
     }
 
     /** The id was added again or deleted, so it no longer counts as completed. */
-    void clear(String id) {
+    public void clear(String id) {
         Block block = blocks.isEmpty() ? null : blocks.get(start(id));
         if (block != null) {
             block.completed().clear(bit(id, block.start()));
@@ -92,20 +92,20 @@ final class ForgottenIds {
     }
 
     /** Clears every block that may hold a matching id. At worst, a repeated submission runs an item again. */
-    void clear(Filter filter) {
+    public void clear(Filter filter) {
         blocks.values().stream()
                 .filter(block -> block.mayMatch(filter))
                 .forEach(block -> block.completed().clear());
     }
 
-    void reset() {
+    public void reset() {
         blocks.clear();
         droppedEndNumber = 0;
         droppedCounter = 0;
     }
 
     /** The rows are encoded at once, because their bitmaps change while a snapshot is written. */
-    void write(Encoder out) throws IOException {
+    public void write(Encoder out) throws IOException {
         List<byte[]> rows = blocks.values().stream()
                 .map(block -> Encoder.bytes(to -> to.text(block.start())
                         .text(block.type())
@@ -117,12 +117,12 @@ final class ForgottenIds {
         out.number(droppedEndNumber).number(droppedCounter).many(rows, Encoder::encoded);
     }
 
-    void readHead(Decoder in) throws IOException {
+    public void readHead(Decoder in) throws IOException {
         droppedEndNumber = in.number();
         droppedCounter = in.number();
     }
 
-    void readRow(Decoder in) throws IOException {
+    public void readRow(Decoder in) throws IOException {
         Block block =
                 new Block(in.text(), in.text(), in.number(), in.number(), in.number(), BitSet.valueOf(in.bytes()));
         if (block.completed().length() > MAX_BITMAP_BYTES * Byte.SIZE) {

@@ -1,7 +1,11 @@
-package io.ringrift.agent.state.model;
+package io.ringrift.agent.state.model.released;
 
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.Formats;
+import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.QueueCommands.Action;
 import io.ringrift.agent.state.model.QueueCommands.Filter;
 import io.ringrift.agent.state.timeline.EndCursor;
@@ -125,7 +129,7 @@ final class QueueCommandCodec {
         return out.text(filter.prefix())
                 .optional(filter.type())
                 .tag(filter.status()
-                        .map(status -> WorkItem.STATUSES.indexOf(status) + 1)
+                        .map(status -> ItemCodec.STATUSES.indexOf(status) + 1)
                         .orElse(0))
                 .optional(filter.node())
                 .texts(filter.scope().types())

@@ -1,16 +1,26 @@
-package io.ringrift.agent.state.model;
+package io.ringrift.agent.state.model.released;
 
 import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.Encoder;
+import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Answer.Code;
 import io.ringrift.agent.state.model.Answer.JobState;
+import io.ringrift.agent.state.model.Formats;
+import io.ringrift.agent.state.model.KeyCursor;
+import io.ringrift.agent.state.model.NodeWork;
+import io.ringrift.agent.state.model.TypeCounts;
+import io.ringrift.agent.state.model.WorkItem;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Answers as results of commands, and as they are remembered for retries. */
-final class AnswerCodec {
+public final class AnswerCodec {
+    /** Stands for a remembered answer that the voters cannot read after a downgrade. */
+    public static final Answer DROPPED =
+            Answer.Refusal.of(Code.FORGOTTEN, "The request was applied, and its answer was dropped in a downgrade.");
+
     /** From here on, answers hold what came with leases. */
     private static final int LEASES = 14;
 
@@ -26,19 +36,20 @@ final class AnswerCodec {
 
     private AnswerCodec() {}
 
-    static byte[] encode(Answer answer) {
+    public static byte[] encode(Answer answer) {
         return Encoder.bytes(out -> write(out, answer));
     }
 
     private static void write(Encoder out, Answer answer) throws IOException {
         switch (answer) {
-            case Answer.Value(var value) -> value.write(out.tag(1));
+            case Answer.Value(var value) -> RowCodecs.KEY.write(out.tag(1), value);
             case Answer.Version(var key, var version) -> out.tag(2).text(key).number(version);
             case Answer.Values(var values, var more) ->
-                out.tag(3).many(values, (to, value) -> value.write(to)).tag(more ? 1 : 0);
+                out.tag(3).many(values, RowCodecs.KEY::write).tag(more ? 1 : 0);
             case Answer.Added(var items) -> items(out, 4, items);
             case Answer.Claimed(var items) -> items(out, 5, items);
-            case Answer.Work(var item) -> item.write(out.tag(tag(6, item.version())), item.version());
+            case Answer.Work(var item) ->
+                ItemCodec.write(out.tag(tag(6, ItemCodec.version(item))), item, ItemCodec.version(item));
             case Answer.WorkPage(var items, var more) -> items(out, 7, items).tag(more ? 1 : 0);
             case Answer.WorkCounts(var counts) -> out.tag(8).many(counts, Encoder::number);
             case JobState state -> write(out.tag(9), state);
@@ -46,17 +57,17 @@ final class AnswerCodec {
                 out.tag(10).many(jobs, AnswerCodec::write).tag(more ? 1 : 0);
             case Answer.Held(var lock, var expires) -> {
                 if (lock.isPlain()) {
-                    lock.write(out.tag(11));
+                    RowCodecs.PLAIN_LOCK.write(out.tag(11), lock);
                 } else {
-                    lock.writeWhole(out.tag(11 + LEASES));
+                    RowCodecs.LOCK.write(out.tag(11 + LEASES), lock);
                 }
                 out.number(expires);
             }
             case Answer.Beat(var id, var attempt, var cancelled, var expires) ->
                 out.tag(LEASES).text(id).number(attempt).tag(cancelled ? 1 : 0).number(expires);
             case Answer.Retried(var item, var ids, var count) -> {
-                int version = Math.max(item.version(), Formats.CORDONS);
-                item.write(out.tag(version == Formats.CORDONS ? 40 : 50), version);
+                int version = Math.max(ItemCodec.version(item), Formats.CORDONS);
+                ItemCodec.write(out.tag(version == Formats.CORDONS ? 40 : 50), item, version);
                 out.texts(ids).number(count);
             }
             case Answer.Node(var node) -> node.write(out.tag(41));
@@ -72,7 +83,7 @@ final class AnswerCodec {
                 cursor.write(out.tag(45).many(changes, AnswerCodec::writeChange));
                 out.tag(more ? 1 : 0);
             }
-            case Answer.QueueAnswer ofQueue -> QueueAnswers.write(out, ofQueue);
+            case Answer.QueueAnswer ofQueue -> QueueAnswerCodec.write(out, ofQueue);
             case Answer.Done() -> out.tag(12);
             case Answer.Refusal(var code, var message, var details) ->
                 out.tag(13)
@@ -81,12 +92,13 @@ final class AnswerCodec {
                         .many(
                                 new TreeMap<>(details).entrySet(),
                                 (to, entry) -> to.text(entry.getKey()).text(entry.getValue()));
+            default -> throw new IllegalArgumentException("No released format has " + answer.getClass());
         }
     }
 
     private static Encoder items(Encoder out, int tag, List<WorkItem> items) throws IOException {
-        int version = Formats.of(items, WorkItem::version);
-        return out.tag(tag(tag, version)).many(items, (to, item) -> item.write(to, version));
+        int version = Formats.of(items, ItemCodec::version);
+        return out.tag(tag(tag, version)).many(items, (to, item) -> ItemCodec.write(to, item, version));
     }
 
     /** The tag of an answer whose work items are in this version. */
@@ -100,7 +112,7 @@ final class AnswerCodec {
         };
     }
 
-    static int version(byte[] encoded) {
+    public static int version(byte[] encoded) {
         return version(encoded.length == 0 ? 0 : encoded[0]);
     }
 
@@ -114,43 +126,27 @@ final class AnswerCodec {
         return tag >= LEASES ? Formats.LEASES : Formats.PLAIN;
     }
 
-    static Answer reduced(Answer answer, int version) {
+    public static Answer reduced(Answer answer, int version) {
         return switch (answer) {
             case Answer.Added(var items) -> new Answer.Added(reduced(items, version));
             case Answer.Claimed(var items) -> new Answer.Claimed(reduced(items, version));
-            case Answer.Work(var item) -> new Answer.Work(item.reducedTo(version));
+            case Answer.Work(var item) -> new Answer.Work(ItemCodec.reducedTo(version, item));
             case Answer.WorkPage(var items, var more) -> new Answer.WorkPage(reduced(items, version), more);
             case Answer.Held(var lock, var expires)
             when version == Formats.PLAIN -> new Answer.Held(lock.plain(), expires);
             case Answer.Retried(var item, var ids, var count) ->
-                new Answer.Retried(item.reducedTo(version), ids, count);
+                new Answer.Retried(ItemCodec.reducedTo(version, item), ids, count);
             // Older agents never ask for this. It is reduced only if it was remembered before a downgrade.
-            case Answer.QueueAnswer _ ->
-                Answer.Refusal.of(
-                        Code.FORGOTTEN, "The request was applied, and its answer was dropped in a downgrade.");
-            case Answer.Value _,
-                    Answer.Version _,
-                    Answer.Values _,
-                    Answer.Changes _,
-                    Answer.WorkCounts _,
-                    JobState _,
-                    Answer.Jobs _,
-                    Answer.Held _,
-                    Answer.Beat _,
-                    Answer.Node _,
-                    Answer.Nodes _,
-                    Answer.Type _,
-                    Answer.Types _,
-                    Answer.Done _,
-                    Answer.Refusal _ -> answer;
+            case Answer.QueueAnswer _ -> DROPPED;
+            default -> answer;
         };
     }
 
     private static List<WorkItem> reduced(List<WorkItem> items, int version) {
-        return items.stream().map(item -> item.reducedTo(version)).toList();
+        return items.stream().map(item -> ItemCodec.reducedTo(version, item)).toList();
     }
 
-    static Answer decode(byte[] bytes) throws IOException {
+    public static Answer decode(byte[] bytes) throws IOException {
         Decoder in = new Decoder(bytes);
         Answer answer = read(in);
         in.end();
@@ -159,11 +155,11 @@ final class AnswerCodec {
 
     private static Answer read(Decoder in) throws IOException {
         int tag = in.tag();
-        Decoder.Each<WorkItem> item = each -> WorkItem.read(each, version(tag));
+        Decoder.Each<WorkItem> item = each -> ItemCodec.read(each, version(tag));
         return switch (tag) {
-            case 1 -> new Answer.Value(KeyValue.read(in));
+            case 1 -> new Answer.Value(RowCodecs.KEY.read(in));
             case 2 -> new Answer.Version(in.text(), in.number());
-            case 3 -> new Answer.Values(in.many(KeyValue::read), in.flag());
+            case 3 -> new Answer.Values(in.many(RowCodecs.KEY::read), in.flag());
             case 4, 4 + LEASES, 4 + CORDONS, 4 + SWEEPS -> new Answer.Added(in.many(item));
             case 5, 5 + LEASES, 5 + CORDONS, 5 + SWEEPS -> new Answer.Claimed(in.many(item));
             case 6, 6 + LEASES, 6 + CORDONS, 6 + SWEEPS -> new Answer.Work(item.read(in));
@@ -171,36 +167,37 @@ final class AnswerCodec {
             case 8 -> new Answer.WorkCounts(in.many(Decoder::number));
             case 9 -> state(in);
             case 10 -> new Answer.Jobs(in.many(AnswerCodec::state), in.flag());
-            case 11 -> new Answer.Held(Lock.read(in), in.number());
+            case 11 -> new Answer.Held(RowCodecs.PLAIN_LOCK.read(in), in.number());
             case 12 -> new Answer.Done();
             case 13 -> new Answer.Refusal(code(in), in.text(), details(in));
             case LEASES -> new Answer.Beat(in.text(), in.number(Integer.MAX_VALUE), in.flag(), in.number());
-            case 11 + LEASES -> new Answer.Held(Lock.readWhole(in), in.number());
+            case 11 + LEASES -> new Answer.Held(RowCodecs.LOCK.read(in), in.number());
             case 40, 50 -> new Answer.Retried(item.read(in), in.texts(), in.number());
             case 41 -> new Answer.Node(NodeWork.read(in));
             case 42 -> new Answer.Nodes(in.many(NodeWork::read), in.number());
             case 43 -> new Answer.Type(TypeCounts.read(in));
             case 44 -> new Answer.Types(in.many(TypeCounts::read), in.number(), in.many(Decoder::number));
             case 45 -> new Answer.Changes(in.many(AnswerCodec::change), KeyCursor.read(in), in.flag());
-            default -> QueueAnswers.read(tag, in);
+            default -> QueueAnswerCodec.read(tag, in);
         };
     }
 
     private static void write(Encoder out, JobState state) throws IOException {
-        state.job().write(out);
+        RowCodecs.JOB.write(out, state.job());
         out.tag(state.orphaned() ? 1 : 0);
     }
 
     private static JobState state(Decoder in) throws IOException {
-        return new JobState(Job.read(in), in.flag());
+        return new JobState(RowCodecs.JOB.read(in), in.flag());
     }
 
     private static void writeChange(Encoder out, Answer.Change change) throws IOException {
-        out.text(change.key()).many(change.value().stream().toList(), (to, value) -> value.write(to));
+        out.text(change.key()).many(change.value().stream().toList(), RowCodecs.KEY::write);
     }
 
     private static Answer.Change change(Decoder in) throws IOException {
-        return new Answer.Change(in.text(), in.many(KeyValue::read).stream().findFirst());
+        return new Answer.Change(
+                in.text(), in.many(RowCodecs.KEY::read).stream().findFirst());
     }
 
     private static Code code(Decoder in) throws IOException {

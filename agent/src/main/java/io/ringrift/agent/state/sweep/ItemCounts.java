@@ -1,0 +1,75 @@
+package io.ringrift.agent.state.sweep;
+
+import io.ringrift.agent.state.model.Sweep;
+import io.ringrift.agent.state.model.Sweep.Gone;
+import io.ringrift.agent.state.model.SweepBuilder;
+import io.ringrift.agent.state.model.SweepLimits;
+import io.ringrift.agent.state.model.WorkItem;
+import java.util.OptionalLong;
+
+/** Keeps a record's counts so that each number counts once, however often its item goes and is added again. */
+public final class ItemCounts {
+    private ItemCounts() {}
+
+    /**
+     * Counts an item that joins the sweep. If the sweep had its number before, it no longer counts as gone.
+     *
+     * @param present how many items the sweep has without this one
+     */
+    public static Sweep afterAdding(Sweep sweep, long number, long present, SweepLimits limits) {
+        return SweepBuilder.builder(sweep)
+                .gone(without(sweep, number, present))
+                .lowest(OptionalLong.of(Math.min(number, sweep.lowest().orElse(number))))
+                .highest(OptionalLong.of(Math.max(number, sweep.highest().orElse(number))))
+                .completedOrKept(sweep.completedOrKept().plus(number, limits.maxRanges()))
+                .build();
+    }
+
+    static Sweep afterForgetting(Sweep sweep, WorkItem item, long counter, boolean expired, SweepLimits limits) {
+        Gone gone = sweep.gone()
+                .withEndNumber(
+                        Math.max(sweep.gone().endNumber(), item.timeline().endNumber()))
+                .withCounter(counter);
+        return switch (item.status()) {
+            case COMPLETED ->
+                (expired ? toRunAgain(sweep, item, limits) : sweep).withGone(gone.withCompleted(gone.completed() + 1));
+            case FAILED -> toRunAgain(sweep, item, limits).withGone(gone.withFailed(gone.failed() + 1));
+            default -> toRunAgain(sweep, item, limits).withGone(gone.withCancelled(gone.cancelled() + 1));
+        };
+    }
+
+    static Sweep afterDeleting(Sweep sweep, WorkItem item, SweepLimits limits) {
+        return toRunAgain(sweep, item, limits)
+                .withGone(sweep.gone().withDeleted(sweep.gone().deleted() + 1));
+    }
+
+    private static Sweep toRunAgain(Sweep sweep, WorkItem item, SweepLimits limits) {
+        return sweep.withCompletedOrKept(sweep.completedOrKept().minus(item.number(), limits.maxRanges()));
+    }
+
+    /** The record does not know how other numbers went, so those counts are lowered in a fixed order. */
+    private static Gone without(Sweep sweep, long number, long present) {
+        Gone gone = sweep.gone();
+        if (gone.total() == 0
+                || number < sweep.lowest().orElse(0)
+                || number > sweep.highest().orElse(-1)) {
+            return gone;
+        }
+        if (!sweep.completedOrKept().contains(number)) {
+            if (gone.deleted() > 0) {
+                return gone.withDeleted(gone.deleted() - 1);
+            }
+            if (gone.cancelled() > 0) {
+                return gone.withCancelled(gone.cancelled() - 1);
+            }
+            if (gone.failed() > 0) {
+                return gone.withFailed(gone.failed() - 1);
+            }
+            boolean knowsAllNumbers = sweep.completedOrKept().size() == present + gone.completed();
+            if (knowsAllNumbers) {
+                return gone;
+            }
+        }
+        return gone.withCompleted(Math.max(0, gone.completed() - 1));
+    }
+}
