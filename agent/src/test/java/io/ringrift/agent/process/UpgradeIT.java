@@ -69,7 +69,23 @@ class UpgradeIT {
 
     @Test
     void whatTheLastReleaseStoredOpensWholeAndItOpensWhatThisOneStored() {
-        upgradeAndGoBack("last", (voters, client) -> snapshot(voters));
+        upgradeAndGoBack("last", (voters, client) -> {
+            String sweep = "{\"work_type\": \"t\", \"items\": [{\"number\": 1}]}";
+            assertThat(ask(client, "POST", "/work-sweeps/s", sweep)
+                            .expect(200)
+                            .getJsonObject("sweep")
+                            .getInteger("pending"))
+                    .isOne();
+            // The second request finds nothing to do, and is not refused for the pause that the first began.
+            for (int request = 0; request < 2; request++) {
+                ask(client, "POST", "/raft/downgrade", "{\"to\": \"0.3.0\"}").expect(200);
+            }
+            assertThat(ask(client, "POST", "/work-sweeps/s", sweep).expect(503).getString("code"))
+                    .isEqualTo("UPGRADE_PENDING");
+            assertThat(ask(client, "DELETE", "/work/s-1", "").expect(200).fieldNames())
+                    .doesNotContain("sweep");
+            snapshot(voters);
+        });
     }
 
     @Test

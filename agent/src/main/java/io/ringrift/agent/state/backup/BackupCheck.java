@@ -1,6 +1,7 @@
 package io.ringrift.agent.state.backup;
 
 import io.ringrift.agent.state.codec.Decoder;
+import io.ringrift.agent.state.model.Sweep;
 import io.ringrift.agent.state.model.WorkHistory;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.work.WorkQueue;
@@ -106,6 +107,7 @@ final class BackupCheck {
                 && (!item.status().isHeld() || (item.claimant().isPresent() && item.attempts() > 0))
                 && (long) item.attempts() + item.lease().untaken() < MAX_ATTEMPT
                 && item.lease().retryMillis() < MAX_RETRY_MILLIS
+                && (!item.isOfSweep() || item.id().equals(Sweep.idPrefix(item.sweep()) + item.number()))
                 && new HashSet<>(dependsOn).size() == dependsOn.size();
     }
 
