@@ -228,6 +228,19 @@ def test_a_revocation_ends_a_waiting_claim(cluster, tokens, work_type):
         assert waiting.result(timeout=10)[0] == 401
 
 
+@pytest.mark.long
+def test_the_items_of_a_revoked_token_return_at_no_cost(client, cluster, tokens, work_type):
+    token = tokens.create("gone", "worker", work_type)
+    item = client.work.submit(work_type, heartbeat_seconds=600)
+    send(cluster.urls, token, "POST /work/claim", {"node_id": "gone--1"})
+    assert send(cluster.urls, token, f"POST /work/{item.work_id}/start", {"node_id": "gone--1"})[0] == 200
+
+    tokens.revoke("gone")
+
+    assert until("its return", lambda: client.work.get(item.work_id).status == "pending", 45)
+    assert client.work.get(item.work_id).attempts == 0
+
+
 def test_a_revocation_stops_the_job_and_the_worker(client, tokens, work_type, tmp_path):
     (tmp_path / "token").write_text(tokens.create("doomed", "worker", work_type))
     item = client.work.submit(work_type)

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
  * Ends the process when memory runs out, because an agent that goes on passes its probes and does no work. The flag
  * ExitOnOutOfMemoryError does not cover direct memory, and a jar cannot set it.
  */
+@SuppressWarnings("ReachabilityFenceUsage") // The fences keep allocations from being optimized away.
 public final class OutOfMemoryExit {
     /** The status that the JVM's flag gives. */
     private static final int STATUS = 3;
