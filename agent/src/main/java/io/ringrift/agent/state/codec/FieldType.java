@@ -39,7 +39,7 @@ public interface FieldType<V> {
         return (V) read;
     }
 
-    /** Whether a value can have fields that came with {@link Schema#since}. */
+    /** Whether a value can have fields that came with {@link Schema.Field#since(int)}. */
     default boolean hasLaterFields() {
         return false;
     }
