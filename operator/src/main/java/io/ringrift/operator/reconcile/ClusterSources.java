@@ -176,7 +176,7 @@ final class ClusterSources {
                 : configuration;
     }
 
-    /** Of a pod's spec only the node, data volumes, the agent's image, ports, ids and identity, and compared variables stay. */
+    /** Of a pod's spec only the node, data volumes, the agent's image, ports, resources, ids and identity, and compared variables stay. */
     private static Pod withoutTemplate(Pod pod) {
         PodSpec spec = new PodSpec();
         spec.setNodeName(pod.getSpec().getNodeName());
@@ -190,6 +190,7 @@ final class ClusterSources {
                     if (agent.equals(Optional.of(container.getName()))) {
                         kept.withImage(container.getImage())
                                 .withPorts(container.getPorts())
+                                .withResources(container.getResources())
                                 .withSecurityContext(container.getSecurityContext())
                                 .addAllToEnv(PodAgent.identity(container));
                     }

@@ -319,7 +319,7 @@ public final class RolloutEngine {
         Move judged = (move.stepSince().equals(move.started()) ? move.withStepSince(now) : move)
                 .judged(
                         since(answers.passing(), move.passingSince()),
-                        since(answers.failing() && startup.isComplete(), move.failingSince()));
+                        since(answers.failing() && startup.shouldHaveSettled(), move.failingSince()));
         RolloutState seen = state.withMove(Optional.of(judged));
         if (answers.passing() && elapsed(judged.passingSince().get(), spec.briefVerify())) {
             return arrive(seen, judged);

@@ -30,6 +30,7 @@ import java.util.Optional;
  * @param consent what somebody outside says to the next step; empty: nobody has to agree
  * @param returnWithin for how long a stage that was left can be reached again without soaks
  * @param drill a drill has set the target stage, not the spec
+ * @param shortOfCpu an agent reports that its CPU limit holds it back
  */
 public record RolloutRequest(
         long generation,
@@ -52,7 +53,8 @@ public record RolloutRequest(
         Directive directive,
         Optional<HookVerdict> consent,
         Duration returnWithin,
-        boolean drill) {
+        boolean drill,
+        boolean shortOfCpu) {
     /** An agent that gets no UDP reports it after 5 s. */
     private static final Duration BRIEF_VERIFY = Duration.ofSeconds(10);
 

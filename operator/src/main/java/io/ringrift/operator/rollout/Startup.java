@@ -25,9 +25,12 @@ final class Startup {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Whether every member answers. Until then each newcomer makes the views differ for a moment. */
-    boolean isComplete() {
-        return answering.size() == spec.nodes().size();
+    /**
+     * Whether a gate that keeps saying no fails the start before its deadline. Until every member answers, each newcomer
+     * makes the views differ for a moment. Agents that are short of CPU need longer to found a cluster.
+     */
+    boolean shouldHaveSettled() {
+        return answering.size() == spec.nodes().size() && !spec.shortOfCpu();
     }
 
     /** Why the gates cannot hold yet at that stage; empty if enough agents answer. */

@@ -210,7 +210,7 @@ final class ClusterConditions {
         CpuAdvice.of(seen, facts.now()).ifPresent(advice -> {
             Reason reason = new Reason(CpuAdvice.REASON, advice.sentence());
             if (!pending.isEmpty()) {
-                pending.add(reason);
+                pending.addFirst(reason);
                 slowedDown = Optional.of(advice.sentence());
             }
             if (!troubles.isEmpty() || (advice.lasting() && !pending.isEmpty())) {

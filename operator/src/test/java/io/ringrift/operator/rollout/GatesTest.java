@@ -205,6 +205,7 @@ class GatesTest {
                 Directive.NONE,
                 Optional.empty(),
                 Duration.ZERO,
+                false,
                 false);
         return new Gates(Assignment.everybody(setting, 7), spec, reports).ask();
     }

@@ -299,6 +299,7 @@ class RolloutEngineProperties {
                     directive,
                     Optional.empty(),
                     returnWithin,
+                    false,
                     false);
         }
     }

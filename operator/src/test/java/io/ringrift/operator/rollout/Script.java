@@ -30,6 +30,7 @@ final class Script {
     boolean raftHasRun;
     boolean neverRan;
     boolean foreignWorkload;
+    boolean shortOfCpu;
     Duration soak = Duration.ZERO;
     Duration returnWithin = Duration.ofDays(7);
     boolean automaticRollback = true;
@@ -65,7 +66,8 @@ final class Script {
                 directive,
                 consent,
                 returnWithin,
-                false);
+                false,
+                shortOfCpu);
     }
 
     Decision step() {

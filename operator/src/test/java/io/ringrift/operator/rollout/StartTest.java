@@ -66,6 +66,17 @@ class StartTest {
     }
 
     @Test
+    void whileAgentsAreShortOfCpuOnlyTheDeadlineFailsIt() {
+        withoutPods();
+        script.shortOfCpu = true;
+        script.agents.fallbacks.put("n-3", "SWIM is silent");
+        pass(300);
+        assertThat(handedOut()).isEqualTo(4);
+
+        assertThat(script.until(Phase.DEGRADED).message()).contains("no progress within 600 s");
+    }
+
+    @Test
     void withoutAutomaticRollbackOrWhilePausedItStaysUntilTheGatesHold() {
         withoutPods();
         script.agents.fallbacks.put("n-3", "UDP is blocked");

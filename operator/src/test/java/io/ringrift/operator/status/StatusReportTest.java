@@ -114,7 +114,7 @@ class StatusReportTest {
                 .noneMatch(condition -> condition.getMessage().contains("short of CPU"));
 
         RingRiftClusterStatus starting = report(cluster("{stage: 0}", null), throttled(null, 20), NOW);
-        assertThat(condition(starting, "Ready").getMessage()).endsWith(advice);
+        assertThat(condition(starting, "Ready").getMessage()).startsWith(advice);
         assertThat(condition(starting, "Degraded").getStatus()).isEqualTo("False");
         assertThat(condition(starting, "Degraded").getMessage()).isEqualTo(advice);
 

@@ -134,7 +134,8 @@ public final class RolloutPlanner {
                 // The hook has agreed to the whole drill.
                 consent.filter(any -> drill.isEmpty()),
                 Durations.parse(rollout.knownReturnWithin()),
-                drill.isPresent());
+                drill.isPresent(),
+                seen.reports().stream().anyMatch(report -> report.cpuShortage().isPresent()));
     }
 
     /** Nothing was handed out yet, or only stage 0 and too few agents ever came to elect a leader. */
