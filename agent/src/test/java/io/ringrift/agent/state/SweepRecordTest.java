@@ -56,6 +56,19 @@ class SweepRecordTest {
     }
 
     @Test
+    void aNewNumberBetweenOthersTakesNothingFromTheCounts() {
+        queue.ask(submit("s", 1, 1, 0, false));
+        queue.ask(submit("s", 3, 3, 0, false));
+        queue.ask(new Command.DeleteWork("s-1"));
+
+        assertThat(count(submit("s", 2, 2, 0, false), Disposition.CREATED)).isOne();
+        assertThat(progress("s").sweep().gone().deleted()).isOne();
+        assertThat(count(submit("s", 1, 3, 0, false), Disposition.CREATED_AGAIN))
+                .isOne();
+        assertThat(progress("s").submitted()).isEqualTo(3);
+    }
+
+    @Test
     void otherWorkUnderTheNameIsRefusedWholeWithTheDifference() {
         queue.ask(submit("s", 2, 3, 1, false).withDigest("first"));
         byte[] before = replica.snapshot();

@@ -15,6 +15,7 @@ import java.util.OptionalLong;
  * @param lowest the lowest number that was submitted; empty before the first item
  * @param completedOrKept the numbers whose item is there, or was completed and then forgotten for lack of space
  * @param resultBytes the size of its latest result, by which the next one is estimated
+ * @param submitted all numbers that it ever had
  */
 @RecordBuilder
 public record Sweep(
@@ -32,7 +33,8 @@ public record Sweep(
         NumberSet completedOrKept,
         Gone gone,
         long resultBytes,
-        Failures failures)
+        Failures failures,
+        NumberSet submitted)
         implements SweepBuilder.With {
 
     /** What all its items share. */
@@ -91,7 +93,8 @@ public record Sweep(
                 NumberSet.EMPTY,
                 new Gone(0, 0, 0, 0, 0, 0),
                 0,
-                new Failures(0, "", ""));
+                new Failures(0, "", ""),
+                NumberSet.EMPTY);
     }
 
     /** The ids of a sweep's items are this and their number. */

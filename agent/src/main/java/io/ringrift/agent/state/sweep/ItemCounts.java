@@ -18,7 +18,8 @@ public final class ItemCounts {
      */
     public static Sweep afterAdding(Sweep sweep, long number, long present, SweepLimits limits) {
         return SweepBuilder.builder(sweep)
-                .gone(without(sweep, number, present))
+                .gone(had(sweep, number, present) ? without(sweep, number) : sweep.gone())
+                .submitted(sweep.submitted().plus(number, limits.maxRanges()))
                 .lowest(OptionalLong.of(Math.min(number, sweep.lowest().orElse(number))))
                 .highest(OptionalLong.of(Math.max(number, sweep.highest().orElse(number))))
                 .completedOrKept(sweep.completedOrKept().plus(number, limits.maxRanges()))
@@ -47,14 +48,19 @@ public final class ItemCounts {
         return sweep.withCompletedOrKept(sweep.completedOrKept().minus(item.number(), limits.maxRanges()));
     }
 
-    /** The record does not know how other numbers went, so those counts are lowered in a fixed order. */
-    private static Gone without(Sweep sweep, long number, long present) {
+    /** If the numbers are too scattered to be remembered, any between the lowest and the highest counts as known. */
+    private static boolean had(Sweep sweep, long number, long present) {
+        boolean remembersAll =
+                sweep.submitted().size() == present + sweep.gone().total();
+        return remembersAll
+                ? sweep.submitted().contains(number)
+                : sweep.lowest().orElse(0) <= number
+                        && number <= sweep.highest().orElse(-1);
+    }
+
+    /** The record does not know how an uncompleted item went, so those counts are lowered in a fixed order. */
+    private static Gone without(Sweep sweep, long number) {
         Gone gone = sweep.gone();
-        if (gone.total() == 0
-                || number < sweep.lowest().orElse(0)
-                || number > sweep.highest().orElse(-1)) {
-            return gone;
-        }
         if (!sweep.completedOrKept().contains(number)) {
             if (gone.deleted() > 0) {
                 return gone.withDeleted(gone.deleted() - 1);
@@ -64,10 +70,6 @@ public final class ItemCounts {
             }
             if (gone.failed() > 0) {
                 return gone.withFailed(gone.failed() - 1);
-            }
-            boolean knowsAllNumbers = sweep.completedOrKept().size() == present + gone.completed();
-            if (knowsAllNumbers) {
-                return gone;
             }
         }
         return gone.withCompleted(Math.max(0, gone.completed() - 1));

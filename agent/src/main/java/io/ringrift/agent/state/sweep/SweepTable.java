@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
 /** Stores the records of sweeps, and keeps their counts current. It ignores the items that belong to no sweep. */
 public final class SweepTable {
     /** The heap of one record at most, with its counts. The state's limit leaves it out, because records are few. */
-    public static final int RECORD_BYTES = 2_500;
+    public static final int RECORD_BYTES = 3_500;
 
     private static final Comparator<Sweep> BY_CHANGE =
             Comparator.comparingLong(Sweep::changedMillis).thenComparing(Sweep::name);

@@ -178,7 +178,8 @@ public final class RowSchemas {
             field(12, NUMBERS, Sweep::completedOrKept),
             field(13, GONE, Sweep::gone),
             field(14, NUMBER, Sweep::resultBytes),
-            field(15, FAILURES, Sweep::failures));
+            field(15, FAILURES, Sweep::failures),
+            field(16, NUMBERS, Sweep::submitted));
 
     public static final Schema<SweepLimits> SWEEP_LIMITS = Schema.of(
             SweepLimits.class,
