@@ -53,6 +53,7 @@ with_tls() {                                                    # with_tls [ADDR
 }
 
 https() { echo "${1//127.0.0.1/https://$HOST}"; }               # https ADDRESSES: the URLs at which these agents speak TLS
+loopback() { echo "${1//127.0.0.1/http://127.0.0.1}"; }         # loopback ADDRESSES: the URLs at which their workloads reach them
 
 agent() {                                                       # agent NAME PORT COMMAND...: starts one; a, b and c are the voters
   RINGRIFT_NODE_ID=$1 RINGRIFT_PEERS=a=$HOST:$PORT,b=$HOST:$((PORT + 10)),c=$HOST:$((PORT + 20)) \
