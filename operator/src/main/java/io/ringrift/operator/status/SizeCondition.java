@@ -37,7 +37,7 @@ final class SizeCondition {
                     TYPE,
                     true,
                     "Fits",
-                    "By estimate, stages 0 to 2 work with up to " + most + " members, pool pods included.");
+                    "By calculation, stages 0 to 2 work with up to " + most + " members, pool pods included.");
             return;
         }
         String wayOut = members <= MEMBERS_PER_CORE
@@ -50,7 +50,7 @@ final class SizeCondition {
                 false,
                 "TooManyMembers",
                 "With its pool pods, this cluster has more than " + most
-                        + " members. At stages 0 to 2 its elections are slow, and may not finish if CPU is short. "
+                        + " members, the calculated limit of stages 0 to 2. Their elections may not finish. "
                         + wayOut);
     }
 
