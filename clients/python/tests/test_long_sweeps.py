@@ -97,7 +97,7 @@ def test_a_file_that_outgrows_the_queue_waits_for_room(voters: Cluster, programs
 
     programs.worker(WORKER, options="at_once=8")
     assert len(subprocess.check_output(add, timeout=900).split()) == 20_000
-    subprocess.run([*RINGRIFT, "work", "wait", "--prefix", "full-"], timeout=900, check=True)
+    subprocess.run([*RINGRIFT, "work", "wait", "--sweep", "full", "--ignore-forgotten"], timeout=900, check=True)
 
     ran = (programs.directory / "ran").read_text().split()
     assert sorted(ran) == sorted(f"full-{number}" for number in range(1, 20_001))

@@ -74,11 +74,12 @@ def test_a_failure_has_its_traceback_and_a_name_reattaches(
     assert pickle.loads(pickle.dumps(failed.value)).item.config == {"n": 0}
     assert [(one.outcome, one.node_id) for one in failed.value.item.history] == [("failed", "n-0")]
 
-    again = list(client.work.map(work_type, configs(1, 0, 3, 4), name=work_type, return_exceptions=True))
+    longer = configs(1, 0, 3, 4)
+    again = list(client.work.map(work_type, longer, name=work_type, max_attempts=1, return_exceptions=True))
     assert [again[0], type(again[1]), *again[2:]] == [12, ringrift.WorkFailed, 4, 3]
     assert runs == {f"{work_type}-{number}": 1 for number in range(1, 5)}
-    with pytest.raises(ringrift.AlreadyExists, match="another type or config"):
-        list(client.work.map(work_type, configs(2), name=work_type))
+    with pytest.raises(ringrift.AlreadyExists, match="config"):
+        list(client.work.map(work_type, configs(2), name=work_type, max_attempts=1))
 
 
 def test_leaving_a_sweep_without_a_name_cancels_what_has_not_started(client: ringrift.Client, work_type: str) -> None:
@@ -179,7 +180,7 @@ def test_the_command_continues_and_changes_a_sweep(command: Command, work_type: 
     command("work", "add", work_type, "--array", "0-2", "--id", work_type)
     ids = command("work", "add", work_type, "--array", "0-2,10-20:10", "--id", work_type).split()
     assert ids == [f"{work_type}-{index}" for index in (0, 1, 2, 10, 20)]
-    assert "another type or config" in command("work", "add", "other", "--array", "0", "--id", work_type, status=1)
+    assert "ALREADY_EXISTS" in command("work", "add", "other", "--array", "0", "--id", work_type, status=1)
 
     assert command("work", "wait", *prefix, "--seconds", "0", status=1) == "5 not finished in time\n"
     assert command("work", "cancel", *ids[:2], "unknown", status=1) == "2 cancelled\n"

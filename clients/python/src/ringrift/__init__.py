@@ -33,6 +33,7 @@ from .errors import (
     PermissionDenied,
     Postpone,
     RaftDisabled,
+    ResultsMissing,
     Retry,
     RingRiftError,
     StaleAttempt,
@@ -49,7 +50,7 @@ from .errors import (
 )
 from .keys import AsyncKeys, Keys
 from .locks import AsyncLock
-from .model import BulkResult, KeyValue, Leader, Member, PastAttempt, WorkItem, WorkStatus, WorkType
+from .model import BulkResult, KeyValue, Leader, Member, PastAttempt, SweepRecord, WorkItem, WorkStatus, WorkType
 from .work import AsyncWork, new_work
 from .work_queue import WorkQueue
 from .worker import Work
@@ -96,10 +97,12 @@ __all__ = [
     "PermissionDenied",
     "Postpone",
     "RaftDisabled",
+    "ResultsMissing",
     "Retry",
     "RingRiftError",
     "StaleAttempt",
     "StaleEpoch",
+    "SweepRecord",
     "TooLarge",
     "TooManyRequests",
     "Unauthorized",

@@ -8,7 +8,7 @@ from typing import Any
 from .errors import ApiError
 from .values import cut
 
-# A field that the answers at these paths have in every release. The first match counts.
+# A field that the answers at these paths have in every release, or one of two. The first match counts.
 _FIELDS = [
     (re.compile(path), field)
     for path, field in (
@@ -17,6 +17,8 @@ _FIELDS = [
         (r"/work/[^/]+/output", "enabled"),
         (r"/work/[^/]+(/(start|heartbeat|complete|fail|release|postpone|cancel|retry))?", "work_id"),
         (r"/work-bulk/.+", "refused"),
+        (r"/work-sweeps", "sweeps"),
+        (r"/work-sweeps/.+", "sweep|submitted"),
         (r"/work-types/.+", "work_type"),
         (r"/kv/.+", "key"),
         (r"/locks/.+", "owner"),
@@ -36,7 +38,7 @@ def is_agents(target: str, document: Any) -> bool:
     field = next((field for pattern, field in _FIELDS if pattern.fullmatch(path)), None)
     if field is None:
         return isinstance(document, (dict, list))
-    return isinstance(document, dict) and field in document
+    return isinstance(document, dict) and any(name in document for name in field.split("|"))
 
 
 def has_no_code(error: ApiError) -> bool:

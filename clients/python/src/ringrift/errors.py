@@ -46,6 +46,10 @@ class WorkFailed(RingRiftError):
         return f"The work item {item.work_id} {ending}{where}" + ("." if item.error is None else f":\n{item.error}")
 
 
+class ResultsMissing(RingRiftError):
+    """Items of a sweep were never submitted, forgotten or deleted, or have not ended. The message names them."""
+
+
 class WorkerStuck(RingRiftError):
     """Raised by `run` if a function does not end after it was interrupted. Let the process exit, so that it restarts."""
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import timedelta
 from typing import Any, Literal, TypeVar
 
@@ -101,6 +101,7 @@ class WorkItem:
     :ivar started_at: when its latest attempt began
     :ivar history: its first and its latest attempts, eight at most; empty with agents before 0.3.0
     :ivar submitted_by: the name of the limited token that submitted it; None for the cluster's credential
+    :ivar sweep: the name of its sweep, in which it has a `number`
     """
 
     work_id: str
@@ -127,6 +128,8 @@ class WorkItem:
     started_at: str | None = None
     history: Sequence[PastAttempt] = ()
     submitted_by: str | None = None
+    sweep: str | None = None
+    number: int | None = None
 
     def __post_init__(self) -> None:
         if self.history != ():
@@ -166,6 +169,58 @@ class BulkResult:
     changed: int
     refused: int
     reasons: Mapping[str, str]
+
+
+@dataclass(frozen=True)
+class SweepRecord:
+    """What the cluster knows of a sweep. `completed`, `failed` and `cancelled` include forgotten items.
+
+    :ivar size: how many items it will have; None while its source has not been read to the end
+    :ivar submitted: how many it has had so far
+    :ivar forgotten: how many ended items are no longer kept, by status
+    :ivar held: ended items that are kept until somebody collects or releases them
+    :ivar pinned_bytes: the part of `bytes` that cannot be forgotten: unfinished items and held results
+    :ivar reading: somebody collects its results now
+    :ivar behind: its held results fill its share of the room, so its pending items wait
+    :ivar last_error: `work_id` and `error` of the latest failed attempt
+    """
+
+    name: str
+    work_type: str
+    options: Mapping[str, Any] = field(default_factory=dict)
+    size: int | None = None
+    submitted: int = 0
+    submission_complete: bool = False
+    lowest_number: int | None = None
+    highest_number: int | None = None
+    digest: str | None = None
+    pending: int = 0
+    running: int = 0
+    completed: int = 0
+    failed: int = 0
+    cancelled: int = 0
+    deleted: int = 0
+    forgotten: Mapping[str, int] = field(default_factory=dict)
+    held: int = 0
+    bytes: int = 0
+    pinned_bytes: int = 0
+    reading: bool = False
+    behind: bool = False
+    failed_attempts: int = 0
+    last_error: Mapping[str, str] | None = None
+    submitted_by: str | None = None
+    created_at: str | None = None
+    changed_at: str | None = None
+
+    @property
+    def kept(self) -> int:
+        """How many of its items exist now."""
+        return self.submitted - self.deleted - sum(self.forgotten.values())
+
+    @property
+    def is_over(self) -> bool:
+        """Whether all its items were submitted and have ended."""
+        return self.submission_complete and not self.pending and not self.running
 
 
 @dataclass(frozen=True)

@@ -12,16 +12,20 @@ from typing import TYPE_CHECKING, Any, TypedDict, overload
 
 from .durations import to_seconds
 from .errors import InvalidRequest, RaftDisabled, RingRiftError, UpgradePending
-from .model import BulkResult, WorkId, WorkItem, WorkStatus, WorkType, id_of, read
+from .model import BulkResult, SweepRecord, WorkId, WorkItem, WorkStatus, WorkType, id_of, read
 from .model import Seconds as Seconds
 from .names import check_node, check_type
 from .older_agents import WITHOUT_HEARTBEATS as WITHOUT_HEARTBEATS
 from .older_agents import is_unknown as is_unknown
 from .older_agents import newer_route as newer_route
 from .output.reader import OutputReader
-from .sweep.bulk import change_many, ids_of
+from .sweep.bulk import change_chosen, ids_of
 from .sweep.feed import follow
+from .sweep.filters import WorkFilter
 from .sweep.mapping import Configs, Sweep, result_of
+from .sweep.progress import ProgressLine
+from .sweep.records import all_records, require_record
+from .sweep.results import collected_results, kept_results
 from .sweep.submitter import Submitter
 from .sweep.window import DEFAULT_WINDOW
 from .transport import Request as Request
@@ -105,7 +109,7 @@ def new_sweep(
     work_type: str, configs: Configs, name: str | None, window: int, progress: bool | None, options: Mapping[str, Any]
 ) -> Sweep:
     if "work_id" in options:
-        raise TypeError("work_id: the items of a sweep are numbered; give their prefix as name=")
+        raise TypeError("work_id: the items of a sweep are numbered; give the sweep's name as name=")
 
     def make(config: Any, work_id: str) -> dict[str, Any]:
         return new_work(work_type, config, work_id=work_id, **options)
@@ -180,7 +184,7 @@ class AsyncWork:
         Wrap it in `contextlib.aclosing` if you may leave the loop early, so that it cleans up before the client closes.
         """
         sweep = new_sweep(work_type, configs, name, window, progress, options)
-        return _results(sweep.window(self._request, ordered=True).run(sweep.any_items()), return_exceptions)
+        return sweep.watched(_results(sweep.run(self._request, ordered=True), return_exceptions))
 
     @overload
     def as_completed(self, work_type: Iterable[WorkId], /) -> AsyncGenerator[WorkItem, None]: ...
@@ -211,7 +215,7 @@ class AsyncWork:
         if not isinstance(work_type, str):
             return self._ended(ids_of(work_type))
         sweep = new_sweep(work_type, configs, name, window, progress, options)
-        return sweep.window(self._request, ordered=False).run(sweep.any_items())
+        return sweep.watched(sweep.run(self._request, ordered=False))
 
     async def _ended(self, ids: Sequence[str]) -> AsyncGenerator[WorkItem, None]:
         async for news in follow(self._request, ids):
@@ -269,28 +273,52 @@ class AsyncWork:
         work_type: str | None = None,
         *,
         prefix: str | None = None,
+        sweep: str | None = None,
     ) -> AsyncIterator[WorkItem]:
         """Yields the items that match all given filters."""
-        query: dict[str, Any] = {"status": status, "node": node, "type": work_type, "limit": 1000}
-        while True:
-            listing = self._request("GET", "/work", query={**query, "prefix": prefix or None})
-            page = await newer_route(listing, "list work by prefix, which needs 0.3.0")
-            if not page["items"] and "after" not in query:
-                await check_type(self._request, work_type)
-                await check_node(self._request, node)
-            for item in page["items"]:
-                yield read(WorkItem, item)
-            if page.get("next") is None:
-                return
-            query["after"] = page["next"]
+        chosen, is_empty = WorkFilter(prefix or None, work_type, sweep), True
+        await chosen.check(self._request)
+        async for item in chosen.items(self._request, status=status, node=node):
+            is_empty = False
+            yield item
+        if is_empty:
+            await check_type(self._request, work_type)
+            await check_node(self._request, node)
 
-    async def stats(self, *, prefix: str | None = None, work_type: str | None = None) -> dict[str, int]:
+    async def stats(
+        self, *, prefix: str | None = None, work_type: str | None = None, sweep: str | None = None
+    ) -> dict[str, int]:
         """Counts items by status."""
-        counting = self._request("GET", "/work/stats", query={"prefix": prefix or None, "type": work_type})
-        counts: dict[str, int] = await newer_route(counting, "count work by prefix or type, which needs 0.3.0")
+        chosen = WorkFilter(prefix or None, work_type, sweep)
+        records = await chosen.check(self._request)
+        counts = await chosen.counts(self._request)
+        if sweep is not None and records:
+            return counts | _whole_counts(records[0])
         if not counts["total"]:
             await check_type(self._request, work_type)
         return counts
+
+    async def sweeps(self) -> Sequence[SweepRecord]:
+        """Returns the records of all sweeps, the newest first."""
+        return tuple(await all_records(self._request))
+
+    async def sweep(self, name: str) -> SweepRecord:
+        """Returns the record of a sweep, or raises `NotFound`."""
+        return await require_record(self._request, name)
+
+    async def results(self, sweep: str, *, collect: bool = False) -> AsyncGenerator[WorkItem, None]:
+        """Yields the ended items of a sweep, and then raises `ResultsMissing` unless these were all."""
+        chosen = WorkFilter(sweep=sweep)
+        progress = ProgressLine(sweep, None, shown=False)
+        source = collected_results(self._request, chosen, progress) if collect else kept_results(self._request, chosen)
+        async with aclosing(source) as batches:
+            async for ended in batches:
+                for item in ended:
+                    yield item
+
+    async def release(self, sweep: str) -> BulkResult:
+        """Ends the holds of a sweep's results."""
+        return await change_chosen(self._request, "acknowledge", None, WorkFilter(sweep=sweep))
 
     async def cancel(self, work_id: WorkId) -> WorkItem:
         """Ends an item for good. If it is running, its job is interrupted."""
@@ -312,9 +340,10 @@ class AsyncWork:
         prefix: str | None = None,
         work_type: str | None = None,
         status: WorkStatus | None = None,
+        sweep: str | None = None,
     ) -> BulkResult:
         """Cancels the given items, or the unfinished ones that match all given filters."""
-        return await change_many(self._request, "cancel", items, prefix=prefix, type=work_type, status=status)
+        return await change_chosen(self._request, "cancel", items, WorkFilter(prefix, work_type, sweep), status)
 
     async def retry_many(
         self,
@@ -323,9 +352,10 @@ class AsyncWork:
         prefix: str | None = None,
         work_type: str | None = None,
         status: WorkStatus | None = None,
+        sweep: str | None = None,
     ) -> BulkResult:
         """Runs the given items again, or the failed and cancelled ones that match all given filters."""
-        return await change_many(self._request, "retry", items, prefix=prefix, type=work_type, status=status)
+        return await change_chosen(self._request, "retry", items, WorkFilter(prefix, work_type, sweep), status)
 
     async def delete_many(
         self,
@@ -334,9 +364,10 @@ class AsyncWork:
         prefix: str | None = None,
         work_type: str | None = None,
         status: WorkStatus | None = None,
+        sweep: str | None = None,
     ) -> BulkResult:
         """Deletes the given items, or those that match all given filters."""
-        return await change_many(self._request, "delete", items, prefix=prefix, type=work_type, status=status)
+        return await change_chosen(self._request, "delete", items, WorkFilter(prefix, work_type, sweep), status)
 
     async def types(self) -> Sequence[WorkType]:
         """The counts of each type, with its limit and whether it is paused."""
@@ -361,6 +392,19 @@ class AsyncWork:
         await check_type(self._request, work_type)
         change = self._request(method, f"/work-types/{segment(work_type)}/{what}", body=body)
         return read(WorkType, await newer_route(change, f"{what} a type"))
+
+
+def _whole_counts(record: SweepRecord) -> dict[str, int]:
+    total = record.size or record.submitted
+    return {
+        "completed": record.completed,
+        "failed": record.failed,
+        "cancelled": record.cancelled,
+        "total": total,
+        "deleted": record.deleted,
+        "not_submitted": total - record.submitted,
+        "forgotten": sum(record.forgotten.values()),
+    }
 
 
 def _path(work_id: WorkId) -> str:

@@ -8,7 +8,7 @@ from collections.abc import Generator, Iterable, Iterator, Sequence
 from contextlib import closing
 from typing import TYPE_CHECKING, Any, overload
 
-from .model import BulkResult, Seconds, WorkId, WorkItem, WorkStatus, WorkType
+from .model import BulkResult, Seconds, SweepRecord, WorkId, WorkItem, WorkStatus, WorkType
 from .portal import Blocking
 from .sweep.bulk import ids_of
 from .sweep.mapping import Sweep, result_of
@@ -57,23 +57,24 @@ class WorkQueue:
     ) -> Generator[Any, None, None]:
         """Runs one work item for each config, and yields the results in the order of the configs.
 
-        Items are submitted while you iterate. The cluster keeps each result for up to three days until your loop has
-        taken it, and holds the sweep back if such results fill their share of its memory. The loop outlasts outages.
+        Items are submitted while you iterate. If nothing arrives, a warning says why. The cluster keeps each result for up to
+        three days until your loop has taken it, and holds the sweep back if such results fill their share of its
+        memory. The loop outlasts outages.
 
         :param configs: dicts, from an iterator of any length
         :param name: the items get the ids NAME-1, NAME-2 and so on. Another call with this name and the same configs
-            yields the results that are still kept, and runs the rest. Without a name, leaving the loop early cancels
-            the items that have not started
+            yields the results that are still kept, runs the rest, and logs how many. Without a name, leaving the loop
+            early cancels the items that have not started
         :param window: how many items may be submitted and not yet yielded
         :param progress: show a progress bar on standard error; by default only on a terminal
         :param return_exceptions: yield a `WorkFailed` instead of raising it
         :param options: those of `new_work`, such as `priority` and `max_attempts`
         :raises WorkFailed: an item has failed or was cancelled; the message has the worker's traceback
-        :raises AlreadyExists: the name was used for other configs
+        :raises AlreadyExists: the name was used for other configs, another type or other options
         :raises UpgradePending: the agents are older than 0.3.0
         """
         sweep = new_sweep(work_type, configs, name, window, progress, options)
-        return _results(self._run(sweep, ordered=True), return_exceptions)
+        return sweep.watched(_results(self._run(sweep, ordered=True), return_exceptions))
 
     @overload
     def as_completed(self, work_type: Iterable[WorkId], /) -> Generator[WorkItem, None, None]: ...
@@ -106,7 +107,8 @@ class WorkQueue:
         so it raises `NotFound` if one was forgotten.
         """
         if isinstance(work_type, str):
-            return self._run(new_sweep(work_type, configs, name, window, progress, options), ordered=False)
+            sweep = new_sweep(work_type, configs, name, window, progress, options)
+            return sweep.watched(self._run(sweep, ordered=False))
         ids = ids_of(work_type)
         return self._work.each(lambda it: it.as_completed(ids))
 
@@ -122,6 +124,7 @@ class WorkQueue:
         # When Python finalizes an unfinished generator, the client's event loop has already ended.
         atexit.register(leave)
         try:
+            self._work.call(lambda _: window.open())
             while not window.is_done:
                 window.take(items)
                 for item in self._work.call(lambda _: window.step()):
@@ -170,17 +173,47 @@ class WorkQueue:
         work_type: str | None = None,
         *,
         prefix: str | None = None,
+        sweep: str | None = None,
     ) -> Iterator[WorkItem]:
         """Yields the items that match all given filters, in the alphabetical order of their ids.
 
         :param node: the node that holds them
-        :param prefix: the beginning of their ids
+        :param prefix: the beginning of their ids. It gets a warning if it spans several sweeps
+        :param sweep: the name of their sweep. An unknown one raises `NotFound`
         """
-        return self._work.each(lambda it: it.list(status, node, work_type, prefix=prefix))
+        return self._work.each(lambda it: it.list(status, node, work_type, prefix=prefix, sweep=sweep))
 
-    def stats(self, *, prefix: str | None = None, work_type: str | None = None) -> dict[str, int]:
-        """Counts all items, or those with a prefix or type: one entry for each status, and `total`."""
-        return self._work.call(lambda it: it.stats(prefix=prefix, work_type=work_type))
+    def stats(
+        self, *, prefix: str | None = None, work_type: str | None = None, sweep: str | None = None
+    ) -> dict[str, int]:
+        """Counts all items, or those that match all given filters: one entry for each status, and `total`.
+
+        A sweep's counts include its `forgotten` items, and its `total` also those `deleted` and `not_submitted`.
+        """
+        return self._work.call(lambda it: it.stats(prefix=prefix, work_type=work_type, sweep=sweep))
+
+    def sweeps(self) -> Sequence[SweepRecord]:
+        """Returns the records of all sweeps, the newest first."""
+        return self._work.call(lambda it: it.sweeps())
+
+    def sweep(self, name: str) -> SweepRecord:
+        """Returns the record of a sweep.
+
+        :raises NotFound: there is none; the message names similar ones
+        """
+        return self._work.call(lambda it: it.sweep(name))
+
+    def results(self, sweep: str, *, collect: bool = False) -> Iterator[WorkItem]:
+        """Yields the ended items of a sweep that was submitted before, in the order of their numbers.
+
+        :param collect: wait for all items, yield them as they end, and release the holds of those that your loop has passed
+        :raises ResultsMissing: after the last item, if these were not all
+        """
+        return self._work.each(lambda it: it.results(sweep, collect=collect))
+
+    def release(self, sweep: str) -> BulkResult:
+        """Ends the holds of a sweep's results, so that the cluster may forget them if it needs the room."""
+        return self._work.call(lambda it: it.release(sweep))
 
     def cancel(self, work_id: WorkId) -> WorkItem:
         """Ends an item for good. If it is running, its job is interrupted."""
@@ -208,10 +241,13 @@ class WorkQueue:
         prefix: str | None = None,
         work_type: str | None = None,
         status: WorkStatus | None = None,
+        sweep: str | None = None,
     ) -> BulkResult:
         """Cancels the given items, or the unfinished ones that match all given filters."""
         ids = None if items is None else ids_of(items)
-        return self._work.call(lambda it: it.cancel_many(ids, prefix=prefix, work_type=work_type, status=status))
+        return self._work.call(
+            lambda it: it.cancel_many(ids, prefix=prefix, work_type=work_type, status=status, sweep=sweep)
+        )
 
     def retry_many(
         self,
@@ -220,10 +256,13 @@ class WorkQueue:
         prefix: str | None = None,
         work_type: str | None = None,
         status: WorkStatus | None = None,
+        sweep: str | None = None,
     ) -> BulkResult:
         """Runs the given items again, or the failed and cancelled ones that match all given filters."""
         ids = None if items is None else ids_of(items)
-        return self._work.call(lambda it: it.retry_many(ids, prefix=prefix, work_type=work_type, status=status))
+        return self._work.call(
+            lambda it: it.retry_many(ids, prefix=prefix, work_type=work_type, status=status, sweep=sweep)
+        )
 
     def delete_many(
         self,
@@ -232,10 +271,13 @@ class WorkQueue:
         prefix: str | None = None,
         work_type: str | None = None,
         status: WorkStatus | None = None,
+        sweep: str | None = None,
     ) -> BulkResult:
         """Deletes the given items, or those that match all given filters. Items that a worker holds stay."""
         ids = None if items is None else ids_of(items)
-        return self._work.call(lambda it: it.delete_many(ids, prefix=prefix, work_type=work_type, status=status))
+        return self._work.call(
+            lambda it: it.delete_many(ids, prefix=prefix, work_type=work_type, status=status, sweep=sweep)
+        )
 
     def types(self) -> Sequence[WorkType]:
         """Returns the counts of each type, with its limit and whether it is paused."""

@@ -9,7 +9,7 @@ import logging
 import re
 import shlex
 import sys
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from contextlib import aclosing, suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -22,6 +22,7 @@ from ..names import unknown_type
 from ..sweep.feed import READS_AT_ONCE
 from ..sweep.progress import ProgressLine
 from ..sweep.submitter import Document, Submitter, refuse_other_work
+from ..sweep.sweep_submitter import SweepSubmitter
 from ..sweep.window import DEFAULT_WINDOW, Window, new_name
 from ..terminal import is_terminal
 from ..work import RETRY_SECONDS, new_work
@@ -32,6 +33,9 @@ from .tables import as_json
 from .waiting import CUT_SHORT, Outcomes, wait_for_one
 
 _RANGE = re.compile(r"([0-9]{1,15})(?:-([0-9]{1,15})(?::([1-9][0-9]*))?)?")
+
+# Each call reads the items from the first one.
+_Source = Callable[[], Iterable[Document]]
 
 log = logging.getLogger("ringrift")
 
@@ -45,7 +49,8 @@ def add_to(actions: Any) -> None:
         help="a JSON object for the worker; - reads standard input, and @FILE a file; JSON Lines and CSV add an item a row",
     )
     add.add_argument(
-        "--id", help="a unique name; several items get ID-1, ID-2 and so on, and a repeated call adds the missing ones"
+        "--id",
+        help="a unique name; several items are the sweep ID, with the ids ID-1, ID-2 and so on; a repeated call continues it",
     )
     add.add_argument(
         "--array",
@@ -56,6 +61,11 @@ def add_to(actions: Any) -> None:
     add.add_argument("--skip-existing", action="store_true", help="a single item whose --id exists is no error")
     add.add_argument(
         "--wait", action="store_true", help="also wait as `work wait` does; no result is forgotten meanwhile"
+    )
+    add.add_argument(
+        "--hold",
+        action="store_true",
+        help="keep the results of a sweep for `work results --collect`, for up to three days",
     )
     add.add_argument("--dry-run", action="store_true", help="print the configs as they were read, and submit nothing")
     _add_item_options(add.add_argument_group("each item"))
@@ -124,7 +134,7 @@ class _Configs:
     :ivar is_sweep: the ids get numbers, even if there is only one
     """
 
-    numbered: Iterable[tuple[int, Any]]
+    numbered: Callable[[], Iterable[tuple[int, Any]]]
     count: int
     is_sweep: bool
 
@@ -132,11 +142,14 @@ class _Configs:
 def _read(parsed: Arguments) -> _Configs:
     configs, is_table = ([None], False) if parsed.config is None else _read_file(parsed)
     if parsed.array is None:
-        return _Configs(enumerate(configs, 1), len(configs), is_table or len(configs) > 1)
+        return _Configs(lambda: enumerate(configs, 1), len(configs), is_table or len(configs) > 1)
     shared = configs[0] or {}
     if len(configs) > 1 or "index" in shared:
         raise ValueError('--array takes one config for all items, without the field "index"')
-    numbered = ((index, {**shared, "index": index}) for index in itertools.chain(*parsed.array))
+
+    def numbered() -> Iterable[tuple[int, Any]]:
+        return ((index, {**shared, "index": index}) for index in itertools.chain(*parsed.array))
+
     return _Configs(numbered, sum(map(len, parsed.array)), is_sweep=True)
 
 
@@ -174,20 +187,25 @@ async def _add(client: AsyncClient, parsed: Arguments) -> int:
         raise ValueError("--id is missing or empty; is a variable unset?")
     configs = _read(parsed)
     if parsed.dry_run:
-        for _, config in configs.numbered:
+        for _, config in configs.numbered():
             print(as_json(config or {}))
         return 0
     if not configs.is_sweep:
-        [(_, config)] = configs.numbered
+        if parsed.hold:
+            raise ValueError("--hold is for sweeps. To make a single item one, add --array 1")
+        [(_, config)] = configs.numbered()
         return await _add_one(client, parsed, _item(parsed, config, parsed.id))
     name = parsed.id or new_name(parsed.type)
-    items: Iterable[Document] = (_item(parsed, config, f"{name}-{number}") for number, config in configs.numbered)
-    if parsed.array is None:
-        items = list(items)  # A bad row is refused before any is submitted.
+
+    def items() -> Iterable[Document]:
+        return (_item(parsed, config, f"{name}-{number}") for number, config in configs.numbered())
+
+    # A bad row is refused before any is submitted.
+    source = items if parsed.array else list(items()).__iter__
     parsed.status_if_cut_short = CUT_SHORT
     if parsed.wait:
-        return await _add_and_wait(client, parsed, name, items, configs.count)
-    await _add_many(client, parsed, name, items, configs.count)
+        return await _add_and_wait(client, parsed, name, source, configs.count)
+    await _add_many(client, parsed, name, source, configs.count)
     return 0
 
 
@@ -196,7 +214,7 @@ async def _add_one(client: AsyncClient, parsed: Arguments, wanted: Document) -> 
     submitter = Submitter(client.request, "skip" if parsed.skip_existing else None)
     submitter.add(wanted)
     [answer] = await submitter.send(1)
-    refuse_other_work([answer])
+    refuse_other_work([answer], shlex.quote(answer["work_id"]))
     work_id = answer["work_id"]
     if not answer.get("created", True):
         log.warning("%s exists, and is not added again.", work_id)
@@ -208,16 +226,16 @@ async def _add_one(client: AsyncClient, parsed: Arguments, wanted: Document) -> 
     return 0
 
 
-async def _add_many(client: AsyncClient, parsed: Arguments, name: str, items: Iterable[Document], count: int) -> None:
+async def _add_many(client: AsyncClient, parsed: Arguments, name: str, items: _Source, count: int) -> None:
     suggestion = await unknown_type(client.request, parsed.type)
     progress = ProgressLine("adding", count)
     for_json: list[Document] = []
-    skipped = 0
+    submitter = SweepSubmitter(client.request, name, count, progress, holds=parsed.hold, reads=False)
+    if parsed.id:
+        await submitter.compare(next(iter(items())), items())
     try:
-        async for answers in Submitter(client.request, "skip", progress.clear).send_all(items):
+        async for answers in submitter.send_all(items()):
             progress.clear()
-            refuse_other_work(answers)
-            skipped += sum(not answer["created"] for answer in answers)
             progress.done += len(answers)
             if parsed.json:
                 for_json += await _whole_items(client, answers)
@@ -234,21 +252,19 @@ async def _add_many(client: AsyncClient, parsed: Arguments, name: str, items: It
         if 0 < progress.done < count:
             again = "Repeat the command" + ("" if parsed.id else f" with --id {shlex.quote(name)}")
             log.warning("Only the first %d of %d items were added. %s to add the rest.", progress.done, count, again)
-    if skipped:
-        log.warning("%d of %d items were added before, and are skipped.", skipped, count)
+    submitter.announce()
     if is_terminal(sys.stderr):
-        log.warning("To follow them: ringrift work wait --prefix %s", shlex.quote(f"{name}-"))
+        follow = "collect them: ringrift work results --collect" if parsed.hold else "follow them: ringrift work wait"
+        log.warning("To %s %s", follow, submitter.selection.options)
 
 
-async def _add_and_wait(
-    client: AsyncClient, parsed: Arguments, name: str, items: Iterable[Document], count: int
-) -> int:
-    outcomes = Outcomes(parsed, f"{name}-")
-    window = Window(client.request, name, DEFAULT_WINDOW, ProgressLine(name, count), ordered=False, resumable=True)
-    async with aclosing(window.run(items)) as ended:
+async def _add_and_wait(client: AsyncClient, parsed: Arguments, name: str, items: _Source, count: int) -> int:
+    outcomes, progress = Outcomes(parsed.json), ProgressLine(name, count)
+    window = Window(client.request, name, DEFAULT_WINDOW, progress, ordered=False, resumable=True, ahead=items())
+    async with aclosing(window.run(items())) as ended:
         async for item in ended:
             outcomes.add(item)
-    return outcomes.conclude()
+    return outcomes.conclude(window.selection)
 
 
 async def _whole_items(client: AsyncClient, answers: list[Document]) -> list[Any]:

@@ -18,7 +18,7 @@ def item_fields(item: dict[str, Any]) -> str:
     """Leaves out the number of the last claim if it is just the count of attempts, and a history that adds nothing."""
     history = [vars(one) if dataclasses.is_dataclass(one) else one for one in item.get("history") or ()]
     attempt = None if item.get("attempt") == item["attempts"] else item.get("attempt")
-    text = fields({**item, "attempt": attempt, "history": None})
+    text = fields({**item, "attempt": attempt, "history": None, "number": None})
     if all(one["outcome"] == "completed" for one in history):
         return text
     return f"{text}\n\n{table(history, _HISTORY_COLUMNS, widest=256)}"

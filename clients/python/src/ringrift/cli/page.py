@@ -13,6 +13,7 @@ from ..aio import AsyncClient
 from ..errors import ConfigurationError, RingRiftError, Unauthorized
 from ..running import Running
 from ..settings import Credential
+from ..sweep.filters import WorkFilter
 from ..transport import Transport
 from .commands import Arguments, add_command
 
@@ -21,12 +22,16 @@ _CHECK_SECONDS = 5.0
 
 def add_to(commands: Any) -> None:
     ui = add_command(commands, "ui", "opens the live page in a browser", _open)
-    ui.add_argument("--prefix", help="show the work items whose ids begin with this")
+    shown = ui.add_mutually_exclusive_group()
+    shown.add_argument("--sweep", metavar="NAME", help="show this sweep")
+    shown.add_argument("--prefix", help="show the work items whose ids begin with this")
     ui.add_argument("--port", type=int, default=0, help="the local port for a kube:// address; by default a free one")
     ui.add_argument("--no-browser", action="store_true", help="only print the address")
 
 
 async def _open(client: AsyncClient, parsed: Arguments) -> int:
+    if parsed.sweep is not None:
+        await client.work.sweep(parsed.sweep)
     if client.transport.settings.kube is None:
         await _show(await _address_of_page(client.transport, parsed.timeout), parsed)
         return 0
@@ -68,7 +73,8 @@ async def _address_of_page(transport: Transport, timeout: float) -> str:
 
 
 async def _show(origin: str, parsed: Arguments) -> None:
-    url = f"{origin}/ui#work" + (f"?{urlencode({'prefix': parsed.prefix})}" if parsed.prefix else "")
+    chosen = urlencode(WorkFilter(parsed.prefix or None, sweep=parsed.sweep).query)
+    url = f"{origin}/ui#work" + (chosen and f"?{chosen}")
     print(url, flush=True)
     if not parsed.no_browser:
         # A browser in the terminal blocks until it is closed, and needs the relay meanwhile.

@@ -4,22 +4,20 @@ from __future__ import annotations
 
 import argparse
 import logging
-import re
 from collections.abc import Sequence
 from typing import Any, get_args
 
 from ..aio import AsyncClient
-from ..errors import NotFound
 from ..model import WorkItem, WorkStatus
-from ..sweep.bulk import change_many
-from ..sweep.feed import Feed
+from ..sweep.bulk import change_chosen
+from ..sweep.results import by_number
 from ..terminal import escaped
 from ..transport import segment
-from . import adding, logs, waiting
+from . import adding, logs, results, sweeps, waiting
 from .commands import REFUSED, Arguments, Run, add_command, asks, print_answer, shows
 from .items import item_fields, item_table
-from .selection import Selection, add_selection
-from .tables import as_json, fields, table
+from .selection import Selection, add_filters, add_selection
+from .tables import fields, table
 
 _TYPE_COLUMNS = "work_type pending claimable claimed running completed failed cancelled limit paused".split()  # noqa: SIM905
 _PAST_TENSE = {"cancel": "cancelled", "retry": "retried", "delete": "deleted"}
@@ -33,18 +31,17 @@ def add_to(commands: Any) -> None:
     adding.add_to(actions)
     listed = add_command(actions, "list", "work items, and why they are pending", shows(_list, item_table))
     listed.add_argument("--node", help="held by this one")
-    listed.add_argument("--type")
-    listed.add_argument("--prefix", help="of their ids")
+    add_filters(listed)
     getting = asks("GET", lambda it: f"/work/{segment(it.id)}", item_fields)
     add_command(actions, "get", "one work item, with the history of its attempts", getting).add_argument("id")
     logs.add_to(actions)
     waiting.add_to(actions)
-    selecting = [add_command(actions, "results", "prints the items that have ended as JSON Lines", _results)]
-    selecting += _add_changes(actions)
+    selecting = [results.add_to(actions), *_add_changes(actions)]
     for action in selecting:
         add_selection(action)
     for action in (listed, *selecting):
         action.add_argument("--status", choices=get_args(WorkStatus), help="only the items with this status")
+    sweeps.add_to(actions)
     _add_type_actions(actions)
 
 
@@ -68,21 +65,18 @@ def _changing(action: str, one: Run) -> Run:
     async def run(client: AsyncClient, parsed: Arguments) -> int:
         chosen = Selection.of(parsed)
         if chosen.ids and parsed.status:
-            raise ValueError("--status goes with --prefix or --type, and not with ids")
+            raise ValueError("--status goes with --sweep, --prefix or --type, and not with ids")
         if chosen.single is not None:
             return await one(client, parsed)
-        filters = {"prefix": chosen.prefix, "type": chosen.work_type}
-        result = await change_many(
-            client.request, action, chosen.ids, prefix=chosen.prefix, type=chosen.work_type, status=parsed.status
-        )
+        result = await change_chosen(client.request, action, chosen.ids, chosen.filter, parsed.status)
         print_answer(result, parsed, lambda it: f"{it.changed} {_PAST_TENSE[action]}")
         for work_id, reason in result.reasons.items():
             log.warning("%s", escaped(f"{work_id}: {reason}"))
         if chosen.ids is not None:
             return REFUSED if result.refused else 0
-        left = (await client.request("GET", "/work/stats", query=filters))["total"]
-        if not left and not result.changed and chosen.prefix:
-            log.warning("No work item has %s.", chosen)
+        left = (await chosen.filter.counts(client.request))["total"]
+        if not left and not result.changed and parsed.prefix:
+            log.warning("No work item has %s.", chosen.filter)
         if left and action == "delete" and not parsed.status:
             log.warning("%d items stay, because workers hold them. Cancel them first.", left)
             return REFUSED
@@ -114,35 +108,9 @@ def _limit(text: str) -> int | None:
 
 
 async def _list(client: AsyncClient, parsed: Arguments) -> list[WorkItem]:
-    items = [item async for item in client.work.list(parsed.status, parsed.node, parsed.type, prefix=parsed.prefix)]
-    return sorted(items, key=_by_number) if parsed.prefix else items
-
-
-async def _results(client: AsyncClient, parsed: Arguments) -> int:
-    chosen = Selection.of(parsed)
-    if chosen.ids is None:
-        found = client.work.list(parsed.status, None, chosen.work_type, prefix=chosen.prefix)
-        items = sorted([item async for item in found], key=_by_number)
-        if (
-            not parsed.status
-            and (await Feed(client.request, chosen.prefix, chosen.work_type, brief=True).poll(0)).missed
-        ):
-            chosen.warn_of_gaps([item.work_id for item in items])
-        if not items and not parsed.status:
-            raise NotFound(f"No work item has {chosen}.", status=404)
-    else:
-        items = [item for one in chosen.ids if parsed.status in (None, (item := await client.work.get(one)).status)]
-    for item in items:
-        if item.is_over:
-            print(as_json(item))
-    if unfinished := sum(not item.is_over for item in items):
-        log.warning("%d items have not ended yet, and are left out.", unfinished)
-    return 0
-
-
-def _by_number(item: WorkItem) -> list[Any]:
-    """Sorts sweep-2 before sweep-10."""
-    return [int(part) if index % 2 else part for index, part in enumerate(re.split("([0-9]+)", item.work_id))]
+    found = client.work.list(parsed.status, parsed.node, parsed.type, prefix=parsed.prefix, sweep=parsed.sweep)
+    items = [item async for item in found]
+    return sorted(items, key=by_number) if parsed.prefix or parsed.sweep else items
 
 
 def _type_table(types: Sequence[Any]) -> str:

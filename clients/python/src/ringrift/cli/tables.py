@@ -15,7 +15,7 @@ from ..terminal import columns_of, escaped, is_unicode, shortened, width
 WIDEST = 60
 _NARROWEST = 12
 # People copy these into commands, so they are never shortened.
-_NAMES = ("work_id", "work_type", "node_id", "key")
+_NAMES = ("work_id", "work_type", "node_id", "key", "sweep")
 # JSON allows these controls unescaped, but terminals obey them.
 _CONTROLS = re.compile("[\x7f-\x9f]")
 

@@ -4,16 +4,20 @@ from __future__ import annotations
 
 import asyncio
 import logging
-import shlex
 import time
 from collections import Counter
-from contextlib import suppress
+from collections.abc import Sequence
+from contextlib import aclosing
 from typing import Any
 
 from ..aio import AsyncClient
 from ..errors import NotFound
-from ..model import WorkItem
-from ..sweep.feed import Feed, follow
+from ..model import SweepRecord, WorkItem
+from ..names import check_type
+from ..sweep.feed import follow
+from ..sweep.filters import WorkFilter
+from ..sweep.following import FilterFollower
+from ..sweep.gaps import GapFinder
 from ..sweep.progress import ProgressLine
 from ..terminal import escaped, shortened
 from .commands import REFUSED, Arguments, add_command, print_answer, print_line
@@ -24,17 +28,22 @@ from .tables import as_json
 # What a shell reports for a program that SIGPIPE has ended.
 CUT_SHORT = 141
 _COUNT_SECONDS = 1
-_PAUSE_SECONDS = 0.02
 _FAILURES_SHOWN = 20
+_ENDS = ("completed", "failed", "cancelled")
 
 log = logging.getLogger("ringrift")
 
 
 def add_to(actions: Any) -> None:
-    wait = add_command(actions, "wait", "waits until items have ended; status 1 unless all are completed", _wait)
+    wait = add_command(
+        actions, "wait", "waits until items have ended; status 1 unless all are completed and none is missing", _wait
+    )
     wait.epilog = "With --json and several items, each is printed in one line when it ends, with its config and result."
     add_selection(wait)
     wait.add_argument("--seconds", type=float, help="at most; by default without limit")
+    wait.add_argument(
+        "--ignore-forgotten", action="store_true", help="a completed item counts even if its result is forgotten"
+    )
     wait.set_defaults(status_if_cut_short=CUT_SHORT)
 
 
@@ -42,11 +51,14 @@ class Outcomes:
     """Prints items as they end, and decides the exit status.
 
     :ivar statuses: by id. An item that is retried ends again, and its last end counts
+    :ivar records: of sweeps that are counted as a whole, with the items that were never seen
     """
 
-    def __init__(self, parsed: Arguments, prefix: str | None = None) -> None:
-        self.prints_results = parsed.json
-        self._prefix = prefix
+    def __init__(self, prints_results: bool) -> None:
+        self.prints_results = prints_results
+        self.records: Sequence[SweepRecord] = ()
+        self.unfinished = 0
+        self.why_unfinished = "not finished in time"
         self.failures = 0
         self.statuses: dict[str, str] = {}
         self.is_incomplete = False
@@ -60,13 +72,16 @@ class Outcomes:
             cause = str(item.error or "").strip().partition("\n")[0]
             print_line(shortened(escaped(f"{item.work_id} {item.status}" + (cause and f": {cause}")), 200))
 
-    def conclude(self, unfinished: int = 0) -> int:
-        counts = Counter(self.statuses.values())
-        parts = [f"{counts[status]} {status}" for status in ("completed", "failed", "cancelled") if counts[status]]
-        summary = ", ".join(parts + [f"{unfinished} not finished in time"] * bool(unfinished))
-        if counts["failed"] and self._prefix:
-            summary += f". To run them again: ringrift work retry --status failed --prefix {shlex.quote(self._prefix)}"
-        succeeded = not (counts["failed"] or counts["cancelled"] or unfinished or self.is_incomplete)
+    def conclude(self, chosen: WorkFilter) -> int:
+        whole = {record.name for record in self.records}
+        counts = Counter(status for one, status in self.statuses.items() if one.rpartition("-")[0] not in whole)
+        for record in self.records:
+            counts.update({status: getattr(record, status) for status in _ENDS})
+        parts = [f"{counts[status]} {status}" for status in _ENDS if counts[status]]
+        summary = ", ".join(parts + [f"{self.unfinished} {self.why_unfinished}"] * bool(self.unfinished))
+        if counts["failed"] and (chosen.sweep or chosen.prefix):
+            summary += f". To run them again: ringrift work retry --status failed {chosen.options}"
+        succeeded = not (counts["failed"] or counts["cancelled"] or self.unfinished or self.is_incomplete)
         if summary and not self.prints_results:
             print_line(summary)
         elif summary and not succeeded:
@@ -84,28 +99,30 @@ async def _wait(client: AsyncClient, parsed: Arguments) -> int:
     chosen = Selection.of(parsed)
     if chosen.single is not None:
         return await wait_for_one(client, parsed, chosen.single, parsed.seconds)
-    outcomes = Outcomes(parsed, chosen.prefix)
-    progress = ProgressLine(chosen.prefix or chosen.work_type or "", None)
+    outcomes = Outcomes(parsed.json)
+    progress = ProgressLine(parsed.sweep or parsed.prefix or parsed.type or "", None)
     until = time.monotonic() + (float("inf") if parsed.seconds is None else parsed.seconds)
-    following = _follow_filter if chosen.ids is None else _follow_ids
+    if chosen.ids is None:
+        following = _follow_filter(client, chosen.filter, outcomes, progress, until, parsed.ignore_forgotten)
+    else:
+        following = _follow_ids(client, chosen.ids, outcomes, progress, until)
     try:
         # The loops end by themselves in time. This limit is for an outage, which they would wait out.
         limit = None if parsed.seconds is None else parsed.seconds + parsed.timeout
-        with suppress(asyncio.TimeoutError):
-            await asyncio.wait_for(following(client, chosen, outcomes, progress, until), limit)
+        await asyncio.wait_for(following, limit)
+    except asyncio.TimeoutError:
+        log.warning("No agent has answered in time.")
+        outcomes.is_incomplete = True
     finally:
         progress.clear()
-    if progress.total is None:
-        log.warning("No agent has answered in time.")
-        return REFUSED
-    return outcomes.conclude(progress.total - progress.done)
+    return outcomes.conclude(chosen.filter)
 
 
 async def _follow_ids(
-    client: AsyncClient, chosen: Selection, outcomes: Outcomes, progress: ProgressLine, until: float
+    client: AsyncClient, ids: Sequence[str], outcomes: Outcomes, progress: ProgressLine, until: float
 ) -> None:
-    progress.total = len(chosen.ids or ())
-    async for news in follow(client.request, chosen.ids or (), _COUNT_SECONDS):
+    progress.total = outcomes.unfinished = len(ids)
+    async for news in follow(client.request, ids, _COUNT_SECONDS):
         progress.clear()
         for item in news.ended:
             outcomes.add(item)
@@ -113,6 +130,7 @@ async def _follow_ids(
             outcomes.is_incomplete = True
             log.warning("%s", escaped(str(missing)))
         progress.done += len(news.ended) + len(news.gone)
+        outcomes.unfinished = len(ids) - progress.done
         progress.failed = outcomes.failures
         progress.draw()
         if time.monotonic() >= until:
@@ -120,50 +138,42 @@ async def _follow_ids(
 
 
 async def _follow_filter(
-    client: AsyncClient, chosen: Selection, outcomes: Outcomes, progress: ProgressLine, until: float
+    client: AsyncClient,
+    chosen: WorkFilter,
+    outcomes: Outcomes,
+    progress: ProgressLine,
+    until: float,
+    ignores_forgotten: bool,
 ) -> None:
-    feed = Feed(client.request, chosen.prefix, chosen.work_type, brief=not outcomes.prints_results)
-    query = {"prefix": chosen.prefix, "type": chosen.work_type}
-    counts = await client.work.stats(prefix=chosen.prefix, work_type=chosen.work_type)
-    missed = False
-    while True:
-        # The counts come first, so that the feed has everything that they show as ended.
-        unfinished = counts["pending"] + counts["claimed"] + counts["running"]
-        is_last = not unfinished or time.monotonic() >= until
-        progress.total = max(counts["total"], progress.total or 0)
-        missed |= await _drain(feed, 0 if is_last else _COUNT_SECONDS, outcomes, progress)
-        if is_last:
-            break
-        counts = await client.request("GET", "/work/stats", query=query, timeout=None)
-        progress.note = "" if counts["claimed"] or counts["running"] else await _why_pending(client, query)
-    progress.total = progress.done + unfinished
-    progress.clear()
-    if missed and chosen.warn_of_gaps(outcomes.statuses):
-        outcomes.is_incomplete = outcomes.prints_results and chosen.prefix is not None
-    if not progress.total:
+    follower = FilterFollower(client.request, chosen, progress, brief=not outcomes.prints_results)
+    needed = ("failed", "cancelled") if ignores_forgotten else _ENDS
+    finder = GapFinder(client.request, chosen, has_results=outcomes.prints_results, needed=needed)
+    try:
+        async with aclosing(follower.run(until)) as batches:
+            async for ended in batches:
+                for item in ended:
+                    outcomes.add(item)
+                    finder.add(item)
+    finally:
+        outcomes.records, outcomes.unfinished = follower.covered, follower.unfinished
+    if follower.needs_collector:
+        outcomes.why_unfinished = "waiting for a collector"
+    for gap in await finder.find(follower.records):
+        outcomes.is_incomplete = True
+        log.warning("%s", escaped(gap))
+    if any(one.forgotten.get("completed") for one in follower.covered) and not (
+        ignores_forgotten or outcomes.prints_results
+    ):
+        log.warning("If you do not need the results, add --ignore-forgotten.")
+    if follower.missed and not follower.records and not ignores_forgotten and not _has_no_gap(chosen, outcomes):
+        log.warning("Finished items with %s may have been forgotten. `work add --wait` loses no result.", chosen)
+        outcomes.is_incomplete |= outcomes.prints_results and chosen.prefix is not None
+    if not progress.total and not outcomes.is_incomplete:
+        await check_type(client.request, chosen.work_type)
         raise NotFound(f"No work item has {chosen}.", status=404)
 
 
-async def _drain(feed: Feed, seconds: int, outcomes: Outcomes, progress: ProgressLine) -> bool:
-    """Reads the feed for a time, and then to its end. It returns whether items may have been missed."""
-    until = time.monotonic() + seconds
-    missed = False
-    while True:
-        news = await feed.poll(seconds)
-        missed |= news.missed
-        progress.clear()
-        for item in news.ended:
-            outcomes.add(item)
-        progress.done, progress.failed = len(outcomes.statuses), outcomes.failures
-        progress.total = max(progress.done, progress.total or 0)
-        progress.draw()
-        if not news.more:
-            if time.monotonic() >= until:
-                return missed
-            await asyncio.sleep(_PAUSE_SECONDS)
-
-
-async def _why_pending(client: AsyncClient, query: dict[str, str | None]) -> str:
-    first = {**query, "status": "pending", "limit": 1, "brief": "true"}
-    items = (await client.request("GET", "/work", query=first, timeout=None))["items"]
-    return str(items[0].get("pending_message") or "") if items else ""
+def _has_no_gap(chosen: WorkFilter, outcomes: Outcomes) -> bool:
+    """For items without a record, numbers without a gap make it unlikely that any were forgotten."""
+    numbers = {work_id.removeprefix(chosen.prefix or "") for work_id in outcomes.statuses}
+    return bool(numbers) and any(numbers == set(map(str, range(first, first + len(numbers)))) for first in (0, 1))

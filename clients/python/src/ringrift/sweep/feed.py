@@ -14,6 +14,7 @@ from ..errors import CursorExpired, NotFound, UpgradePending
 from ..model import WorkItem, read
 from ..older_agents import newer_route
 from ..transport import Request, segment
+from .filters import WorkFilter
 
 IDLE_SECONDS = 5
 READS_AT_ONCE = 16
@@ -36,11 +37,12 @@ class News:
 
 
 class Feed:
-    """The items with a prefix or type, in the order in which they end. It begins with the oldest that is kept."""
+    """The selected items, in the order in which they end. It begins with the oldest that is kept."""
 
-    def __init__(self, request: Request, prefix: str | None, work_type: str | None = None, brief: bool = False) -> None:
+    def __init__(self, request: Request, chosen: WorkFilter, brief: bool = False) -> None:
+        self.chosen = chosen
         self._request = request
-        self._query = {"prefix": prefix or None, "type": work_type, "limit": 1000, "brief": "true" if brief else None}
+        self._query = {"limit": 1000, "brief": "true" if brief else None}
         self._cursor: str | None = None
 
     async def skip_to_now(self) -> None:
@@ -59,7 +61,7 @@ class Feed:
         return News(ended, missed=page["missed"], more=page["more"])
 
     async def _get(self, cursor: str | None, wait: int, timeout: float | None) -> Any:
-        query = {**self._query, "cursor": cursor, "wait_seconds": wait}
+        query = {**self.chosen.query, **self._query, "cursor": cursor, "wait_seconds": wait}
         return await newer_route(
             self._request("GET", "/work-ended", query=query, timeout=timeout), "follow a sweep, which needs 0.3.0"
         )
@@ -69,23 +71,21 @@ class Follower:
     """Reports each of a set of ids once, when its item has ended.
 
     :ivar open: the ids that are not reported yet, the oldest first
-    :ivar oldest: its item, as it was when nothing had ended for a while; None while items end
     """
 
     def __init__(self, request: Request, prefix: str) -> None:
         self._request = request
-        self.feed = Feed(request, prefix)
+        self.feed = Feed(request, WorkFilter(prefix or None))
         self.open: dict[str, None] = {}
-        self.oldest: WorkItem | None = None
         self._last_news = time.monotonic()
 
     async def poll(self, wait: int) -> News:
         news = await self.feed.poll(wait)
         news.ended = [item for item in news.ended if self._close(item.work_id)]
         if news.ended or news.missed:
-            self._last_news, self.oldest = time.monotonic(), None
+            self._last_news = time.monotonic()
         elif self.open and not news.more and time.monotonic() - self._last_news >= IDLE_SECONDS:
-            # The feed does not report deletions, and the item says why it waits.
+            # The feed does not report deletions.
             self._last_news = time.monotonic()
             news = await self.read([next(iter(self.open))])
             if news.gone:
@@ -104,9 +104,7 @@ class Follower:
                 self._close(work_id)
                 news.gone[work_id] = missing
                 return
-            if not item.is_over:
-                self.oldest = item
-            elif self._close(work_id):
+            if item.is_over and self._close(work_id):
                 news.ended.append(item)
 
         for start in range(0, len(ids), READS_AT_ONCE):

@@ -4,8 +4,21 @@ from __future__ import annotations
 
 import dataclasses
 import itertools
-from collections.abc import AsyncIterable, AsyncIterator, Callable, Iterable, Iterator, Mapping, Sized
-from typing import Any
+import logging
+import weakref
+from collections.abc import (
+    AsyncGenerator,
+    AsyncIterable,
+    AsyncIterator,
+    Callable,
+    Iterable,
+    Iterator,
+    Mapping,
+    Sequence,
+    Sized,
+)
+from contextlib import aclosing, suppress
+from typing import Any, TypeVar
 
 from ..errors import WorkFailed
 from ..model import WorkItem
@@ -19,6 +32,10 @@ Configs = Iterable[Any] | AsyncIterable[Any]
 
 # An id has at most 128 characters, and ends in a hyphen and a number.
 _LONGEST_NAME = 112
+
+T = TypeVar("T")
+
+log = logging.getLogger("ringrift")
 
 
 @dataclasses.dataclass
@@ -45,23 +62,48 @@ class Sweep:
         self.make(None, "-")  # A wrong option is reported by the call, and not by the first step of the loop.
         self._prefix = self.name or new_name(self.work_type)
         self._numbers = itertools.count(1)
+        self._is_used = False
+
+    def watched(self, results: T) -> T:
+        """Warns if the caller drops this generator unused, because then nothing has run."""
+        weakref.finalize(results, self._warn_if_unused)
+        return results
 
     def window(self, request: Request, *, ordered: bool) -> Window:
-        line = ProgressLine(self._prefix, len(self.configs) if isinstance(self.configs, Sized) else None, self.progress)
-        return Window(request, self._prefix, self.size, line, ordered=ordered, resumable=self.name is not None)
+        self._is_used = True
+        total = None
+        with suppress(TypeError):  # A wrapper such as tqdm has a length only if its source has one.
+            total = len(self.configs) if isinstance(self.configs, Sized) else None
+        ahead = map(self._item, itertools.count(1), self.configs) if isinstance(self.configs, Sequence) else None
+        line = ProgressLine(self._prefix, total, self.progress)
+        return Window(
+            request, self._prefix, self.size, line, ordered=ordered, resumable=self.name is not None, ahead=ahead
+        )
 
     def items(self) -> Iterator[Document]:
         if not isinstance(self.configs, Iterable):
             raise TypeError("configs: an asynchronous iterator needs AsyncClient")
-        return map(self._item, self.configs)
+        return map(self._item, self._numbers, self.configs)
 
-    def any_items(self) -> Iterator[Document] | AsyncIterator[Document]:
+    async def run(self, request: Request, *, ordered: bool) -> AsyncGenerator[WorkItem, None]:
+        async with aclosing(self.window(request, ordered=ordered).run(self._any_items())) as ended:
+            async for item in ended:
+                yield item
+
+    def _any_items(self) -> Iterator[Document] | AsyncIterator[Document]:
         if isinstance(self.configs, AsyncIterable):
-            return (self._item(config) async for config in self.configs)
+            return (self._item(next(self._numbers), config) async for config in self.configs)
         return self.items()
 
-    def _item(self, config: Any) -> Document:
-        number = next(self._numbers)
+    def _warn_if_unused(self) -> None:
+        if not self._is_used:
+            log.warning(
+                "No item of the type %r was submitted: map and as_completed run only while you iterate. "
+                "Use a loop or list(...), or submit_many if you need no results.",
+                self.work_type,
+            )
+
+    def _item(self, number: int, config: Any) -> Document:
         try:
             item = self.make(config, f"{self._prefix}-{number}")
         except ValueError as error:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import sys
 import time
 from contextlib import suppress
@@ -9,6 +10,8 @@ from contextlib import suppress
 from ..terminal import columns_of, duration, escaped, is_terminal, shortened, width
 
 _BAR = 20
+
+log = logging.getLogger("ringrift")
 
 
 class ProgressLine:
@@ -26,12 +29,12 @@ class ProgressLine:
         self.note = ""
         self._label = label
         self._stream = sys.stderr
-        self._shown = is_terminal(self._stream) if shown is None else shown
+        self.is_shown = is_terminal(self._stream) if shown is None else shown
         self._began = time.monotonic()
         self._drawn = 0
 
     def draw(self) -> None:
-        if self._shown:
+        if self.is_shown:
             # The last column stays free, because some terminals wrap as soon as it is used.
             columns = (columns_of(self._stream) or 100) - 1
             line = shortened(escaped(self._text(columns), encoding=getattr(self._stream, "encoding", None)), columns)
@@ -43,13 +46,17 @@ class ProgressLine:
             self._write(f"\r{' ' * self._drawn}\r")
             self._drawn = 0
 
+    def warn(self, message: str) -> None:
+        self.clear()
+        log.warning("%s", message)
+
     def finish(self) -> None:
         """Leaves the last state on the screen."""
         self.note = ""
         self.draw()
-        if self._shown:
+        if self.is_shown:
             self._write("\n")
-        self._shown, self._drawn = False, 0
+        self.is_shown, self._drawn = False, 0
 
     def _text(self, columns: int) -> str:
         counts = f"{self.done:,}" + ("" if self.total is None else f"/{self.total:,}")

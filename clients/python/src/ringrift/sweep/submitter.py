@@ -5,8 +5,8 @@ from __future__ import annotations
 import asyncio
 import logging
 from collections import deque
-from collections.abc import AsyncIterator, Callable, Iterable
-from typing import Any
+from collections.abc import AsyncIterator, Iterable, Sequence
+from typing import Any, NamedTuple
 
 from ..errors import AlreadyExists, InvalidRequest, LimitExceeded, RingRiftError, UpgradePending
 from ..older_agents import WITHOUT_HEARTBEATS, is_unknown
@@ -24,20 +24,33 @@ _OPTIONAL = ("heartbeat_seconds", "retry_seconds")
 log = logging.getLogger("ringrift")
 
 
+class Entry(NamedTuple):
+    """An item that waits to be sent.
+
+    :ivar size: the bytes that it adds to a request, at most
+    :ivar digest: of a sweep's items up to this one
+    """
+
+    item: Document
+    encoded: bytes
+    size: int
+    digest: str | None = None
+
+    @staticmethod
+    def of(item: Document) -> Entry:
+        return Entry(item, encoded := encode(item), len(encoded) + 1)
+
+
 class Submitter:
     """A queue of items that are not sent yet.
 
     :param if_exists: the agent's parameter of that name; None: an id that exists is an error
-    :param before_log: clears a progress line
     """
 
-    def __init__(
-        self, request: Request, if_exists: str | None = None, before_log: Callable[[], None] = lambda: None
-    ) -> None:
-        self._before_log = before_log
+    def __init__(self, request: Request, if_exists: str | None = None) -> None:
         self._request = request
         self._if_exists = if_exists
-        self._queue: deque[tuple[Document, bytes]] = deque()
+        self._queue: deque[Entry] = deque()
         self._bytes = 0
         self._most = MAX_ITEMS
         self._has_warned = False
@@ -52,12 +65,7 @@ class Submitter:
         return len(self._queue) <= MAX_ITEMS and self._bytes <= MAX_BYTES
 
     def add(self, item: Document) -> None:
-        self._queue.append((item, encoded := encode(item)))
-        self._bytes += len(encoded) + 1
-
-    def clear(self) -> None:
-        self._queue.clear()
-        self._bytes = 0
+        self._push(Entry.of(item))
 
     async def send_all(self, items: Iterable[Document] = ()) -> AsyncIterator[list[Document]]:
         """Yields the agent's answers, request by request, and waits for room in between."""
@@ -83,35 +91,43 @@ class Submitter:
                     continue
                 if full.details.get("retry") == "never":
                     raise
-                if not self._has_warned:
-                    self._before_log()
-                    log.warning("The queue is full. The other items are added as work ends.")
-                self._has_warned = True
+                self._warn_of_full_queue(full)
                 return []
             self._most = min(MAX_ITEMS, 4 * self._most)
             return answers
 
     async def send(self, count: int) -> list[Document]:
         """Sends the first `count` items in one request: all or none."""
-        batch = [self._queue[index] for index in range(count)]
-        try:
-            answers = await self._post(b"[" + b",".join(encoded for _, encoded in batch) + b"]")
-        except (InvalidRequest, UpgradePending) as refused:
-            if not is_unknown(refused) or self._if_exists == "skip_kept":
-                raise
-            answers = await self._send_to_older_agent([item for item, _ in batch], refused)
+        answers = await self._deliver([self._queue[index] for index in range(count)])
         for _ in range(count):
-            self._bytes -= len(self._queue.popleft()[1]) + 1
+            self._bytes -= self._queue.popleft().size
         self._timeout = None
         return answers
 
+    def _push(self, entry: Entry, first: bool = False) -> None:
+        (self._queue.appendleft if first else self._queue.append)(entry)
+        self._bytes += entry.size
+
     def _batch_size(self) -> int:
         used = 0
-        for count, (_, encoded) in enumerate(self._queue):
-            used += len(encoded) + 1
+        for count, entry in enumerate(self._queue):
+            used += entry.size
             if count == self._most or (count > 0 and used > MAX_BYTES):
                 return count
         return len(self._queue)
+
+    def _warn_of_full_queue(self, full: LimitExceeded) -> None:
+        if not self._has_warned:
+            log.warning("The queue is full. The other items are added as work ends. %s", full)
+        self._has_warned = True
+
+    async def _deliver(self, batch: Sequence[Entry]) -> list[Document]:
+        try:
+            return await self._post(b"[" + b",".join(entry.encoded for entry in batch) + b"]")
+        except (InvalidRequest, UpgradePending) as refused:
+            if not is_unknown(refused) or self._if_exists == "skip_kept":
+                raise
+            return await self._send_to_older_agent([entry.item for entry in batch], refused)
 
     async def _post(self, body: bytes) -> list[Document]:
         if self._if_exists is None:
@@ -146,13 +162,16 @@ class Submitter:
         return [*await self._skip_existing(items[:half]), *await self._skip_existing(items[half:])]
 
 
-def refuse_other_work(answers: Iterable[Document]) -> None:
-    """Skipping an id that stands for other work would return that work's result."""
+def refuse_other_work(answers: Iterable[Document], selection: str) -> None:
+    """Skipping an id that stands for other work would return that work's result.
+
+    :param selection: the command's arguments that select the earlier items
+    """
     for answer in answers:
         if answer.get("differs"):
             raise AlreadyExists(
                 f"The work item {answer['work_id']} exists with another type or config. "
-                "Choose another name, or delete the earlier items with `ringrift work delete --prefix`.",
+                f"Choose another name, or delete the earlier work: ringrift work delete {selection}",
                 status=409,
                 details={"work_id": answer["work_id"]},
             )

@@ -1,0 +1,72 @@
+"""`ringrift work sweeps`, `stats` and `release`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from ..aio import AsyncClient
+from ..model import SweepRecord
+from .commands import Arguments, add_command, shows
+from .selection import add_filters
+from .tables import fields, table
+
+_COLUMNS = "sweep work_type ended pending running failed cancelled forgotten deleted held bytes pinned state".split()  # noqa: SIM905
+
+
+def add_to(actions: Any) -> None:
+    listing = add_command(
+        actions, "sweeps", "sweeps, with their progress and the room that they take", shows(_list, _table)
+    )
+    listing.epilog = (
+        "HELD results wait for a collector. PINNED bytes cannot be forgotten: unfinished items and held results."
+    )
+    listing.add_argument("--sweep", metavar="NAME", help="only this one")
+    counting = shows(lambda client, it: client.work.stats(prefix=it.prefix, work_type=it.type, sweep=it.sweep), fields)
+    add_filters(add_command(actions, "stats", "counts items by status", counting))
+    releasing = shows(lambda client, it: client.work.release(it.sweep), lambda it: f"{it.changed} released")
+    release = add_command(
+        actions, "release", "lets the cluster forget a sweep's held results if it needs the room", releasing
+    )
+    release.add_argument("--sweep", metavar="NAME", required=True)
+
+
+async def _list(client: AsyncClient, parsed: Arguments) -> Sequence[SweepRecord]:
+    return await client.work.sweeps() if parsed.sweep is None else [await client.work.sweep(parsed.sweep)]
+
+
+def _table(records: Sequence[SweepRecord]) -> str:
+    return table([_row(record) for record in records], _COLUMNS)
+
+
+def _row(record: SweepRecord) -> dict[str, Any]:
+    total = f"{record.submitted}+" if record.size is None else record.size
+    counts = {
+        name: getattr(record, name) or None for name in ("pending", "running", "failed", "cancelled", "deleted", "held")
+    }
+    return {
+        **counts,
+        "sweep": record.name,
+        "work_type": record.work_type,
+        "ended": f"{record.completed + record.failed + record.cancelled}/{total}",
+        "forgotten": sum(record.forgotten.values()) or None,
+        "bytes": _size(record.bytes),
+        "pinned": _size(record.pinned_bytes),
+        "state": _state(record),
+    }
+
+
+def _state(record: SweepRecord) -> str:
+    if record.is_over:
+        return "ended"
+    if record.behind and record.pending and not record.reading:
+        return "needs a collector"
+    if record.pending or record.running:
+        return "running" if record.running else "waiting"
+    return "submitted in part"
+
+
+def _size(count: int) -> str | None:
+    if count >= 2**20:
+        return f"{count / 2**20:.1f} MiB"
+    return f"{-(-count // 1024)} KiB" if count else None

@@ -1,0 +1,46 @@
+"""Reads the records that agents keep of sweeps."""
+
+from __future__ import annotations
+
+import difflib
+import shlex
+
+from ..errors import NotFound
+from ..model import SweepRecord, read
+from ..older_agents import newer_route
+from ..transport import Request, segment
+
+_PURPOSE = "know sweeps by name, which needs 0.4.0 (a prefix such as NAME- selects their items)"
+
+
+def path_of(name: str) -> str:
+    if not isinstance(name, str) or not name:
+        raise ValueError(f"sweep={name!r}: allowed is the name of a sweep; is a variable unset?")
+    return f"/work-sweeps/{segment(name)}"
+
+
+async def all_records(request: Request, prefix: str | None = None, timeout: float | None = 30.0) -> list[SweepRecord]:
+    """The sweeps that may have an id with this prefix, the newest first."""
+    listing = request("GET", "/work-sweeps", query={"prefix": prefix or None, "limit": 1000}, timeout=timeout)
+    return [read(SweepRecord, one) for one in (await newer_route(listing, _PURPOSE))["sweeps"]]
+
+
+async def find_record(request: Request, name: str, timeout: float | None = 30.0) -> SweepRecord | None:
+    try:
+        return read(SweepRecord, await newer_route(request("GET", path_of(name), timeout=timeout), _PURPOSE))
+    except NotFound:
+        return None
+
+
+async def require_record(request: Request, name: str, timeout: float | None = 30.0) -> SweepRecord:
+    """Like `find_record`, but an unknown name is an error that suggests others."""
+    if (record := await find_record(request, name, timeout)) is not None:
+        return record
+    known = [other.name for other in await all_records(request)]
+    similar = [*difflib.get_close_matches(name, known), *(other for other in known if other.startswith(name))]
+    hint = "`ringrift work sweeps` lists them."
+    if similar:
+        hint = f"Did you mean {' or '.join(map(repr, list(dict.fromkeys(similar))[:3]))}?"
+    elif (await request("GET", "/work/stats", query={"prefix": f"{name}-"}))["total"]:
+        hint = f"Items that were added without one, as before 0.4.0, need --prefix {shlex.quote(f'{name}-')}."
+    raise NotFound(f"There is no sweep {name!r}. {hint}", status=404, details={"sweep": name})

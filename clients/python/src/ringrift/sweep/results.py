@@ -1,0 +1,64 @@
+"""Reads the ended items of a sweep, prefix or type, and raises an error afterwards if any are missing."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import AsyncGenerator, Sequence
+from contextlib import aclosing
+from typing import Any
+
+from ..errors import NotFound, ResultsMissing
+from ..model import WorkItem
+from ..names import check_type
+from ..transport import Request
+from .filters import WorkFilter
+from .following import FilterFollower
+from .gaps import GapFinder
+from .progress import ProgressLine
+
+
+async def kept_results(
+    request: Request, chosen: WorkFilter, status: str | None = None
+) -> AsyncGenerator[list[WorkItem], None]:
+    """Yields what has ended by now, in the order of the numbers. It changes nothing."""
+    records = await chosen.check(request)
+    # Gaps in a sweep can only be told from all its items.
+    items = [item async for item in chosen.items(request, status=None if records else status)]
+    ended = sorted((item for item in items if item.is_over), key=by_number)
+    yield [item for item in ended if status in (None, item.status)]
+    needed = [one for one in ("completed", "failed", "cancelled") if status in (None, one)]
+    finder = GapFinder(request, chosen, has_results=True, needed=needed)
+    for item in ended:
+        finder.add(item)
+    gaps = await finder.find(records)
+    covered = {record.name for record in records if chosen.covers(record)}
+    if unfinished := sum(not item.is_over and item.sweep not in covered for item in items):
+        gaps.append(f"{unfinished:,} items have not ended yet, and are left out.")
+    await _conclude(request, chosen, gaps, is_empty=not items and not status)
+
+
+async def collected_results(
+    request: Request, chosen: WorkFilter, progress: ProgressLine
+) -> AsyncGenerator[list[WorkItem], None]:
+    """Yields items as they end, until all have. Asking for more releases the holds of those before."""
+    follower = FilterFollower(request, chosen, progress, brief=False, collects=True)
+    finder = GapFinder(request, chosen, has_results=True)
+    async with aclosing(follower.run()) as batches:
+        async for ended in batches:
+            yield ended
+            for item in ended:
+                finder.add(item)
+    await _conclude(request, chosen, await finder.find(follower.records), is_empty=not progress.done)
+
+
+async def _conclude(request: Request, chosen: WorkFilter, gaps: Sequence[str], is_empty: bool) -> None:
+    if gaps:
+        raise ResultsMissing("\n".join(gaps))
+    if is_empty:
+        await check_type(request, chosen.work_type)
+        raise NotFound(f"No work item has {chosen}.", status=404)
+
+
+def by_number(item: WorkItem) -> list[Any]:
+    """Sorts sweep-2 before sweep-10."""
+    return [int(part) if index % 2 else part for index, part in enumerate(re.split("([0-9]+)", item.work_id))]

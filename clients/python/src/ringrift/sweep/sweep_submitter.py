@@ -1,0 +1,238 @@
+"""Sends the items of one sweep, so that the cluster keeps a record of it."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Sequence
+from typing import Any
+
+from ..errors import AlreadyExists, Forbidden, LimitExceeded, UpgradePending
+from ..model import SweepRecord
+from ..older_agents import newer_route
+from ..transport import Request
+from ..values import encode
+from .bulk import change_many
+from .filters import WorkFilter
+from .progress import ProgressLine
+from .records import find_record, path_of
+from .reuse import Digest, Tally, is_comparable
+from .submitter import MAX_BYTES, MAX_ITEMS, Document, Entry, Submitter, refuse_other_work
+
+# Long enough for a laptop that is closed over a weekend.
+HOLD_SECONDS = 3 * 86_400
+
+
+class SweepSubmitter(Submitter):
+    """Its items have the ids NAME-NUMBER with rising numbers, and differ only in their configs.
+
+    Older agents keep no records, and get the same items one by one.
+
+    :param size: how many items there will be, if that is known
+    :param holds: the cluster keeps each result until it is acknowledged, and a forgotten item runs again
+    :param reads: the caller collects the results now
+    :ivar earlier: the sweep's record as `compare` has found it
+    :ivar refusal: why the last request had no room
+    """
+
+    def __init__(
+        self, request: Request, name: str, size: int | None, progress: ProgressLine, *, holds: bool, reads: bool
+    ) -> None:
+        super().__init__(request, "skip_kept" if holds else "skip")
+        self.name = name
+        self.earlier: SweepRecord | None = None
+        self.refusal: LimitExceeded | None = None
+        self.has_record = False
+        self._size = size
+        self._progress = progress
+        self._holds = holds
+        self._reads = reads
+        self._is_agent_older = False
+        self._owes_size = False
+        self._digest = Digest()
+        self._shared: Document = {}
+        self._overhead = 0
+        self._tally = Tally()
+        self._is_compared = False
+        self._has_announced = False
+        self._holders: set[object] = set()
+
+    @property
+    def selection(self) -> WorkFilter:
+        return WorkFilter(sweep=self.name) if self.has_record else WorkFilter(prefix=f"{self.name}-")
+
+    @property
+    def has_more(self) -> bool:
+        return bool(self) or self._owes_size
+
+    def add(self, item: Document) -> None:
+        self._push(entry := self._entry(item, self._digest))
+        if self.earlier and not self._is_compared and self._differs(entry, self.earlier):
+            self._warn_of_other_configs()
+
+    def add_again(self, items: Sequence[Document]) -> None:
+        """Puts items that the cluster may have lost before all others."""
+        for item in reversed(items):
+            self._push(self._entry(item, None), first=True)
+
+    def note_end(self) -> None:
+        """The source has no more items, so the size is known."""
+        if self._size is None and self._digest.count:
+            self._size, self._owes_size = self._digest.count, not self._is_agent_older
+
+    def do_without_record(self) -> None:
+        self._is_agent_older, self.has_record, self._owes_size = True, False, False
+
+    async def compare(self, first: Document, items: Iterable[Document] | None) -> None:
+        """Before anything is added under a name that may be in use: refuses other work, and says what is reused.
+
+        :param items: all items, if they can be read ahead. Otherwise the agent compares each request. Old numbers
+            come first, so none is added before they have passed
+        """
+        try:
+            self.earlier = await find_record(self._request, self.name)
+            existing = (await WorkFilter(prefix=f"{self.name}-").counts(self._request))["total"]
+            if items is not None and (self.earlier or existing):
+                await self._compare_all(items, has_strangers=existing > (self.earlier.kept if self.earlier else 0))
+            elif self.earlier:
+                await self._post_sweep([self._entry(first, None)], dry_run=True)
+        except (UpgradePending, Forbidden):
+            self.do_without_record()
+        except AlreadyExists:
+            if not await self._drop_empty_record():
+                raise
+
+    def announce(self) -> None:
+        """Says which items were there already, unless that is done."""
+        self._announce(self._tally, self.selection)
+
+    async def send_some(self) -> list[Document]:
+        self.refusal = None
+        return await super().send_some()
+
+    async def _deliver(self, batch: Sequence[Entry]) -> list[Document]:
+        if not self._is_agent_older:
+            try:
+                receipts = await self._post_sweep(batch)
+            except (UpgradePending, Forbidden):  # An older agent refuses an unknown route to a limited token.
+                self.do_without_record()
+            else:
+                self.has_record = True
+                if self.earlier and not self._is_compared:
+                    self._announce(Tally.expected(self.earlier), self.selection)
+                return self._counted(receipts)
+        hold = {"hold_seconds": HOLD_SECONDS} if self._holds else {}
+        receipts = await super()._deliver([Entry.of({**entry.item, **hold}) for entry in batch]) if batch else []
+        refuse_other_work(receipts, self.selection.options)
+        return self._counted(receipts)
+
+    def _counted(self, receipts: list[Document]) -> list[Document]:
+        if self._tally.old + self._tally.new < self._digest.count:
+            self._tally.add(receipts)
+        return receipts
+
+    def _warn_of_full_queue(self, full: LimitExceeded) -> None:
+        self.refusal, holder = full, full.details.get("sweep")
+        is_own_share = holder == self.name
+        if holder in self._holders or (is_own_share and self._reads):
+            return
+        self._holders.add(holder)
+        cause = str(full)
+        if is_own_share:
+            cause = "This sweep has its share of the room."
+            if self._holds:
+                cause += (
+                    f" Held results stop it, until you run: ringrift work results {self.selection.options} --collect"
+                )
+        self._progress.warn(f"The queue is full. The other items are added as work ends. {cause}")
+
+    def _entry(self, item: Document, digest: Digest | None) -> Entry:
+        if not self._overhead:
+            # A request of either form has to fit, and older agents get the id and the options with each item.
+            self._overhead = len(encode({**item, "config": None})) + 100
+        numbered = {"number": _number(item)} | ({"config": item["config"]} if "config" in item else {})
+        encoded = encode(numbered)
+        return Entry(item, encoded, len(encoded) + self._overhead, digest.add(encoded) if digest else None)
+
+    async def _post_sweep(self, batch: Sequence[Entry], dry_run: bool = False) -> list[Document]:
+        if batch:
+            self._shared = {name: value for name, value in batch[-1].item.items() if name not in ("config", "work_id")}
+        size = self._size
+        wanted: dict[str, Any] = {
+            "size": size,
+            "digest": batch[-1].digest if batch else None,
+            "hold_seconds": self._holds and HOLD_SECONDS,
+            "skip_forgotten": not self._holds,
+            "reading": self._reads,
+            "dry_run": dry_run,
+        }
+        head = encode({**self._shared, **{name: value for name, value in wanted.items() if value}})
+        body = head[:-1] + b',"items":[' + b",".join(entry.encoded for entry in batch) + b"]}"
+        sending = self._request("POST", path_of(self.name), body=body, key="", timeout=self._timeout)
+        receipts: list[Document] = (await newer_route(sending, "know sweeps"))["items"]
+        self._owes_size &= size is None
+        return receipts
+
+    async def _drop_empty_record(self) -> bool:
+        """A name is free for other work once nothing is left of its items, as a weekly script expects."""
+        record = await find_record(self._request, self.name)
+        if record is None or record.kept:
+            return False
+        await change_many(self._request, "delete", None, sweep=self.name)
+        self._progress.warn(f"The sweep {self.name!r} was other work, of which nothing is left. It starts anew.")
+        self.earlier = None
+        return True
+
+    async def _compare_all(self, items: Iterable[Document], has_strangers: bool) -> None:
+        """:param has_strangers: items outside the record have ids like these, so any number may be taken"""
+        earlier, digest, tally = self.earlier, Digest(), Tally()
+        last = math.inf if has_strangers or earlier is None else earlier.highest_number or 0
+        batch: list[Entry] = []
+        used, differs = 0, False
+        for item in items:
+            if _number(item) > last:
+                break
+            entry = self._entry(item, digest)
+            differs |= earlier is not None and self._differs(entry, earlier)
+            if batch and (len(batch) == MAX_ITEMS or used + entry.size > MAX_BYTES):
+                tally.add(await self._post_sweep(batch, dry_run=True))
+                batch, used = [], 0
+            batch.append(entry)
+            used += entry.size
+        if batch:
+            tally.add(await self._post_sweep(batch, dry_run=True))
+        self._is_compared = True
+        had = earlier.submitted if earlier else 0
+        # Other numbers also give another digest, and they are no conflict.
+        differs &= tally.old == had
+        if differs and tally.skipped:
+            raise AlreadyExists(
+                f"The sweep {self.name!r} had other configs among its forgotten items; "
+                "nothing was added. Choose another name, or delete it: "
+                f"ringrift work delete {WorkFilter(sweep=self.name).options}",
+                status=409,
+                details={"sweep": self.name, "field": "config"},
+            )
+        if self._size is not None:
+            tally.new = self._size - tally.old
+            self._size = max(self._size, had + tally.new)
+        self._announce(tally, WorkFilter(sweep=self.name), others=had - tally.old)
+        if differs:
+            self._warn_of_other_configs()
+
+    @staticmethod
+    def _differs(entry: Entry, earlier: SweepRecord) -> bool:
+        """Whether the digest shows a difference that the agent cannot see, because items are forgotten."""
+        digest = entry.digest or ""
+        return any(earlier.forgotten.values()) and is_comparable(digest, earlier) and digest != earlier.digest
+
+    def _warn_of_other_configs(self) -> None:
+        self._progress.warn(f"Forgotten items of {self.name} had other configs, and run with the new ones.")
+
+    def _announce(self, tally: Tally, chosen: WorkFilter, others: int = 0) -> None:
+        if (tally.old or others > 0) and not self._has_announced:
+            self._has_announced = True
+            self._progress.warn(tally.notice(self.name, chosen, others))
+
+
+def _number(item: Document) -> int:
+    return int(item["work_id"].rpartition("-")[2])
