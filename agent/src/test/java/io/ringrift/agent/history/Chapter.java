@@ -6,7 +6,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Some seconds of a history, with keys, locks and work of their own, so that a long one is checked while it goes on. Thread-safe. */
 final class Chapter {
@@ -14,6 +18,7 @@ final class Chapter {
     static final Duration WORK_TIME = Duration.ofSeconds(2);
 
     final int number;
+    final QueueChapter queue;
     private final AtomicInteger underWay = new AtomicInteger();
     private final List<Operation<Register.Input, Register.Output>> registers = new ArrayList<>();
     private final List<Operation<LockModel.Input, LockModel.Output>> locks = new ArrayList<>();
@@ -23,6 +28,20 @@ final class Chapter {
 
     Chapter(int number) {
         this.number = number;
+        this.queue = new QueueChapter(number);
+    }
+
+    /** Takes one step after the other, each in the chapter of its moment, until there is none. */
+    static void forEachStep(Supplier<Optional<Chapter>> book, SplittableRandom random, Consumer<Chapter> step) {
+        for (Optional<Chapter> now = book.get(); now.isPresent(); now = book.get()) {
+            Chapter chapter = now.get();
+            try {
+                step.accept(chapter);
+            } finally {
+                chapter.leave();
+            }
+            LockSupport.parkNanos(random.nextLong(40_000_000));
+        }
     }
 
     void enter() {
@@ -68,7 +87,7 @@ final class Chapter {
     }
 
     synchronized int size() {
-        return registers.size() + locks.size() + work.size();
+        return registers.size() + locks.size() + work.size() + queue.size();
     }
 
     /** What in it cannot be explained. */
@@ -83,6 +102,7 @@ final class Chapter {
         tell(found, Linearizability.check(new Register(), registers));
         tell(found, Linearizability.check(new LockModel(LOCK_TIME), locks));
         tell(found, Linearizability.check(new WorkModel(WORK_TIME), all));
+        queue.violations().forEach(wrong -> found.add("chapter " + number + ", " + wrong));
         return found;
     }
 

@@ -1,6 +1,7 @@
 package io.ringrift.agent.history;
 
 import io.ringrift.agent.history.StateClient.Outcome;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -14,6 +15,7 @@ final class Counts {
     private final Map<String, Map<String, Integer>> operations = new TreeMap<>();
     private final Map<String, Integer> faults = new TreeMap<>();
     private final Set<String> surprises = new TreeSet<>();
+    private final Map<String, Long> noted = new TreeMap<>();
     private int writes;
 
     synchronized void count(String kind, Outcome outcome) {
@@ -26,6 +28,16 @@ final class Counts {
         if (WRITES.contains(kind) && outcome instanceof Outcome.Answered answer && answer.status() < 300) {
             writes++;
         }
+    }
+
+    /** Counts requests that were acknowledged, or other events that show what a history has covered. */
+    synchronized void note(String kind, long times) {
+        noted.merge(kind, times, Long::sum);
+    }
+
+    /** Those of these kinds that never happened. */
+    synchronized List<String> never(List<String> kinds) {
+        return kinds.stream().filter(kind -> noted.getOrDefault(kind, 0L) == 0).toList();
     }
 
     synchronized void fault(String kind) {
@@ -61,6 +73,9 @@ final class Counts {
                         how.getOrDefault("ok", 0),
                         how.getOrDefault("failed", 0),
                         how.getOrDefault("unknown", 0))));
+        if (!noted.isEmpty()) {
+            text.append("acknowledged or seen in the queue: ").append(noted).append('\n');
+        }
         text.append("faults: ").append(faults);
         return text.toString();
     }

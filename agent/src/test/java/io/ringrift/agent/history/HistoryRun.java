@@ -1,12 +1,15 @@
 package io.ringrift.agent.history;
 
 import io.ringrift.agent.process.AgentProcess;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -33,30 +36,34 @@ final class HistoryRun {
     private final Duration length;
     private final List<Path> versions;
     private final int rounds;
+    private final boolean tls;
     private final Counts counts = new Counts();
     private final List<Chapter> open = new ArrayList<>();
     private final List<String> violations = Collections.synchronizedList(new ArrayList<>());
     private int checked;
     private long operations;
+    private long checkingNanos;
     private long start;
     private volatile boolean replaced;
     private volatile boolean ended;
 
-    private HistoryRun(long seed, Duration length, List<Path> versions, int rounds) {
+    private HistoryRun(long seed, Duration length, List<Path> versions, int rounds, boolean tls) {
         this.seed = seed;
         this.length = length;
         this.versions = versions;
         this.rounds = rounds;
+        this.tls = tls;
     }
 
     /**
-     * Arguments: {@code --seconds N} or {@code --minutes N}, {@code --seed N}. Ends with 1 where anything was violated. With {@code --beside JAR} agents are started in that version
+     * Arguments: {@code --seconds N} or {@code --minutes N}, {@code --seed N}, {@code --tls off} (implied by {@code --beside}). Ends with 1 where anything was violated. With {@code --beside JAR} agents are started in that version
      * or in the present one, by chance; with {@code --upgrades N} as well nothing is broken, and all are replaced by the other version at every stage, N times.
      */
     public static void main(String[] arguments) throws Exception {
         Duration length = Duration.ofSeconds(30);
         long seed = System.nanoTime() % 1_000_000;
         int rounds = 0;
+        boolean tls = true;
         List<Path> versions = new ArrayList<>(List.of(AgentProcess.jar()));
         for (int i = 0; i + 1 < arguments.length; i += 2) {
             String value = arguments[i + 1];
@@ -64,26 +71,29 @@ final class HistoryRun {
                 case "--seconds" -> length = Duration.ofSeconds(Long.parseLong(value));
                 case "--minutes" -> length = Duration.ofMinutes(Long.parseLong(value));
                 case "--seed" -> seed = Long.parseLong(value);
+                case "--tls" -> tls = !value.equals("off");
                 case "--beside" -> versions.addFirst(Path.of(value).toRealPath());
                 case "--upgrades" -> rounds = Integer.parseInt(value);
                 default ->
-                    throw new IllegalArgumentException(
-                            arguments[i] + ": allowed are --seconds, --minutes, --seed, --beside, --upgrades");
+                    throw new IllegalArgumentException(arguments[i]
+                            + ": allowed are --seconds, --minutes, --seed, --tls off, --beside, --upgrades");
             }
         }
         if (rounds > 0 && versions.size() < 2) {
             throw new IllegalArgumentException("--upgrades needs the other version: --beside JAR");
         }
-        System.exit(new HistoryRun(seed, length, versions, rounds).run() ? 0 : 1);
+        System.exit(new HistoryRun(seed, length, versions, rounds, tls && versions.size() == 1).run() ? 0 : 1);
     }
 
     private boolean run() throws Exception {
-        System.out.printf("seed %d, %d agents, %d clients%n", seed, AGENTS, CLIENTS);
+        System.out.printf(
+                "seed %d, %d agents, %d clients, TLS %s%n", seed, AGENTS, CLIENTS + queueClients(), tls ? "on" : "off");
         Path root = Files.createTempDirectory("ringrift-history");
         SplittableRandom random = new SplittableRandom(seed);
         try (Namespaces networks = new Namespaces(AGENTS);
                 HistoryCluster cluster = new HistoryCluster(root, AGENTS, networks, versions(random.split()))) {
             Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
+            configure(cluster.agents());
             cluster.start();
             await(cluster, root);
             start = System.nanoTime();
@@ -93,13 +103,20 @@ final class HistoryRun {
                 Workload client = workload("c" + i, cluster.agents(), random);
                 threads.add(start(client));
             }
+            // These have a generator of their own, so that a seed gives the same faults with and without them.
+            SplittableRandom queueRandom = new SplittableRandom(~seed);
+            for (int i = 0; i < queueClients(); i++) {
+                StateClient client = new StateClient(cluster.agents(), queueRandom.split());
+                threads.add(start(new QueueWorkload(i, client, queueRandom.split(), this::chapter, counts)));
+            }
+            StateClient queueReader = new StateClient(cluster.agents(), queueRandom.split());
             threads.add(start(rounds > 0 ? replacements(cluster) : nemesis(cluster, networks, random.split())));
             Thread pusher = start(() -> push(cluster));
             Workload reader = workload("reader", cluster.agents(), random);
             while (goesOn()) {
                 LockSupport.parkNanos(500_000_000);
                 if (cluster.stage() > 2) {
-                    check(reader, chapterNow() - BEHIND);
+                    check(reader, queueReader, chapterNow() - BEHIND);
                 }
             }
             for (Thread thread : threads) {
@@ -107,12 +124,31 @@ final class HistoryRun {
             }
             // Nothing is broken any more: a group that does not come back by itself is as bad as a wrong answer.
             await(cluster, root);
-            check(reader, Integer.MAX_VALUE);
+            check(reader, queueReader, Integer.MAX_VALUE);
             observers.end();
             ended = true;
             pusher.join();
             violations.addAll(observers.violations());
             return report(observers, root);
+        }
+    }
+
+    /** Released agents lack some of the queue's routes, and going back to them drops holds and the feed. */
+    private int queueClients() {
+        return versions.size() == 1 ? QueueWorkload.CLIENTS : 0;
+    }
+
+    private List<String> neverAcknowledged() {
+        return queueClients() > 0 ? counts.never(QueueClient.KINDS) : List.of();
+    }
+
+    private void configure(List<AgentProcess> agents) throws IOException, GeneralSecurityException {
+        if (tls) {
+            HistoryTls.enable(agents);
+        }
+        if (queueClients() > 0) {
+            // A hold proves something only where items without one are forgotten.
+            agents.forEach(agent -> agent.configure(Map.of("RINGRIFT_WORK_KEEP_FAILED", "1s")));
         }
     }
 
@@ -167,7 +203,9 @@ final class HistoryRun {
     }
 
     private boolean isEventful() {
-        return counts.writes() >= MIN_WRITES && counts.faults() >= MIN_FAULTS;
+        return counts.writes() >= MIN_WRITES
+                && counts.faults() >= MIN_FAULTS
+                && neverAcknowledged().isEmpty();
     }
 
     /** As the operator does: whoever comes back is told again. */
@@ -198,7 +236,7 @@ final class HistoryRun {
     }
 
     /** Looks at everything that chapters up to {@code last} are about, and judges them. */
-    private void check(Workload reader, int last) {
+    private void check(Workload reader, StateClient queueReader, int last) {
         while (true) {
             Chapter chapter;
             synchronized (open) {
@@ -211,7 +249,15 @@ final class HistoryRun {
             }
             chapter.keys().forEach(key -> reader.get(chapter, key, true));
             chapter.items().forEach(item -> reader.look(chapter, item));
-            violations.addAll(chapter.violations());
+            if (queueClients() > 0) {
+                new QueueClient("reader", queueReader, chapter.queue, counts).finish();
+            }
+            long began = System.nanoTime();
+            List<String> found = chapter.violations();
+            checkingNanos += System.nanoTime() - began;
+            found.forEach(violation ->
+                    System.out.println("found: " + violation.lines().findFirst().orElse("")));
+            violations.addAll(found);
             operations += chapter.size();
             checked++;
         }
@@ -231,13 +277,19 @@ final class HistoryRun {
     private boolean report(Observers observers, Path root) {
         System.out.println(counts);
         System.out.printf(
-                "%.0f s: %d operations in %d chapters checked, %d answers to who leads; violations: %d%n",
-                (System.nanoTime() - start) / 1e9, operations, checked, observers.answers(), violations.size());
+                "%.0f s: %d operations in %d chapters checked in %.1f s, %d answers to who leads; violations: %d%n",
+                (System.nanoTime() - start) / 1e9,
+                operations,
+                checked,
+                checkingNanos / 1e9,
+                observers.answers(),
+                violations.size());
         counts.surprises().forEach(surprise -> System.out.println("unexpected answer: " + surprise));
         violations.forEach(System.out::println);
         System.out.printf(
                 "%d acknowledged writes and %d faults; a pass needs %d and %d%n",
                 counts.writes(), counts.faults(), MIN_WRITES, MIN_FAULTS);
+        neverAcknowledged().forEach(kind -> System.out.println("a pass needs at least one of: " + kind));
         boolean good = violations.isEmpty() && counts.surprises().isEmpty() && isEventful();
         if (!good) {
             System.out.println("seed " + seed + ", the agents' logs: " + root);

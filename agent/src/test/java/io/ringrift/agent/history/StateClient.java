@@ -4,7 +4,6 @@ import io.ringrift.agent.process.AgentProcess;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
@@ -80,14 +79,14 @@ final class StateClient {
     }
 
     private static Outcome send(AgentProcess agent, String method, String path, String body, Optional<String> key) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(
-                        URI.create("http://" + agent.host() + ":" + agent.port() + path))
+        HttpRequest.Builder request = HttpRequest.newBuilder(agent.uri(path))
                 .timeout(TIMEOUT)
                 .header("Authorization", "Bearer " + HistoryCluster.TOKEN)
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
         key.ifPresent(some -> request.header("Idempotency-Key", some));
         try {
-            HttpResponse<String> response = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> response =
+                    agent.tlsClient().orElse(HTTP).send(request.build(), HttpResponse.BodyHandlers.ofString());
             String text = response.body();
             if (NOT_DONE.contains(response.statusCode())) {
                 return new Outcome.NotDone(text);

@@ -39,15 +39,7 @@ final class Workload implements Runnable {
 
     @Override
     public void run() {
-        for (Optional<Chapter> now = book.get(); now.isPresent(); now = book.get()) {
-            Chapter chapter = now.get();
-            try {
-                step(chapter);
-            } finally {
-                chapter.leave();
-            }
-            LockSupport.parkNanos(random.nextLong(40_000_000));
-        }
+        Chapter.forEachStep(book, random, this::step);
     }
 
     private void step(Chapter chapter) {
@@ -177,16 +169,22 @@ final class Workload implements Runnable {
                 chapter.work(Operation.answered(
                         name,
                         new WorkModel.Input.Claim(id, claimant),
-                        new WorkModel.Output.Claimed(item.getInteger("attempts")),
+                        new WorkModel.Output.Claimed(attempt(item)),
                         asked.call,
                         asked.end));
                 // Some are left to time out.
-                if (random.nextInt(5) > 0) {
-                    advance(chapter, "start", id, claimant, new WorkModel.Input.Start(id, claimant));
+                // After a suspension, an item can be completed without a start, which the model does not allow.
+                if (random.nextInt(5) > 0
+                        && advance(chapter, "start", id, claimant, new WorkModel.Input.Start(id, claimant))) {
                     advance(chapter, "complete", id, claimant, new WorkModel.Input.Complete(id, claimant));
                 }
             }
         }
+    }
+
+    /** A claim that expires after a suspension is taken out of "attempts". The first release has only that field. */
+    private static int attempt(JsonObject item) {
+        return item.getInteger("attempt", item.getInteger("attempts"));
     }
 
     /** One in three waits, for about as long as others hold what it asks for. */
@@ -194,7 +192,8 @@ final class Workload implements Runnable {
         return random.nextInt(3) == 0 ? body.put("wait_seconds", 1) : body;
     }
 
-    private void advance(Chapter chapter, String step, String id, String claimant, WorkModel.Input input) {
+    /** Returns whether the request may have been applied. */
+    private boolean advance(Chapter chapter, String step, String id, String claimant, WorkModel.Input input) {
         Asked asked = ask("POST", "/work/" + id + "/" + step, new JsonObject().put("node_id", claimant));
         record(step, asked, answer -> switch (answer.status()) {
                     case 200 -> Optional.of(new WorkModel.Output.Done());
@@ -203,6 +202,7 @@ final class Workload implements Runnable {
                 })
                 .as(name, input)
                 .ifPresent(chapter::work);
+        return !(asked.outcome instanceof Outcome.NotDone);
     }
 
     /** Asks until it knows. */
@@ -212,7 +212,7 @@ final class Workload implements Runnable {
                         Optional.of(new WorkModel.Output.Seen(
                                 WorkModel.Status.valueOf(
                                         answer.body().getString("status").toUpperCase(java.util.Locale.ROOT)),
-                                answer.body().getInteger("attempts")));
+                                attempt(answer.body())));
                     case 404 -> Optional.of(new WorkModel.Output.Seen(WorkModel.Status.ABSENT, 0));
                     default -> Optional.<WorkModel.Output>empty();
                 })

@@ -35,6 +35,7 @@ public final class AgentProcess implements AutoCloseable {
     private final Map<String, String> environment;
     private Path program = jar();
     private List<String> image = List.of();
+    private Optional<HttpClient> tls = Optional.empty();
     private Process process;
     private int starts;
 
@@ -83,6 +84,20 @@ public final class AgentProcess implements AutoCloseable {
     public AgentProcess asImage(List<String> command) {
         image = command;
         return this;
+    }
+
+    /** Sends all further requests with this client, over TLS. */
+    public void askOverTls(HttpClient client) {
+        tls = Optional.of(client);
+    }
+
+    /** The client that trusts its certificate, if it uses TLS. */
+    public Optional<HttpClient> tlsClient() {
+        return tls;
+    }
+
+    public URI uri(String path) {
+        return URI.create((tls.isPresent() ? "https://" : "http://") + host + ":" + port + path);
     }
 
     public AgentProcess start() {
@@ -175,11 +190,11 @@ public final class AgentProcess implements AutoCloseable {
 
     /** What stands at {@code path}; empty while the agent does not answer. */
     public Optional<String> text(String path) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + host + ":" + port + path))
-                .timeout(Duration.ofSeconds(2))
-                .build();
+        HttpRequest request =
+                HttpRequest.newBuilder(uri(path)).timeout(Duration.ofSeconds(2)).build();
         try {
-            return Optional.of(HTTP.send(request, BodyHandlers.ofString()).body());
+            return Optional.of(
+                    tls.orElse(HTTP).send(request, BodyHandlers.ofString()).body());
         } catch (IOException e) {
             return Optional.empty();
         } catch (InterruptedException e) {
@@ -190,14 +205,16 @@ public final class AgentProcess implements AutoCloseable {
 
     /** The status code of {@code method path}; 0 while the agent does not answer. */
     public int code(String method, String path, String body, String... headers) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + host + ":" + port + path))
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri(path))
                 .timeout(Duration.ofSeconds(5))
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
         if (headers.length > 0) {
             request.headers(headers);
         }
         try {
-            return HTTP.send(request.build(), BodyHandlers.discarding()).statusCode();
+            return tls.orElse(HTTP)
+                    .send(request.build(), BodyHandlers.discarding())
+                    .statusCode();
         } catch (IOException e) {
             return 0;
         } catch (InterruptedException e) {

@@ -19,6 +19,8 @@ import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
@@ -27,6 +29,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 public final class Certificates {
     private final Map<String, KeyPair> keys = new HashMap<>();
     private final Map<String, String> authorities = new HashMap<>();
+    private final Map<String, String> addresses = new HashMap<>();
     private long serial;
 
     /** A new authority, for 30 days. */
@@ -35,6 +38,12 @@ public final class Certificates {
         KeyPair pair = newKeys("EC");
         keys.put(name, pair);
         authorities.put(name, sign(name, name, pair.getPublic(), now, now.plus(Duration.ofDays(30)), true));
+        return this;
+    }
+
+    /** Puts an IP address into the certificate that is issued under this name. */
+    public Certificates address(String name, String address) {
+        addresses.put(name, address);
         return this;
     }
 
@@ -92,6 +101,10 @@ public final class Certificates {
                     new X500Principal("CN=" + name),
                     key);
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(isAuthority));
+            if (addresses.containsKey(name)) {
+                GeneralName address = new GeneralName(GeneralName.iPAddress, addresses.get(name));
+                builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(address));
+            }
             var signer = new JcaContentSignerBuilder("SHA256withECDSA").build(issuer.getPrivate());
             return pem("CERTIFICATE", builder.build(signer).getEncoded());
         } catch (IOException | OperatorCreationException e) {
