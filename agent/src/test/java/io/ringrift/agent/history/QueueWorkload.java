@@ -15,6 +15,7 @@ final class QueueWorkload implements Runnable {
     /** One for each of a chapter's feeds. */
     static final int CLIENTS = 3;
 
+    private static final List<Step> STEPS = List.of(Step.values());
     private static final long HEARTBEAT_NANOS = QueueChapter.LEASE.toNanos() * 3 / 10;
 
     private final int index;
@@ -82,7 +83,7 @@ final class QueueWorkload implements Runnable {
             return;
         }
         if (claim.attempt() > 1) {
-            client.report(claim.previous(), Step.values()[random.nextInt(Step.values().length)]);
+            client.report(claim.previous(), STEPS.get(random.nextInt(STEPS.size())));
         }
         // Some jobs take longer than the lease, so only their heartbeats keep them.
         for (int left = random.nextInt(8) == 0 ? 5 : 0; left > 0; left--) {
