@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @OnKubernetes
 @Order(4)
 class ActiveStandbyIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Duration.ofSeconds(50);
 
     /** While the file exists, each start of the server lasts 3 s. */
     private static final String CRASHING = """
@@ -40,7 +40,8 @@ class ActiveStandbyIT {
             cluster.awaitReadyWith(3);
             String first = cluster.leader();
             String standby = first.equals("server-0") ? "server-1" : "server-0";
-            await().atMost(PATIENCE).ignoreExceptions().until(() -> served(cluster, standby), first::equals);
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(served(cluster, standby)).isEqualTo(first));
 
             Instant broken = Instant.now();
             cluster.kubectl("exec", first, "-c", "server", "--", "touch", "/dev/shm/crash")
@@ -62,7 +63,8 @@ class ActiveStandbyIT {
     }
 
     private static String served(RingRift cluster, String from) {
-        return cluster.kubectl("exec", from, "-c", "server", "--", "wget", "-qO-", "-T2", "http://web/hostname")
+        String request = "timeout 2 wget -qO- http://web/hostname";
+        return cluster.kubectl("exec", from, "-c", "server", "--", "sh", "-c", request)
                 .ok()
                 .strip();
     }
