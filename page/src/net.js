@@ -12,7 +12,9 @@ export function useToken(value) {
   token = value;
 }
 
-/** @param {string} path @returns {Promise<any>} the JSON there @throws {Error} with the words of whoever refused, and the HTTP status as its cause */
+/** @typedef {Error & {code?: string}} Refusal has the words and the code of whoever refused, and the HTTP status as its cause */
+
+/** @param {string} path @returns {Promise<any>} the JSON there @throws {Refusal} */
 export async function ask(path) {
   const headers = token ? { authorization: `Bearer ${token}` } : undefined;
   const response = await fetch(path, { cache: "no-store", headers, signal: AbortSignal.timeout(PATIENCE_MS) });
@@ -20,7 +22,8 @@ export async function ask(path) {
     return parseJson(await response.text());
   }
   const refusal = await response.json().catch(() => ({}));
-  throw new Error(typeof refusal.error === "string" ? refusal.error : `${path}: HTTP ${response.status}`, { cause: response.status });
+  const message = typeof refusal.error === "string" ? refusal.error : `${path}: HTTP ${response.status}`;
+  throw Object.assign(new Error(message, { cause: response.status }), { code: refusal.code });
 }
 
 /** @param {string} name */

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
 import { describeProgress, formatRate, hashOf, selectionOf, terminalText } from "../src/work/model.js";
+import { describeSweep, formatBytes, largestHolder, listed, stateOf } from "../src/work/sweep-model.js";
 import { TOKEN, until, withAgents } from "./agents.js";
 import { assertAccessible, assertFits, launch, PHONE, visit } from "./browser.js";
 
@@ -21,8 +22,9 @@ const ONE_VOTER = {
 const MANY = 40_000;
 
 test("a selection survives its address", () => {
-  const selection = { prefix: "a&b=c#", type: "<b> +", status: "failed", id: "x/1" };
+  const selection = { sweep: "", prefix: "a&b=c#", type: "<b> +", status: "failed", id: "x/1" };
   assert.deepEqual(selectionOf(hashOf(selection)), selection);
+  assert.deepEqual(selectionOf("#work?sweep=lr&prefix=x"), { sweep: "lr", prefix: "", type: "", status: "", id: "" });
   assert.equal(selectionOf("#default%2Fwork"), null);
 });
 
@@ -33,6 +35,34 @@ test("output looks as it would in a terminal", () => {
 test("progress names failures and the time that is left", () => {
   assert.equal(describeProgress({ total: 1200, completed: 590, failed: 10 }, 0.5), "600 of 1,200 ended (10 failed). About 20 min left at 30/min.");
   assert.equal(formatRate(1 / 1800), "2.0/h");
+});
+
+/** @param {Partial<import("../src/work/sweep-model.js").Sweep>} fields */
+const sweep = (fields) => ({
+  ...{ name: "lr", work_type: "train", size: 5000, submitted: 1400, submission_complete: false, reading: true, behind: false },
+  ...{ pending: 990, running: 10, completed: 395, failed: 5, cancelled: 0, deleted: 0, forgotten: { completed: 343 } },
+  ...{ held: 0, bytes: 0, pinned_bytes: 0, failed_attempts: 0, last_error: null },
+  ...fields,
+});
+
+test("a sweep's progress counts forgotten and unsubmitted items", () => {
+  assert.equal(describeSweep(sweep({}), 1), "400 of 5,000 ended (5 failed). About 77 min left at 1.0/s.");
+  assert.equal(describeSweep(sweep({ reading: false, deleted: 2 }), 1), "400 of 5,000 ended (5 failed), 2 deleted.");
+  assert.equal(describeSweep(sweep({ size: null }), 1), "400 ended (5 failed). The size is unknown; 1,400 are submitted.");
+});
+
+test("a sweep says what it waits for", () => {
+  assert.deepEqual(stateOf(sweep({ behind: true })), { text: "waits for its reader", bad: false });
+  assert.deepEqual(stateOf(sweep({ behind: true, reading: false })), { text: "waits, and nobody reads", bad: true });
+  assert.deepEqual(stateOf(sweep({ pending: 0, running: 0, reading: false })), { text: "3,600 not submitted", bad: true });
+});
+
+test("an old sweep that holds the room stays in the list", () => {
+  const holder = sweep({ name: "old", pinned_bytes: 6_000_000 });
+  const all = [...Array.from({ length: 100 }, (_, i) => sweep({ name: `new-${i}` })), holder];
+  assert.deepEqual([listed(all).length, listed(all).at(0)?.name, listed(all).at(-1)?.name], [20, "new-0", "old"]);
+  assert.equal(largestHolder(all), holder);
+  assert.equal(formatBytes(holder.pinned_bytes), "5.7 MiB");
 });
 
 /** Runs one attempt of the next item of a type. @param {Agent} agent @param {string} type @param {string} output @param {string} step @param {object} report */
@@ -97,6 +127,34 @@ async function findOutsideWorker(page, agent) {
   await assertFits(page);
 }
 
+/** @param {Page} page @param {Agent} agent */
+async function followSweep(page, agent) {
+  const items = (/** @type {number} */ count) => Array.from({ length: count }, (_, i) => ({ number: i + 1, config: { rate: i } }));
+  await agent.change("POST", "/work-sweeps/grid", { work_type: "grid", size: 5000, max_attempts: 1, hold_seconds: 600, items: items(3) });
+  await agent.change("POST", "/work-sweeps/grid-large", { work_type: "large", items: [1, 2].map((number) => ({ number, config: { text: "x".repeat(30_000) } })) });
+  await attempt(agent, "grid", "", "complete", { result: { loss: 0.5 } });
+  await attempt(agent, "grid", "", "fail", { error: `KeyError: ${HOSTILE}` });
+
+  await page.goto(`${agent.url}/ui#work?prefix=grid-`);
+  await page.locator("#sweep", { hasText: "In the queue now: 2 of 5 ended" }).waitFor();
+  await page.locator("#sweep-rows tr", { hasText: /grid-large0, size unknown/ }).waitFor();
+  await page.locator("#sweep-rows tr", { hasText: /2 of 5,000.*KeyError/ }).getByRole("link", { name: "grid", exact: true }).click();
+  await page.locator("#sweep", { hasText: "2 of 5,000 ended (1 failed)." }).waitFor();
+  await page.locator("#items tr", { hasText: /grid-1{"rate":0}completed.*{"loss":0.5}/ }).waitFor();
+  assert.deepEqual(await page.locator("#items th").allTextContents(), ["grid-3", "grid-2", "grid-1"]);
+  assert.equal(await page.locator("body img, [onerror]").count(), 0);
+  await assertAccessible(page);
+  await assertFits(page);
+
+  // Older agents do not have the route.
+  await page.route(/\/work-sweeps/, (route) => route.fulfill({ status: 404, json: { error: "There is nothing at this path", code: "NOT_FOUND" } }));
+  await page.locator("#sweep", { hasText: /^2 of 5 ended/ }).waitFor();
+  assert.ok(page.url().endsWith("#work?prefix=grid-"));
+  assert.ok(await page.locator("#sweeps").isHidden());
+  assert.equal(await page.locator("#work-problem").textContent(), "");
+  await page.unrouteAll();
+}
+
 /** The agent trusts loopback, so the refusal that other callers get is made here. @param {Page} page */
 async function logIn(page) {
   await page.route(/\/work/, (route) =>
@@ -122,6 +180,7 @@ test("leads from 40,000 work items to why one of them failed, and only reads", a
         page.on("request", (request) => methods.add(request.method()));
         await findFailure(page, agent);
         await findOutsideWorker(page, agent);
+        await followSweep(page, agent);
         await logIn(page);
         assert.deepEqual([...methods], ["GET"]);
       });

@@ -3,7 +3,8 @@
 import { element, find, part, set, write } from "../dom.js";
 import { ask, encoded } from "../net.js";
 import { clock } from "../panels.js";
-import { documentText, formatDuration, hashOf, sweepOf } from "./model.js";
+import { facts } from "./elements.js";
+import { documentText, firstLine, formatDuration, hashOf, prefixOf } from "./model.js";
 import { OutputPanel } from "./output.js";
 
 /** @typedef {{attempt: number, node_id: string | null, started_at: string, ended_at: string, outcome: string, error: string | null}} Attempt */
@@ -51,27 +52,20 @@ export class ItemPanel {
   }
 }
 
-/** @typedef {{name: string, text: string, href?: string}} Fact */
-
-/** @param {any} item @returns {Fact[]} */
+/** @param {any} item @returns {import("./elements.js").Fact[]} */
 function factsOf(item) {
-  const prefix = sweepOf(item.work_id);
+  const prefix = prefixOf(item.work_id);
   return [
     { name: "Status", text: [item.status, item.pending_message].filter(Boolean).join(": ") },
     { name: "Type", text: item.work_type, href: hashOf({ type: item.work_type }) },
-    { name: "Sweep", text: prefix, href: hashOf({ prefix }) },
+    item.sweep ? { name: "Sweep", text: item.sweep, href: hashOf({ sweep: item.sweep }) } : { name: "Id prefix", text: prefix, href: hashOf({ prefix }) },
     { name: "Node", text: item.claimed_by },
     { name: "Attempts used", text: `${item.attempts} of ${item.max_attempts}` },
     { name: "Submitted", text: clock(item.created_at) },
     { name: "Submitted by", text: item.submitted_by },
     { name: "Started", text: item.started_at && clock(item.started_at) },
-  ].filter((fact) => fact.text);
+  ];
 }
-
-/** @param {Fact[]} all */
-const facts = (all) => [
-  element("dl", {}, ...all.flatMap(({ name, text, href }) => [element("dt", {}, name), element("dd", {}, href ? element("a", { href }, text) : text)])),
-];
 
 /** @param {Attempt[]} history */
 function attempts(history) {
@@ -81,7 +75,7 @@ function attempts(history) {
       { value: String(attempt) },
       element("b", {}, outcome.replaceAll("_", " ")),
       ` on ${node} at ${clock(ended)}, after ${formatDuration((Date.parse(ended) - Date.parse(started)) / 1000)}`,
-      ...(error ? [element("p", {}, element("i", {}, documentText(error).split("\n")[0] ?? ""))] : []),
+      ...(error ? [element("p", {}, element("i", {}, firstLine(error)))] : []),
     ),
   );
   return history.length === 0 ? [] : [element("h3", {}, "Attempts"), element("ol", {}, ...entries)];

@@ -1,13 +1,13 @@
 // What the view of work knows and says. Pure: no network, no document, no clock.
 
-/** @typedef {{prefix: string, type: string, status: string, id: string}} Selection an empty string selects everything, or no item */
+/** @typedef {{sweep: string, prefix: string, type: string, status: string, id: string}} Selection an empty string selects everything, or no item */
 /** @typedef {Record<string, number>} Counts work items by status, and their `total` */
 
 export const STATUSES = ["pending", "claimed", "running", "completed", "failed", "cancelled"];
 export const ENDED = ["completed", "failed", "cancelled"];
 
 const VIEW = "#work";
-const FIELDS = /** @type {const} */ (["prefix", "type", "status", "id"]);
+const FIELDS = /** @type {const} */ (["sweep", "prefix", "type", "status", "id"]);
 
 /** @param {string} hash of the address @returns {Selection | null} null if the address names another view */
 export function selectionOf(hash) {
@@ -15,7 +15,9 @@ export function selectionOf(hash) {
     return null;
   }
   const query = new URLSearchParams(hash.slice(VIEW.length));
-  return /** @type {Selection} */ (Object.fromEntries(FIELDS.map((name) => [name, query.get(name) ?? ""])));
+  const selection = /** @type {Selection} */ (Object.fromEntries(FIELDS.map((name) => [name, query.get(name) ?? ""])));
+  // Agents take only one of the two.
+  return selection.sweep ? { ...selection, prefix: "" } : selection;
 }
 
 /** @param {Partial<Selection>} selection */
@@ -28,7 +30,7 @@ export function queryOf(parameters) {
 }
 
 /** The prefix that numbered ids share, or "" if the id has no number at its end. @param {string} id */
-export const sweepOf = (id) => /^(.*[-_.:])\d+$/.exec(id)?.[1] ?? "";
+export const prefixOf = (id) => /^(.*[-_.:])\d+$/.exec(id)?.[1] ?? "";
 
 /** @param {Counts} counts @param {readonly string[]} statuses */
 export const sum = (counts, statuses) => statuses.reduce((total, status) => total + (counts[status] ?? 0), 0);
@@ -58,14 +60,20 @@ export function formatRate(perSecond) {
 /** @param {Counts} counts @param {number | null} perSecond how fast these items end, if that is known */
 export function describeProgress(counts, perSecond) {
   const total = counts.total ?? 0;
-  const left = total - sum(counts, ENDED);
-  if (total === 0) {
-    return "No work item matches.";
-  }
-  const bad = ["failed", "cancelled"].filter((status) => counts[status]).map((status) => `${formatCount(counts[status] ?? 0)} ${status}`);
-  const ended = `${formatCount(total - left)} of ${formatCount(total)} ended${bad.length > 0 ? ` (${bad.join(", ")})` : ""}.`;
-  return left > 0 && perSecond ? `${ended} About ${formatDuration(left / perSecond)} left at ${formatRate(perSecond)}.` : ended;
+  return total === 0 ? "No work item matches." : describeEnded(counts, total) + describeTimeLeft(total - sum(counts, ENDED), perSecond);
 }
+
+/** @param {Counts} counts @param {number | null} total null if it is unknown */
+export function describeEnded(counts, total) {
+  const named = (/** @type {string} */ status) => `${formatCount(counts[status] ?? 0)} ${status}`;
+  const bad = ["failed", "cancelled"].filter((status) => counts[status]).map(named);
+  const ended = formatCount(sum(counts, ENDED)) + (total === null ? "" : ` of ${formatCount(total)}`);
+  return `${ended} ended${bad.length > 0 ? ` (${bad.join(", ")})` : ""}${counts.deleted ? `, ${named("deleted")}` : ""}.`;
+}
+
+/** @param {number} left @param {number | null} perSecond @returns {string} a sentence to append, or nothing */
+export const describeTimeLeft = (left, perSecond) =>
+  left > 0 && perSecond ? ` About ${formatDuration(left / perSecond)} left at ${formatRate(perSecond)}.` : "";
 
 /**
  * Shows output as a terminal would have left it: without colour codes, and with only the last state of a progress bar.
@@ -88,3 +96,6 @@ export function documentText(value) {
   const cut = text.length - MAX_DOCUMENT_CHARACTERS;
   return cut > 0 ? `${text.slice(0, MAX_DOCUMENT_CHARACTERS)}\n[${formatCount(cut)} more characters; ringrift work get shows all]` : text;
 }
+
+/** @param {unknown} error */
+export const firstLine = (error) => documentText(error).split("\n")[0] ?? "";

@@ -1,18 +1,20 @@
 // The progress of the selected work, and its counts and rates by type.
 
-import { element, find, list, part, shape, write } from "../dom.js";
+import { element, find, list, part, write } from "../dom.js";
 import { ask } from "../net.js";
+import { bar } from "./elements.js";
 import { describeProgress, formatCount, formatDuration, formatRate, hashOf, queryOf, STATUSES } from "./model.js";
 import { RateMeter } from "./rates.js";
+import { countsOf, describeSweep, isPartlyKept } from "./sweep-model.js";
 
 /** @typedef {import("./model.js").Counts} Counts */
-/** @typedef {{type: string, prefix: string, counts: Counts, note: string, waiting: string, ending: string, failing: string}} TypeRow */
+/** @typedef {{counts: Counts | null, text: string}} Progress */
+/** @typedef {{type: string, sweep: string, prefix: string, counts: Counts, note: string, waiting: string, ending: string, failing: string}} TypeRow */
 
 const COLUMNS = ["Type", ...STATUSES.map((status) => status.charAt(0).toUpperCase() + status.slice(1)), "Longest wait", "Ending", "Failing"];
-const BAR = ["completed", "failed", "cancelled", "running", "claimed"];
 
 export class Overview {
-  #filter = { prefix: "", type: "" };
+  #filter = { sweep: "", prefix: "", type: "" };
   #rates = new RateMeter(this.#filter);
   #progress = part(find("sweep"), progress);
   #types = list(find("types"), (/** @type {TypeRow} */ row) => row.type, typeRow);
@@ -22,24 +24,25 @@ export class Overview {
     find("type-columns").append(...COLUMNS.map((name) => element("th", { scope: "col" }, name)));
   }
 
-  /** @param {import("./model.js").Selection} selection */
-  async refresh({ prefix, type }) {
-    if (prefix !== this.#filter.prefix || type !== this.#filter.type) {
-      this.#filter = { prefix, type };
+  /** @param {import("./model.js").Selection} selection @param {import("./sweep-records.js").Sweeps} sweeps */
+  async refresh({ sweep, prefix, type }, sweeps) {
+    if (queryOf({ sweep, prefix, type }) !== queryOf(this.#filter)) {
+      this.#filter = { sweep, prefix, type };
       this.#rates = new RateMeter(this.#filter);
     }
     const [stats] = await Promise.all([
-      ask(`work/stats${queryOf({ by: "type", prefix, type, consistency: "stale" })}`),
+      ask(`work/stats${queryOf({ by: "type", sweep, prefix, type, consistency: "stale" })}`),
       // Rates need a leader, and the counts are worth showing without one.
       this.#rates.sample().catch(() => {}),
     ]);
     const rates = this.#rates.byType();
     const perSecond = rates && [...rates.values()].reduce((total, rate) => total + rate.ended, 0);
     const counts = Object.fromEntries([...STATUSES, "total"].map((name) => [name, stats[name]]));
-    this.#progress({ counts, text: describeProgress(counts, perSecond) });
+    this.#progress(progressOf(sweep, counts, sweeps, perSecond));
     this.#types(
       Object.values(stats.types).map((each) => ({
         type: each.work_type,
+        sweep,
         prefix,
         counts: Object.fromEntries(STATUSES.map((status) => [status, each[status]])),
         note: each.paused ? " paused" : each.limit === null ? "" : ` limit ${each.limit}`,
@@ -55,29 +58,42 @@ export class Overview {
   }
 }
 
-/** @param {{counts: Counts, text: string}} selected */
-function progress({ counts, text }) {
-  const bar = shape("svg", { class: "bar", viewBox: `0 0 ${counts.total || 1} 1`, preserveAspectRatio: "none", "aria-hidden": "true" });
-  let x = 0;
-  for (const status of BAR) {
-    const width = counts[status] ?? 0;
-    bar.append(shape("rect", { class: status, x: String(x), width: String(width), height: "1" }));
-    x += width;
+/**
+ * @param {string} name of the selected sweep, if any
+ * @param {Counts} counts of the selected items that are in the queue
+ * @param {import("./sweep-records.js").Sweeps} sweeps
+ * @param {number | null} perSecond
+ * @returns {Progress}
+ */
+function progressOf(name, counts, { all, selected }, perSecond) {
+  if (selected) {
+    return { counts: selected.size === null ? null : countsOf(selected), text: describeSweep(selected, perSecond) };
   }
-  return [bar, element("p", {}, text)];
+  if (name) {
+    return { counts: null, text: "There is no sweep of this name." };
+  }
+  // The queue has only a window of such a sweep, so neither a bar nor a time would be true.
+  return counts.total && all.some(isPartlyKept)
+    ? { counts: null, text: `In the queue now: ${describeProgress(counts, null)} Select a sweep above for its whole progress.` }
+    : { counts, text: describeProgress(counts, perSecond) };
+}
+
+/** @param {Progress} selected */
+function progress({ counts, text }) {
+  return [...(counts ? [bar(counts)] : []), element("p", {}, text)];
 }
 
 /** @param {TypeRow} row */
-function typeRow({ type, prefix, counts, note, waiting, ending, failing }) {
+function typeRow({ type, sweep, prefix, counts, note, waiting, ending, failing }) {
   const cells = STATUSES.map((status) => {
     const count = counts[status] ?? 0;
-    const link = element("a", { href: hashOf({ prefix, type, status }), "aria-label": `${formatCount(count)} ${status} of ${type}` }, formatCount(count));
+    const link = element("a", { href: hashOf({ sweep, prefix, type, status }), "aria-label": `${formatCount(count)} ${status} of ${type}` }, formatCount(count));
     return element("td", status === "failed" && count > 0 ? { class: "bad" } : {}, count > 0 ? link : "0");
   });
   return element(
     "tr",
     {},
-    element("th", { scope: "row" }, element("a", { href: hashOf({ prefix, type }) }, type), element("i", {}, note)),
+    element("th", { scope: "row" }, element("a", { href: hashOf({ sweep, prefix, type }) }, type), element("i", {}, note)),
     ...cells,
     ...[waiting, ending, failing].map((text) => element("td", {}, text)),
   );

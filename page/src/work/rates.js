@@ -19,7 +19,7 @@ export class RateMeter {
   #sampledAt = 0;
   #filter;
 
-  /** @param {{prefix: string, type: string}} filter */
+  /** @param {{sweep: string, prefix: string, type: string}} filter */
   constructor(filter) {
     this.#filter = filter;
   }

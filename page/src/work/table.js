@@ -1,13 +1,20 @@
 // One page of the selected work items.
 
-import { element, find, list } from "../dom.js";
+import { element, find, list, part } from "../dom.js";
 import { ask } from "../net.js";
 import { clock } from "../panels.js";
-import { documentText, hashOf, queryOf } from "./model.js";
+import { firstLine, hashOf, queryOf } from "./model.js";
+import { keptOf } from "./sweep-model.js";
 
-/** @typedef {{id: string, href: string, chosen: boolean, type: string, status: string, changed: string, detail: string}} ItemRow */
+/** @typedef {{id: string, href: string, chosen: boolean, type: string, config: string | null, status: string, changed: string, detail: string}} ItemRow */
 
 const PAGE = 50;
+const COLUMNS = ["Id", "Type", "Status", "Changed", "Node or reason"];
+const COLUMNS_WITH_DOCUMENTS = ["Id", "Config", "Status", "Changed", "Result, progress or reason"];
+
+/** Whole items are read every few seconds only if they are at most this large on average. */
+const SMALL_ITEM_BYTES = 8 * 1024;
+const MAX_CELL_CHARACTERS = 500;
 
 export class ItemTable {
   #filter = "";
@@ -16,9 +23,11 @@ export class ItemTable {
   /** @type {string | null} */
   #next = null;
   #rows = list(find("items"), (/** @type {ItemRow} */ row) => row.id, itemRow);
+  #columns = part(find("item-columns"), (/** @type {string[]} */ names) => names.map((name) => element("th", { scope: "col" }, name)));
 
   /** @param {() => void} turned is called when the user wants another page */
   constructor(turned) {
+    this.#columns(COLUMNS);
     find("older").addEventListener("click", () => {
       if (this.#next !== null) {
         this.#cursors.push(this.#next);
@@ -32,41 +41,56 @@ export class ItemTable {
     });
   }
 
-  /** @param {import("./model.js").Selection} selection */
-  async refresh(selection) {
-    const { prefix, type, status } = selection;
-    const filter = queryOf({ prefix, type, status });
+  /** @param {import("./model.js").Selection} selection @param {import("./sweep-records.js").Sweeps} sweeps */
+  async refresh(selection, { selected }) {
+    const { sweep, prefix, type, status } = selection;
+    const whole = selected !== null && selected.bytes <= keptOf(selected) * SMALL_ITEM_BYTES;
+    const filter = queryOf({ sweep, prefix, type, status });
     if (filter !== this.#filter) {
       this.#filter = filter;
       this.#cursors = [];
     }
     const paging = { order: "newest", after: this.#cursors.at(-1), limit: PAGE };
-    const page = await ask(`work${queryOf({ prefix, type, status, ...paging, brief: "true", consistency: "stale" })}`);
+    const page = await ask(`work${queryOf({ sweep, prefix, type, status, ...paging, brief: String(!whole), consistency: "stale" })}`);
     this.#next = page.next;
     find("older").toggleAttribute("disabled", page.next === null);
     find("newer").toggleAttribute("disabled", this.#cursors.length === 0);
+    this.#columns(whole ? COLUMNS_WITH_DOCUMENTS : COLUMNS);
     this.#rows(
       page.items.map((/** @type {any} */ item) => ({
         id: item.work_id,
         href: hashOf({ ...selection, id: item.work_id }),
         chosen: item.work_id === selection.id,
         type: item.work_type,
+        config: whole ? oneLine(item.config) : null,
         status: item.status,
         changed: item.changed_at,
-        detail: item.status === "failed" ? documentText(item.error).split("\n")[0] : (item.pending_message ?? item.claimed_by ?? ""),
+        detail: detailOf(item),
       })),
     );
   }
 }
 
+/** @param {unknown} value */
+const oneLine = (value) => JSON.stringify(value).slice(0, MAX_CELL_CHARACTERS);
+
+/** A brief item has neither result nor progress. @param {any} item @returns {string} */
+function detailOf({ status, error, result, progress, pending_message: reason, claimed_by: node }) {
+  if (status === "failed") {
+    return firstLine(error);
+  }
+  const shown = (status === "running" ? progress : result) ?? null;
+  return shown === null ? (reason ?? node ?? "") : oneLine(shown);
+}
+
 /** @param {ItemRow} row */
-const itemRow = ({ id, href, chosen, type, status, changed, detail }) =>
+const itemRow = ({ id, href, chosen, type, config, status, changed, detail }) =>
   element(
     "tr",
     {},
     element("th", { scope: "row" }, element("a", { href, ...(chosen ? { "aria-current": "true" } : {}) }, id)),
-    element("td", {}, type),
+    config === null ? element("td", {}, type) : element("td", { title: config }, config),
     element("td", status === "failed" ? { class: "bad" } : {}, status),
     element("td", {}, element("time", { datetime: changed }, clock(changed))),
-    element("td", { title: detail }, detail),
+    element("td", { class: "wide", title: detail }, detail),
   );

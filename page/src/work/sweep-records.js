@@ -1,0 +1,55 @@
+// Reads the records of the sweeps that a selection touches.
+
+import { ask, encoded } from "../net.js";
+import { queryOf } from "./model.js";
+
+/** @typedef {import("./sweep-model.js").Sweep} Sweep */
+
+/**
+ * @typedef {object} Sweeps
+ * @property {boolean} supported false if the agent or the leader is too old to keep records
+ * @property {Sweep[]} all those that match the prefix and the type, newest first
+ * @property {Sweep | null} selected
+ */
+
+/** @type {Sweeps} */
+export const NO_SWEEPS = { supported: true, all: [], selected: null };
+
+/** The cluster has no more records than this. */
+const MAX_RECORDS = 1000;
+
+/** A long list is read less often: 1,000 records every 10 s. */
+const MS_PER_RECORD = 10;
+
+export class SweepRecords {
+  #last = { query: "", until: 0, sweeps: /** @type {Sweep[]} */ ([]) };
+
+  /** @param {import("./model.js").Selection} selection @returns {Promise<Sweeps>} */
+  async read({ sweep, prefix, type }) {
+    try {
+      const [all, record] = await Promise.all([this.#list(prefix), sweep ? one(sweep) : null]);
+      const current = all.map((each) => (each.name === record?.name ? record : each));
+      return { supported: true, all: current.filter((each) => type === "" || each.work_type === type), selected: record };
+    } catch (problem) {
+      const { cause, code } = /** @type {import("../net.js").Refusal} */ (problem);
+      if (cause === 404 || code === "UPGRADE_PENDING") {
+        return { ...NO_SWEEPS, supported: false };
+      }
+      throw problem;
+    }
+  }
+
+  /** @param {string} prefix */
+  async #list(prefix) {
+    const query = queryOf({ prefix, limit: MAX_RECORDS, consistency: "stale" });
+    if (query !== this.#last.query || performance.now() >= this.#last.until) {
+      const { sweeps } = await ask(`work-sweeps${query}`);
+      this.#last = { query, sweeps, until: performance.now() + sweeps.length * MS_PER_RECORD };
+    }
+    return this.#last.sweeps;
+  }
+}
+
+/** @param {string} name @returns {Promise<Sweep | null>} */
+const one = (name) =>
+  ask(`work-sweeps/${encoded(name)}?consistency=stale`).catch((/** @type {Error} */ problem) => (problem.cause === 404 ? null : Promise.reject(problem)));
