@@ -15,7 +15,9 @@ final class Answers {
             new Field("/work/[^/]+/output", "enabled"),
             new Field("/work/[^/]+(/(start|heartbeat|complete|fail|release|postpone|cancel|retry))?", "work_id"),
             new Field("/work-bulk/.+", "refused"),
-            new Field("/work-types/.+", "work_type"),
+            new Field("/work-types/.+|/work-sweeps/[^/]+/heartbeat", "work_type"),
+            new Field("/work-sweeps", "sweeps"),
+            new Field("/work-sweeps/[^/]+", "work_type", "items"),
             new Field("/kv/.+", "key"),
             new Field("/locks/.+", "owner"),
             new Field("/status|/swim/instance|/members/[^/]+/cordon", "node_id"),
@@ -26,9 +28,10 @@ final class Answers {
     private static final int READ_BYTES = 4_096;
     private static final int SHOWN_CHARACTERS = 100;
 
-    private record Field(Pattern path, String name) {
-        Field(String path, String name) {
-            this(Pattern.compile(path), name);
+    /** @param names one of them is enough, where the methods at a path have different answers */
+    private record Field(Pattern path, List<String> names) {
+        Field(String path, String... names) {
+            this(Pattern.compile(path), List.of(names));
         }
     }
 
@@ -40,7 +43,7 @@ final class Answers {
         return FIELDS.stream()
                 .filter(field -> field.path().matcher(path).matches())
                 .findFirst()
-                .map(field -> document.has(field.name()))
+                .map(field -> field.names().stream().anyMatch(document::has))
                 .orElseGet(document::isContainerNode);
     }
 

@@ -59,6 +59,11 @@ record Api(Transport transport, Optional<Long> epoch, Patience patience) {
         return send("POST", target, Optional.of(body), Optional.empty(), wait);
     }
 
+    /** The same without a body. */
+    JsonNode repeat(String target, Duration wait) {
+        return send("POST", target, Optional.empty(), Optional.empty(), wait);
+    }
+
     /** Repeats like {@link #repeat}. If it is large, it first asks at {@code roomTarget} whether the body has room. */
     JsonNode repeatIfRoom(String target, JsonNode body, String roomTarget) {
         Transport.Room room =

@@ -32,6 +32,11 @@ public final class ApiException extends RingRiftException {
                         MissingNode.getInstance());
     }
 
+    /** For a conflict that the client has found itself. */
+    static ApiException alreadyExists(String message, JsonNode details) {
+        return new ApiException(message, "ALREADY_EXISTS", 409, details);
+    }
+
     /** The same refusal, which also says what to do about it here. */
     ApiException with(String hint) {
         return new ApiException(getMessage() + " " + hint, code, status, details);

@@ -53,6 +53,38 @@ final class Names {
         }
     }
 
+    static void checkSweep(Api api, String name) {
+        try {
+            if (api.with(ONCE).find(SweepRequests.path(name)).isEmpty()) {
+                check("sweep", name, sweeps(api, ""));
+            }
+        } catch (RingRiftException unanswered) {
+            // The request that follows reports what is wrong.
+        }
+    }
+
+    /** Warns if a prefix that looks like the name of one sweep also selects others. */
+    static void checkPrefix(Api api, String prefix) {
+        try {
+            List<String> names = prefix.isEmpty() ? List.of() : sweeps(api, "&prefix=" + Api.segment(prefix));
+            if (names.size() > 1) {
+                Log.write(
+                        Level.WARNING,
+                        "The prefix '" + prefix + "' spans " + names.size() + " sweeps, among them " + names.get(0)
+                                + " and " + names.get(1) + ". To select one, use inSweep(name) or the filter 'sweep'.");
+            }
+        } catch (RingRiftException unanswered) {
+            // Older agents have no records, and the request that follows reports anything else.
+        }
+    }
+
+    private static List<String> sweeps(Api api, String filter) {
+        return Json.elements(
+                        api.with(ONCE).get("/work-sweeps?limit=1000" + filter).path("sweeps"))
+                .map(sweep -> sweep.path("name").asText())
+                .toList();
+    }
+
     private static void check(String kind, String name, Collection<String> known) {
         if (!known.contains(name)) {
             Log.write(Level.WARNING, "The cluster knows no " + kind + " '" + name + "'." + suggestion(name, known));

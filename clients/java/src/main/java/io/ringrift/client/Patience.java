@@ -29,6 +29,11 @@ record Patience(Duration total, Duration answer, boolean awaitsUpgrade) {
         return new Patience(total, ANSWER);
     }
 
+    /** The same, for a request that has a fallback for older agents. */
+    Patience unlessTooOld() {
+        return new Patience(total, answer, false);
+    }
+
     boolean isEndless() {
         return total.equals(ENDLESS);
     }

@@ -31,12 +31,12 @@ final class ProgressLine {
         }
     }
 
-    void count(WorkItem item) {
+    synchronized void count(WorkItem item) {
         done++;
         failed += item.status().equals("completed") ? 0 : 1;
     }
 
-    void draw() {
+    synchronized void draw() {
         if (shown) {
             String line = String.format(Locale.ROOT, "%s %,d%s", name, done, total)
                     + (failed == 0 ? "" : String.format(Locale.ROOT, ", %,d failed", failed));
@@ -45,7 +45,7 @@ final class ProgressLine {
         }
     }
 
-    void clear() {
+    synchronized void clear() {
         if (drawn > 0) {
             System.err.print(" ".repeat(drawn) + "\r");
             drawn = 0;
@@ -53,7 +53,7 @@ final class ProgressLine {
     }
 
     /** Leaves the last state on the screen. */
-    void finish() {
+    synchronized void finish() {
         if (shown) {
             draw();
             System.err.println();

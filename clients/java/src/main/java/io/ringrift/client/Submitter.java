@@ -1,32 +1,32 @@
 package io.ringrift.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import java.lang.System.Logger.Level;
-import java.time.Duration;
+import io.ringrift.client.SweepSource.Item;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Sends the items of a sweep, in the largest requests that the agent and its free space allow. */
 final class Submitter {
     static final int MAX_ITEMS = 1_000;
     private static final int MAX_BYTES = 1_000_000;
 
-    private record Unsent(JsonNode item, int bytes) {}
+    private record Unsent(Item item, int bytes) {}
 
     private final Deque<Unsent> queue = new ArrayDeque<>();
-    private Api api;
+    private final Consumer<ApiException> whenFull;
     private long bytes;
     private int most = MAX_ITEMS;
-    private boolean hasWarned;
 
-    Submitter(Api api) {
-        this.api = api;
+    /** @param whenFull gets the refusal if not even one item has room */
+    Submitter(Consumer<ApiException> whenFull) {
+        this.whenFull = whenFull;
     }
 
-    void add(JsonNode item) {
-        Unsent unsent = new Unsent(item, Json.write(item).length + 1);
+    void add(Item item) {
+        Unsent unsent = new Unsent(item, Json.write(item.json()).length + 1);
         queue.add(unsent);
         bytes += unsent.bytes();
     }
@@ -44,24 +44,26 @@ final class Submitter {
         return queue.size() <= MAX_ITEMS && bytes <= MAX_BYTES;
     }
 
-    /** Sends the first items, as many as fit, and returns the agent's brief answers. It returns none if there is no room. */
-    List<WorkItem> sendSome() {
+    /**
+     * Sends the first items, as many as fit, and returns their receipts. It returns none if there is no room.
+     *
+     * @param request returns a receipt for each item that it has sent, from the first on
+     */
+    List<WorkItem> sendSome(Function<List<Item>, List<WorkItem>> request) {
         while (true) {
-            List<JsonNode> batch = batch();
+            List<Item> batch = batch();
             try {
-                JsonNode answer = api.repeat("/work?if_exists=skip_kept", batch, Duration.ZERO);
-                batch.forEach(sent -> bytes -= queue.remove().bytes());
+                List<WorkItem> receipts = request.apply(batch);
+                receipts.forEach(sent -> bytes -= queue.remove().bytes());
                 most = Math.min(MAX_ITEMS, 4 * most);
-                // The agents know sweeps, so from now on an outage is waited out.
-                api = api.with(Patience.FOREVER);
-                return Json.elements(answer.path("items")).map(WorkItem::new).toList();
+                return receipts;
             } catch (ApiException refused) {
                 boolean neverFits = refused.details().path("retry").asText().equals("never");
                 if (!refused.is("LIMIT_EXCEEDED") || (batch.size() == 1 && neverFits)) {
                     throw refused;
                 }
                 if (batch.size() == 1) {
-                    warnOnce();
+                    whenFull.accept(refused);
                     return List.of();
                 }
                 most = Math.max(1, batch.size() / 4);
@@ -69,8 +71,8 @@ final class Submitter {
         }
     }
 
-    private List<JsonNode> batch() {
-        List<JsonNode> batch = new ArrayList<>();
+    private List<Item> batch() {
+        List<Item> batch = new ArrayList<>();
         long used = 0;
         for (Unsent unsent : queue) {
             used += unsent.bytes();
@@ -80,12 +82,5 @@ final class Submitter {
             batch.add(unsent.item());
         }
         return batch;
-    }
-
-    private void warnOnce() {
-        if (!hasWarned) {
-            Log.write(Level.WARNING, "The queue is full. The other items are added as work ends.");
-        }
-        hasWarned = true;
     }
 }

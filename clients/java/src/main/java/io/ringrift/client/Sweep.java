@@ -2,14 +2,12 @@ package io.ringrift.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Collection;
-import java.util.Iterator;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -17,7 +15,8 @@ import java.util.stream.StreamSupport;
  * Runs one work item for each of many configs, and streams the results. It needs agents of version 0.3.0.
  *
  * <p>Items are submitted while the stream is consumed. The cluster keeps each result for up to three days until the
- * stream has delivered it, and the stream outlasts outages. Close the stream if you may not read it to its end. Each
+ * stream has delivered it, and the stream outlasts outages. Close the stream if you may not read it to its end: an
+ * open one counts as a reader for ten more minutes, during which results without room keep their workers' slots. Each
  * setter returns the same object, which is not safe for use by several threads.
  */
 public final class Sweep {
@@ -38,8 +37,8 @@ public final class Sweep {
 
     /**
      * Gives the items the ids NAME-1, NAME-2 and so on. Another sweep with this name and the same configs delivers the
-     * results that are still kept, and runs the rest. Without a name, closing the stream early cancels the items that
-     * have not started.
+     * results that are still kept, runs the rest, and logs both numbers. Without a name, closing the stream early cancels
+     * the items that have not started.
      */
     public Sweep name(String name) {
         if (name.isEmpty() || name.length() > LONGEST_NAME) {
@@ -72,10 +71,11 @@ public final class Sweep {
 
     /**
      * The results, in the order of the configs. The stream throws {@link WorkFailedException} at an item that has
-     * failed or was cancelled, and {@link ApiException} with {@code ALREADY_EXISTS} if the name was used for other
-     * configs.
+     * failed or was cancelled, and {@link ApiException} with {@code ALREADY_EXISTS} if the name is in use for another
+     * type, other options or other configs.
      *
-     * @param configs of any length; they are iterated once
+     * @param configs of any length. They are iterated once, except that a collection is first compared as a whole if the
+     *     name is in use.
      */
     public Stream<JsonNode> map(Iterable<?> configs) {
         return items(configs, true).map(item -> {
@@ -92,22 +92,19 @@ public final class Sweep {
     }
 
     private Stream<WorkItem> items(Iterable<?> configs, boolean ordered) {
-        String prefix = name.orElseGet(this::newName);
-        Iterator<Long> numbers = LongStream.iterate(1, last -> last + 1).iterator();
+        String chosen = name.orElseGet(this::newName);
         Consumer<NewWork> shared = options;
-        Iterator<NewWork> work = StreamSupport.stream(configs.spliterator(), false)
-                .map(config -> {
-                    NewWork item = NewWork.of(type);
-                    shared.accept(item);
-                    return item.config(config).id(prefix + "-" + numbers.next());
-                })
-                .iterator();
+        SweepSource source = new SweepSource(chosen, configs, () -> {
+            NewWork item = NewWork.of(type);
+            shared.accept(item);
+            return item;
+        });
         String total = configs instanceof Collection<?> all ? String.format(Locale.ROOT, "/%,d", all.size()) : "";
-        SweepWindow items = new SweepWindow(
+        SweepIterator items = new SweepIterator(
                 api,
-                new SweepWindow.Plan(prefix, window, ordered, name.isPresent()),
-                work,
-                new ProgressLine(prefix, total, progress));
+                new SweepWindow.Plan(chosen, window, ordered, name.isPresent()),
+                source,
+                new ProgressLine(chosen, total, progress));
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(items, Spliterator.ORDERED), false)
                 .onClose(items::close);
     }

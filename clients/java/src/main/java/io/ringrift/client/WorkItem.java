@@ -22,6 +22,11 @@ public record WorkItem(JsonNode json) {
         return json.path("work_type").asText();
     }
 
+    /** The name of its {@link Sweep}; empty if it has none, as always with agents before version 0.4.0. */
+    public Optional<String> sweep() {
+        return Json.text(json, "sweep");
+    }
+
     /** The configuration with which it was submitted. */
     public JsonNode config() {
         return json.path("config");

@@ -86,7 +86,7 @@ public final class WorkQueue {
         return items(api.repeat("/work/claim", body, wait));
     }
 
-    private static List<WorkItem> items(JsonNode answer) {
+    static List<WorkItem> items(JsonNode answer) {
         return Json.elements(answer.path("items")).map(WorkItem::new).toList();
     }
 
@@ -227,9 +227,26 @@ public final class WorkQueue {
         return new Sweep(api, type);
     }
 
-    /** The items whose ids begin with a prefix, such as {@code NAME-} for a sweep. */
+    /** The records of all sweeps, newest first. It needs agents of version 0.4.0. */
+    public List<SweepStatus> sweeps() {
+        return Json.elements(api.get("/work-sweeps?limit=1000").path("sweeps"))
+                .map(SweepStatus::new)
+                .toList();
+    }
+
+    /** The record of one sweep; empty if there is none, as always with agents before version 0.4.0. */
+    public Optional<SweepStatus> sweepStatus(String name) {
+        return api.find(SweepRequests.path(name)).map(SweepStatus::new);
+    }
+
+    /** Exactly the items of the sweep with this name. It needs agents of version 0.4.0. */
+    public WorkSelection inSweep(String name) {
+        return WorkSelection.ofSweep(api, name).checkedBy(() -> Names.checkSweep(api, name));
+    }
+
+    /** The items whose ids begin with a prefix. They may be of several sweeps: {@code lr-} also matches {@code lr-large-1}. */
     public WorkSelection withPrefix(String prefix) {
-        return new WorkSelection(api, prefix);
+        return WorkSelection.ofPrefix(api, prefix).checkedBy(() -> Names.checkPrefix(api, prefix));
     }
 
     /** Counts, limits and pauses by type of work. */
@@ -285,10 +302,12 @@ public final class WorkQueue {
         return list(Map.of());
     }
 
-    /** @param filter values for any of {@code status}, {@code type}, {@code node} and {@code prefix} */
+    /** @param filter values for any of {@code status}, {@code type}, {@code node}, and {@code sweep} or {@code prefix} */
     public Stream<WorkItem> list(Map<String, String> filter) {
         Optional.ofNullable(filter.get("type")).ifPresent(type -> Names.checkType(api, type));
         Optional.ofNullable(filter.get("node")).ifPresent(node -> Names.checkNode(api, node));
+        Optional.ofNullable(filter.get("sweep")).ifPresent(name -> Names.checkSweep(api, name));
+        Optional.ofNullable(filter.get("prefix")).ifPresent(prefix -> Names.checkPrefix(api, prefix));
         return api.items("/work", filter).map(WorkItem::new);
     }
 
