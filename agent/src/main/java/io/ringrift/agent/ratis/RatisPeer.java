@@ -281,7 +281,8 @@ final class RatisPeer implements Peer {
                     .mapToInt(peer -> newestEntryOf(peer.getId()).orElse(ofAbsent))
                     .reduce(Math.min(machine.allowedEntry(), ofRemoved), Math::min);
         } catch (IOException closed) {
-            return EntryKinds.FIRST;
+            // A lower kind would make the sender repeat a report without its attempt number, at the next leader.
+            return Math.min(machine.allowedEntry(), machine.newestApplied());
         }
     }
 
