@@ -69,6 +69,8 @@ class BodyLimitsTest {
     void aBodyThatWaitsForTooLongIsRefusedAndItsConnectionServesOn() {
         admitted.forEach(sender -> sender.send(new byte[Body.MAX_BYTES - 1]));
         try (RawHttp waiting = new RawHttp(agent.port()).send(HEAD + chunked(20_000))) {
+            // The clock must not move before the agent has read the requests above.
+            agent.change("PUT", "/kv/a", value(100_000));
             await().pollInterval(Duration.ofMillis(200)).until(() -> {
                 agent.now.updateAndGet(now -> now.plusMillis(agent.now.get().toSeconds() < 107 ? 3_000 : 0));
                 return waiting.socket.getInputStream().available() > 0;

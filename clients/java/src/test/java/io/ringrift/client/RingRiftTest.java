@@ -112,7 +112,7 @@ class RingRiftTest {
         try (StubAgent agent = StubAgent.inTurn(Answer.refused(503, "NO_QUORUM"))) {
             RingRift.Builder hasty = builder(agent.url());
             assertThatExceptionOfType(ApiException.class)
-                    .isThrownBy(() -> hasty.retryFor(Duration.ofMillis(500))
+                    .isThrownBy(() -> hasty.retryFor(Duration.ofSeconds(2))
                             .build()
                             .keys()
                             .put("a", 1))
