@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is finished never keeps anything out, and what ends something is always taken. */
@@ -165,6 +166,7 @@ class RoomTest {
 
     /** At the pace of 1,000,000 pieces a day, or as fast as the log takes them: {@code -Dringrift.room.pieces=1000000} for the whole day. */
     @Test
+    @Tag("long")
     void aKeyWithEveryStepOfADayIsRefusedNothingAndTakesNoMoreMemory() throws IOException {
         long half = 0;
         for (int i = 0; i < PIECES; i++) {

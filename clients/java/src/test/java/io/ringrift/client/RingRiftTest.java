@@ -112,10 +112,8 @@ class RingRiftTest {
         try (StubAgent agent = StubAgent.inTurn(Answer.refused(503, "NO_QUORUM"))) {
             RingRift.Builder hasty = builder(agent.url());
             assertThatExceptionOfType(ApiException.class)
-                    .isThrownBy(() -> hasty.retryFor(Duration.ofSeconds(2))
-                            .build()
-                            .keys()
-                            .put("a", 1))
+                    .isThrownBy(() ->
+                            hasty.retryFor(Duration.ofSeconds(2)).build().keys().put("a", 1))
                     .withMessageContaining("majority");
             int repeated = agent.asked().size();
             assertThat(repeated).isGreaterThan(1);

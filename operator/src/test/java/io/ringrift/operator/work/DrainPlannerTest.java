@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DrainPlannerTest {
@@ -221,6 +222,7 @@ class DrainPlannerTest {
     }
 
     @Test
+    @Tag("long")
     void aHundredPodsWithAnHourOfWorkEachTakeHoursAndNotDays() {
         var large = new SimulatedWorkers(100);
         large.backlog = pod -> HOUR;
