@@ -142,7 +142,7 @@ for (const [name, viewport, colorScheme] of /** @type {const} */ ([
 }
 
 test("an event among a thousand members costs what it changes", async () => {
-  await serving({ "/status": agentStatus(names(1000)) }, ({ url, tell }) =>
+  await serving({ "/status": agentStatus(names(1000)) }, ({ url, tell, documents }) =>
     visit(browser, url, async (page) => {
       await page.locator("#ring [data-member]").nth(999).waitFor({ state: "attached" });
       await page.evaluate(() => {
@@ -152,6 +152,7 @@ test("an event among a thousand members costs what it changes", async () => {
         }).observe(ring, { subtree: true, childList: true, attributes: true, attributeFilter: ["d", "class", "transform", "aria-label"] });
       });
       const event = { node_id: "demo-500", state: "SUSPECTED", previous: "ALIVE", accusers: ["demo-1"], at: new Date().toISOString() };
+      documents["/status"] = agentStatus(names(1000), { "demo-500": "SUSPECTED" });
       tell("member", event);
       await page.locator("#ring .SUSPECTED").waitFor({ state: "attached" });
       const changes = Number(await page.locator("#ring").getAttribute("data-changes"));

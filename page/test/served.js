@@ -9,7 +9,7 @@ const PAGE = new URL("../dist/ui.html", import.meta.url);
  * @typedef {object} Served
  * @property {string} url of the page
  * @property {Record<string, unknown>} documents by path; may be changed while it is served
- * @property {(name: string, data: object) => void} tell sends an event to every reader of /events
+ * @property {(name: string, data: object) => void} tell sends an event to every reader of /events, or keeps it for the first one
  * @property {() => void} close
  */
 
@@ -18,6 +18,9 @@ export async function serve(documents) {
   const page = await readFile(PAGE);
   /** @type {Set<import("node:http").ServerResponse>} */
   const readers = new Set();
+  /** @type {string[]} */
+  const unsent = [];
+  const send = () => unsent.splice(0, readers.size > 0 ? unsent.length : 0).forEach((event) => readers.forEach((reader) => reader.write(event)));
   const server = createServer((request, response) => {
     const path = (request.url ?? "").split("?")[0] ?? "";
     if (path === "/ui") {
@@ -25,6 +28,7 @@ export async function serve(documents) {
     } else if (path === "/events") {
       response.setHeader("content-type", "text/event-stream").write("retry: 1000\n\n");
       readers.add(response);
+      send();
       response.on("close", () => readers.delete(response));
     } else {
       const found = documents[path];
@@ -37,7 +41,10 @@ export async function serve(documents) {
   return {
     url: `http://127.0.0.1:${port}/ui`,
     documents,
-    tell: (name, data) => readers.forEach((reader) => reader.write(`event: ${name}\ndata: ${JSON.stringify(data)}\n\n`)),
+    tell: (name, data) => {
+      unsent.push(`event: ${name}\ndata: ${JSON.stringify(data)}\n\n`);
+      send();
+    },
     close: () => {
       server.closeAllConnections();
       server.close();
