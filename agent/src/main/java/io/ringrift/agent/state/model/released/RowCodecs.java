@@ -8,6 +8,7 @@ import io.ringrift.agent.state.model.KeyValue;
 import io.ringrift.agent.state.model.Lock;
 import io.ringrift.agent.state.model.TypeRule;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /** The rows of snapshots 1 to 4, other than work items. Answers use the same layouts. */
@@ -25,7 +26,7 @@ public final class RowCodecs {
                     in.text(),
                     in.text(),
                     in.bytes(),
-                    Job.Status.values()[in.tag(Job.Status.values().length, "status")],
+                    List.of(Job.Status.values()).get(in.tag(Job.Status.values().length, "status")),
                     in.number(),
                     in.number(),
                     in.bytes()));
