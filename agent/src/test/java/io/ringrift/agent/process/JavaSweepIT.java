@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Java client's sweeps against an agent as a process. */
 @Timeout(180)
+@SuppressWarnings("UnnecessaryMethodReference") // The reference hides that the source is a collection.
 class JavaSweepIT {
     private static final Logger LOG = Logger.getLogger("io.ringrift.client");
 

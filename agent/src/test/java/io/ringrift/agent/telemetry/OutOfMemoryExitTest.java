@@ -14,6 +14,7 @@ import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@SuppressWarnings({"JdkObsolete", "ByteBufferBackingArray"}) // These only have to use up memory.
 class OutOfMemoryExitTest {
     @ParameterizedTest
     @ValueSource(strings = {"swallowed", "logged", "uncaught"})
