@@ -38,17 +38,14 @@ public record ConsensusSpec(
                 "The number of Raft voters: odd, at most replicas and at most 15. The pods with the lowest"
                         + " ordinals vote. Default: the number of voterNames, or else 3, or 1 if there are fewer than 3"
                         + " replicas.")
-        @Min(0)
-        @Max(15)
-        @ValidationRule(
+        @Min(0) @Max(15) @ValidationRule(
                 value = "self % 2 == 1",
                 message = "voters must be an odd number (1, 3, 5 ...): an even one tolerates no failure more")
         Integer voters,
 
         @JsonPropertyDescription(
                 "The Raft voters by pod name (demo-0, demo-1 ...): an odd number of names, at most 15.")
-        @Size(max = 15)
-        @ValidationRule(
+        @Size(max = 15) @ValidationRule(
                 value = "self.size() % 2 == 1",
                 message = "voterNames must name an odd number of members (1, 3, 5 ...)")
         List<@Size(min = 1, max = 63) String> voterNames,
@@ -62,8 +59,7 @@ public record ConsensusSpec(
         @JsonPropertyDescription(
                 "Raise this after a majority of the voters' disks is lost. Raft then continues from the"
                         + " newest remaining log. It cannot be lowered.")
-        @Min(0)
-        @Default("0")
+        @Min(0) @Default("0")
         @ValidationRule(value = "self >= oldSelf", message = "recoveryGeneration can only be raised")
         Integer recoveryGeneration,
 

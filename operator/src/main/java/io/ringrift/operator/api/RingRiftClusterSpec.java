@@ -54,17 +54,13 @@ public record RingRiftClusterSpec(
                         + " 3 or 4. A new cluster starts at this stage. Later the operator raises it one at a time,"
                         + " and lowers it at once.")
         @Required
-        @Min(0)
-        @Max(4)
-        Integer stage,
+        @Min(0) @Max(4) Integer stage,
 
         @SpecReplicas
         @JsonPropertyDescription(
                 "The number of members (pods), 1 to 1000. Ignored with workloadRef, because the workload's"
                         + " pods are the members.")
-        @Min(1)
-        @Max(1000)
-        @Default("3")
+        @Min(1) @Max(1000) @Default("3")
         Integer replicas,
 
         @JsonPropertyDescription(
@@ -132,16 +128,13 @@ public record RingRiftClusterSpec(
                 "Persistent volumes for the workload, as in a StatefulSet: each pod gets its own claims. Templates can be"
                         + " added, removed and enlarged later. Claims with a volume are never deleted.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
-        @Size(max = 16)
-        List<PersistentVolumeClaim> volumeClaimTemplates,
+        @Size(max = 16) List<PersistentVolumeClaim> volumeClaimTemplates,
 
         @JsonPropertyDescription(
                 "Consent to use volumes that hold the state of another cluster, as NAMESPACE/NAME, after a restore into"
                         + " another namespace. The status gives the value. Keep it from then on.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
-        @Size(max = 128)
-        @Pattern("^[-a-z0-9]+/[-a-z0-9]+$")
-        String takeOverDisksOf,
+        @Size(max = 128) @Pattern("^[-a-z0-9]+/[-a-z0-9]+$") String takeOverDisksOf,
 
         @JsonPropertyDescription(
                 "Labels and annotations for every generated object, also pods, volume claims and pools' pods. A change"
