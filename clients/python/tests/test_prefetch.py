@@ -1,12 +1,13 @@
 """Short items are claimed ahead and reported in batches, and that changes no outcome."""
 
+import asyncio
 from collections import Counter
 
 import pytest
 
 import ringrift
 from ringrift.model import WorkItem
-from ringrift.worker import prefetch
+from ringrift.worker import prefetch, results
 from ringrift.worker.prefetch import Prefetch
 
 from .agents import until
@@ -111,3 +112,34 @@ def test_an_item_with_one_attempt_is_not_held_behind_a_job_that_may_kill_the_wor
         until(
             "the rest is free", lambda: {client.work.get(one.work_id).status for one in items[60:]} == {"pending"}, 20
         )
+
+
+def sizes_of_batches(ahead, count):
+    """Reports results one after the other, as a worker with one slot does."""
+    sizes = []
+
+    async def request(method, path, *, body, **options):
+        sizes.append(len(body))
+        return {"refused": [], "next": []}
+
+    async def report():
+        batcher = results.ResultBatcher(request, "node", lambda: ahead, None, None)
+        reports = []
+        for number in range(count):
+            reports.append(asyncio.create_task(batcher.complete(FRESH, number, ["t"])))
+            for _ in range(10):
+                await asyncio.sleep(0)
+        assert await asyncio.wait_for(asyncio.gather(*reports), 30) == [results.Reported(None)] * count
+
+    asyncio.run(report())
+    return sizes
+
+
+@pytest.mark.parametrize(("ahead", "size"), [(1, 1), (3, 2), (31, 16), (200, 32)])
+def test_a_batch_waits_for_half_of_the_items_that_are_held(monkeypatch, ahead, size):
+    monkeypatch.setattr(results, "_FILL_SECONDS", 60)
+    assert sizes_of_batches(ahead, 3 * size) == [size] * 3
+
+
+def test_a_result_does_not_wait_for_a_long_job():
+    assert sizes_of_batches(31, 1) == [1]

@@ -28,9 +28,9 @@ from .sweep_submitter import SweepSubmitter
 DEFAULT_WINDOW = 1000
 # A slow source of configs must not keep the first ones from the workers.
 _TAKE_SECONDS = 0.1
-# While many items are open, a short pause between polls lets one request serve many of them.
-_PAUSE_PER_OPEN_ITEM = 0.00005
-_LONGEST_PAUSE = 0.05
+# While many items are open, a pause between polls lets one request serve many of them. It allows 5,000 items a second.
+_PAUSE_PER_OPEN_ITEM = 0.0002
+_LONGEST_PAUSE = 0.2
 _LEAVE_SECONDS = 5.0
 _LOOK_SECONDS = 1.0
 

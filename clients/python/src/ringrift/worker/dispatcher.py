@@ -115,7 +115,7 @@ class Worker:
         batcher = ResultBatcher(
             self._request,
             self._node_id,
-            lambda: len(self._under_way) > self._at_once,
+            lambda: len(self._under_way) - self._at_once,
             self._prefetch.stay_shallow,
             lambda document: claimer.claim_of(document).release(NOT_BEGUN),
         )

@@ -1,9 +1,10 @@
-"""Reports the results of short items in batches: those that end during one request share the next."""
+"""Reports the results of short items in batches, because a request costs the cluster far more than an item does."""
 
 from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
@@ -14,6 +15,8 @@ from ..work import Request
 
 _MAX_ITEMS = 32
 _MAX_BYTES = 16 * 1024
+# A result waits no longer for others, because the next item may run for hours.
+_FILL_SECONDS = 0.05
 
 Document = Mapping[str, Any]
 
@@ -34,7 +37,7 @@ class _Waiting:
 
 class ResultBatcher:
     """
-    :param wanted: whether the worker holds items that were claimed ahead
+    :param ahead: counts the items that the worker holds beyond its slots, with those that wait here
     :param on_alone: is called for an item that cannot go into a batch, because it is large or the agent is old
     :param release: gives back a claimed item that nobody waits for
     """
@@ -43,22 +46,23 @@ class ResultBatcher:
         self,
         request: Request,
         node_id: str,
-        wanted: Callable[[], bool],
+        ahead: Callable[[], int],
         on_alone: Callable[[], None],
         release: Callable[[Document], Awaitable[object]],
     ) -> None:
         self._request = request
         self._node_id = node_id
-        self._wanted = wanted
+        self._ahead = ahead
         self._on_alone = on_alone
         self._release = release
         self._supported = True
         self._waiting: list[_Waiting] = []
+        self._filled = asyncio.Event()
         self._sender: asyncio.Task[None] | None = None
 
     async def complete(self, item: WorkItem, result: Any, types: Sequence[str]) -> Reported | None:
         """None means that the caller has to report the item by itself, and deal with any refusal."""
-        if not self._wanted():
+        if self._ahead() <= 0:
             return None
         if not self._supported or len(encode([item.config, result])) > _MAX_BYTES:
             self._on_alone()
@@ -66,6 +70,8 @@ class ResultBatcher:
         report = {"work_id": item.work_id, "node_id": self._node_id, "attempt": item.last_attempt, "result": result}
         waiting = _Waiting(report, types, asyncio.get_running_loop().create_future())
         self._waiting.append(waiting)
+        if self._is_filled():
+            self._filled.set()
         if self._sender is None or self._sender.done():
             self._sender = asyncio.create_task(self._send_all())
         return await waiting.answer
@@ -74,8 +80,16 @@ class ResultBatcher:
         if self._sender is not None:
             self._sender.cancel()
 
+    def _is_filled(self) -> bool:
+        """Half of the items are reported while the other half runs."""
+        return len(self._waiting) >= min(_MAX_ITEMS, self._ahead() / 2)
+
     async def _send_all(self) -> None:
         while self._waiting:
+            if not self._is_filled():
+                self._filled.clear()
+                with suppress(asyncio.TimeoutError):
+                    await asyncio.wait_for(self._filled.wait(), _FILL_SECONDS)
             batch, self._waiting = self._waiting[:_MAX_ITEMS], self._waiting[_MAX_ITEMS:]
             try:
                 if self._supported:
