@@ -21,6 +21,11 @@ public final class QueueCommands {
     public record Scope(Set<String> types, Optional<String> submitter) {
         public static final Scope ALL = new Scope(Set.of(), Optional.empty());
 
+        /** What a submission may change. Without a limited token it names no submitter, and may change everything. */
+        public static Scope ofSubmitter(String submitter) {
+            return submitter.isEmpty() ? ALL : new Scope(Set.of(), Optional.of(submitter));
+        }
+
         public boolean contains(WorkItem item) {
             return contains(item.type(), item.timeline().submitter());
         }

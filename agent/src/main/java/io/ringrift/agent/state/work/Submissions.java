@@ -7,6 +7,7 @@ import io.ringrift.agent.state.model.QueueAnswers;
 import io.ringrift.agent.state.model.QueueAnswers.Disposition;
 import io.ringrift.agent.state.model.QueueAnswers.Receipt;
 import io.ringrift.agent.state.model.QueueCommands;
+import io.ringrift.agent.state.model.QueueCommands.Scope;
 import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
@@ -102,8 +103,7 @@ final class Submissions {
 
     /** Gives an existing item the hold of a submitter that has come back for it. */
     void holdAgain(WorkItem item, Command.Terms terms, long now) {
-        boolean isOwn = terms.submitter().isEmpty()
-                || terms.submitter().equals(item.timeline().submitter());
+        boolean isOwn = Scope.ofSubmitter(terms.submitter()).contains(item);
         boolean needsRoom = item.isOfSweep()
                 && item.status().isFinished()
                 && item.timeline().holdMillis() == 0;

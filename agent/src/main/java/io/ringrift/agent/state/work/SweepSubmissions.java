@@ -4,6 +4,7 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command.NewWork;
 import io.ringrift.agent.state.model.QueueAnswers.Disposition;
 import io.ringrift.agent.state.model.QueueAnswers.Receipt;
+import io.ringrift.agent.state.model.QueueCommands.Scope;
 import io.ringrift.agent.state.model.Refused;
 import io.ringrift.agent.state.model.Sweep;
 import io.ringrift.agent.state.model.SweepCommands;
@@ -114,18 +115,13 @@ final class SweepSubmissions {
 
     private void store(SweepCommands.Submit by, Plan plan, long now) {
         table.sweeps.put(plan.sweep);
-        if (by.reading() && mayChange(by.template(), plan.sweep)) {
+        if (by.reading() && Scope.ofSubmitter(by.template().terms().submitter()).contains(plan.sweep)) {
             table.noteReader(by.name(), now);
         }
         for (WorkItem item : plan.existing) {
             submissions.holdAgain(table.put(item), by.template().terms(), now);
         }
         submissions.store(plan.added, now);
-    }
-
-    private static boolean mayChange(NewWork template, Sweep sweep) {
-        String submitter = template.terms().submitter();
-        return submitter.isEmpty() || submitter.equals(sweep.submitter());
     }
 
     /** A sweep that grows beyond its size without a new one has an unknown size again. */
