@@ -132,7 +132,7 @@ final class QueueClient {
             reports.add(wantsNext ? report.put("next_types", JsonArray.of(chapter.type)) : report);
         }
         Reply sent = post("bulk complete", "/work-bulk/complete", reports, OK);
-        // Each report is a command of its own, so some may have been taken even if the answer is a 503.
+        // A report first starts its item, which may have happened even if the answer is a 503.
         Reply reply = new Reply(sent.status, sent.body, !sent.isOk(), sent.call, sent.end);
         claims.forEach(claim -> recordReport(reply, claim, Step.COMPLETE, find(reply, "refused", claim.id())));
         return claims(reply, "next");

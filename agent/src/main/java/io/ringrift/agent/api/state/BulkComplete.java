@@ -61,13 +61,31 @@ final class BulkComplete {
         List<Future<Answer>> answers = reports.stream()
                 .map(report -> next.finish(command(report), epoch))
                 .toList();
-        Future<?> completed = Future.all(answers);
+        Future<?> completed = allOf(answers);
         Future<List<WorkItem>> claimed = claims.isEmpty()
                 ? completed.map(List.of())
                 : next.claimAfter(completed, merged(claims), epoch, unwanted.future())
                         .map(answer -> answer instanceof Answer.Claimed(var items) ? items : List.of());
         return claimed.map(items -> reply(rejections(reports, answers), items))
                 .onFailure(failed -> unwanted.tryComplete());
+    }
+
+    /** Each report is a command of its own, and a 503 promises that nothing was applied. */
+    static Future<?> allOf(List<Future<Answer>> answers) {
+        return Future.join(answers).recover(failure -> {
+            boolean isPartial =
+                    isUnavailable(failure) && !answers.stream().allMatch(answer -> isUnavailable(answer.cause()));
+            return Future.failedFuture(
+                    isPartial
+                            ? new ApiException(
+                                    ErrorCode.OUTCOME_UNKNOWN,
+                                    "Only some of the items may be completed. Send the request again.")
+                            : failure);
+        });
+    }
+
+    private static boolean isUnavailable(Throwable failure) {
+        return failure instanceof ApiException error && error.code().status() == 503;
     }
 
     private static List<JsonObject> reports(Request request) {
