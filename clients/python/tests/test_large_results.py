@@ -70,6 +70,7 @@ def voters(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Cluster]
 
 @pytest.mark.agents
 @pytest.mark.long
+@pytest.mark.alone
 def test_all_results_of_a_map_arrive_through_one_follower(voters: Cluster, programs: Programs, work_type: str) -> None:
     programs.worker(WORKER, options=f"at_once={SLOTS}")
     with ringrift.Client() as client:
@@ -79,6 +80,7 @@ def test_all_results_of_a_map_arrive_through_one_follower(voters: Cluster, progr
 
 @pytest.mark.agents
 @pytest.mark.long
+@pytest.mark.alone
 def test_plain_http_clients_write_and_read_large_values_all_at_once(voters: Cluster) -> None:
     body = json.dumps({"value": "x" * SIZE}).encode()
 
