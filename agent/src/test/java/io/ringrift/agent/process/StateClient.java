@@ -16,7 +16,7 @@ import java.util.List;
 /** A user of one agent's replicated state. */
 final class StateClient {
     /** A large backup may take so long to restore. */
-    private static final Duration LONGEST = Duration.ofMinutes(5);
+    private static final Duration LONGEST = Duration.ofMinutes(15);
 
     private static final HttpClient HTTP =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5)).build();

@@ -105,7 +105,11 @@ class StateIT {
     @Test
     void thereIsRoomForAsMuchWorkAsTheVotersHaveMemoryForAndForItsBackup() {
         cluster = new AgentCluster(root, 4, AgentCluster.THREE_VOTERS);
-        cluster.agents().forEach(agent -> agent.startWith("-Xmx2304m"));
+        // The operator sets these flags for such a heap.
+        String[] flags = {
+            "-Xmx2304m", "-XX:MaxNewSize=1152m", "-XX:-UseSerialGC", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=25"
+        };
+        cluster.agents().forEach(agent -> agent.startWith(flags));
         awaitRaft();
         StateClient client = new StateClient(cluster.agent("n-3"));
         byte[] empty = client.bytes("/raft/backup");
