@@ -73,7 +73,7 @@ class RecipesIT {
         Files.writeString(home.resolve("sweep.py"), blocks("sweeps.md", "python"));
 
         assertThat(shell(blocks("sweeps.md", "sh") + "python sweep.py").ok())
-                .contains("4 completed\n", "0\n1\n2\n", "{'typo': 1} failed KeyError");
+                .contains("4 deleted\n", "0\n1\n2\n", "{'typo': 1} failed KeyError");
         assertThat(Files.readAllLines(home.resolve("seeds.jsonl")))
                 .hasSize(4)
                 .allMatch(line -> line.contains("counted"));
