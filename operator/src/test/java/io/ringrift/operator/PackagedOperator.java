@@ -42,7 +42,7 @@ final class PackagedOperator implements AutoCloseable {
                             "bin",
                             "java")
                     .toString());
-            command.addAll(flags());
+            command.addAll(flags(jar));
             command.addAll(List.of("-jar", jar.toString()));
             ProcessBuilder builder =
                     new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
@@ -110,15 +110,16 @@ final class PackagedOperator implements AutoCloseable {
     }
 
     /** The image's, without the cache that only the image has, unless there is one here. */
-    private static List<String> flags() throws IOException {
+    private static List<String> flags(Path jar) throws IOException {
         return Files.readAllLines(FLAGS).stream()
                 .map(String::strip)
-                .filter(line -> !line.isEmpty() && !line.startsWith("#") && !isMissingCache(line))
+                .filter(line -> !line.isEmpty() && !line.startsWith("#") && !isUnusableCache(line, jar))
                 .toList();
     }
 
-    private static boolean isMissingCache(String flag) {
+    /** Java would take this version's classes from the cache, even for a released jar. */
+    private static boolean isUnusableCache(String flag, Path jar) {
         String cache = "-XX:AOTCache=";
-        return flag.startsWith(cache) && !Files.exists(Path.of(flag.substring(cache.length())));
+        return flag.startsWith(cache) && (!jar.equals(JAR) || !Files.exists(Path.of(flag.substring(cache.length()))));
     }
 }
