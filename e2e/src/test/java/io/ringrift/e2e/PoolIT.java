@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 @OnKubernetes
 @Order(4)
 class PoolIT {
-    private static final String NAMESPACE = "pool";
+    private static final AtomicInteger TESTS = new AtomicInteger();
     private static final String ASKED = "fleet-0";
     private static final String GPU = "example.com/gpu";
     private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -51,6 +52,9 @@ class PoolIT {
               template: {spec: {containers: [{%s, resources: {limits: {"%s": 1}}}]}}}}
             """.formatted(ShellWorker.container(UNTIL_RELEASED), GPU);
 
+    /** The namespace of the previous test may still be terminating. */
+    private final String namespace = "pool-" + TESTS.incrementAndGet();
+
     private Kubernetes kubernetes;
     private Release release;
     private RingRift cluster;
@@ -60,8 +64,8 @@ class PoolIT {
         kubernetes = given;
         release = installed;
         assumeTrue(kubernetes.faults().isPresent(), "faults below Kubernetes need a cluster that e2e/kube made");
-        cluster = RingRift.of(kubernetes, NAMESPACE, "fleet", CLUSTER);
-        kubernetes.kubectlWith(POOL, "apply", "-n", NAMESPACE, "-f", "-").ok();
+        cluster = RingRift.of(kubernetes, namespace, "fleet", CLUSTER);
+        kubernetes.kubectlWith(POOL, "apply", "-n", namespace, "-f", "-").ok();
         cluster.walkTo(4);
         cluster.awaitReadyWith(3);
         awaitStatus("conditions[?(@.type==\"Ready\")].status", "True");
@@ -148,7 +152,7 @@ class PoolIT {
         assumingThat(
                 Files.exists(Tools.project("target/kubectl-ringrift")),
                 () -> assertThat(kubernetes
-                                .plugin("cordon", busy, "-n", NAMESPACE)
+                                .plugin("cordon", busy, "-n", namespace)
                                 .ok())
                         .contains("holds long-0"));
         withClient(client -> client.keys().put("short", true));
