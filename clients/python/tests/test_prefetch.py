@@ -1,6 +1,7 @@
 """Short items are claimed ahead and reported in batches, and that changes no outcome."""
 
 import asyncio
+import threading
 from collections import Counter
 
 import pytest
@@ -85,33 +86,63 @@ def test_each_item_runs_once_and_keeps_its_own_outcome(client, patient, agent):
     assert len(batches) == 1 if agent == "old" else max(batches) > 1
 
 
-def test_a_worker_that_stops_gives_back_its_window_at_no_cost(client, patient):
-    @client.worker("held")
-    def held(work):
-        if work.config["number"] == 60:
-            until("the shutdown", lambda: work.stopping)
+class LongJob:
+    """Short jobs, and then one that runs until it is let go. Answers to claims overtake each other, so the order varies."""
 
-    items = client.work.submit_many([ringrift.new_work("held", {"number": number}) for number in range(120)])
+    def __init__(self, client, work_type, is_long):
+        self._client = client
+        self._begun = []
+        self._long_id = None
+        self.let_go = threading.Event()
+
+        @client.worker(work_type)
+        def job(work):
+            self._begun.append(work.id)
+            if is_long(work, len(self._begun)):
+                self._long_id = work.id
+                until("the end of the long job", lambda: self.let_go.is_set() or work.stopping, 120)
+
+    def wait_until_running(self):
+        until("the long job", lambda: self._long_id and self._client.work.get(self._long_id).status == "running")
+
+    def not_begun(self, items):
+        return [self._client.work.get(item.work_id) for item in items if item.work_id not in self._begun]
+
+
+def test_what_was_claimed_ahead_is_free_again_where_work_takes_longer(client, patient, work_type, monkeypatch):
+    monkeypatch.setattr(prefetch, "HELD_SECONDS", 2)
+    job = LongJob(client, work_type, lambda work, count: count == 51)
+
+    def given_back():
+        rest = job.not_begun(items)
+        return {item.status for item in rest} == {"pending"} and max(item.last_attempt for item in rest)
+
+    items = client.work.submit_many([ringrift.new_work(work_type) for _ in range(60)])
     with working(client):
-        until("a deep window", lambda: client.work.get(items[60].work_id).status == "running")
-        assert client.work.get(items[70].work_id).status == "claimed"
-    rest = [client.work.get(item.work_id) for item in items[61:]]
-    assert {(item.status, item.attempts, item.interruptions) for item in rest} == {("pending", 0, 0)}
+        job.wait_until_running()
+        claims = until("the rest is free", given_back, 20)
+        job.let_go.set()
+        assert {client.work.wait(item.work_id, 60).status for item in items} == {"completed"}
+    assert claims == 1
+
+
+def test_a_worker_that_stops_gives_back_its_window_at_no_cost(client, patient, work_type):
+    job = LongJob(client, work_type, lambda work, count: count == 61)
+    items = client.work.submit_many([ringrift.new_work(work_type) for _ in range(120)])
+    with working(client):
+        job.wait_until_running()
+        until("a deep window", lambda: sum(item.status == "claimed" for item in job.not_begun(items)) >= 10, 20)
+    rest = [(item.status, item.attempts, item.interruptions) for item in job.not_begun(items)]
+    assert rest == [("pending", 0, 0)] * 59
 
 
 def test_an_item_with_one_attempt_is_not_held_behind_a_job_that_may_kill_the_worker(client, patient, work_type):
-    @client.worker(work_type)
-    def job(work):
-        if work.config["number"] == 59:
-            until("the shutdown", lambda: work.stopping)
-
-    work = [ringrift.new_work(work_type, {"number": n}, max_attempts=3 if n < 60 else 1) for n in range(70)]
+    job = LongJob(client, work_type, lambda work, count: work.config["number"] == 59)
+    work = [ringrift.new_work(work_type, {"number": n}, max_attempts=3 if n < 60 else 1) for n in range(100)]
     items = client.work.submit_many(work)
     with working(client):
-        until("the last of three attempts", lambda: client.work.get(items[59].work_id).status == "running")
-        until(
-            "the rest is free", lambda: {client.work.get(one.work_id).status for one in items[60:]} == {"pending"}, 20
-        )
+        job.wait_until_running()
+        until("the rest is free", lambda: {item.status for item in job.not_begun(items[60:])} == {"pending"}, 20)
 
 
 def sizes_of_batches(ahead, count):

@@ -8,7 +8,6 @@ import signal
 import subprocess
 import sys
 import textwrap
-import threading
 import time
 from pathlib import Path
 from typing import Any
@@ -16,7 +15,7 @@ from typing import Any
 import pytest
 
 import ringrift
-from ringrift.worker import attempt, prefetch
+from ringrift.worker import attempt
 
 from .agents import ROOT, until
 from .programs import Programs, make_worker, working
@@ -103,30 +102,6 @@ def test_the_next_work_comes_with_the_last_result_where_agents_know_that(
         assert all(client.work.wait(item.work_id, 60).result == item.work_id for item in items)
     assert asked.count("start") == (10 if earlier else 0)
     assert asked.count("complete") == (11 if earlier else 10)
-
-
-def test_what_was_claimed_ahead_is_free_again_where_work_takes_longer(
-    client: ringrift.Client, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    # On a busy machine even an empty item is not brief, and nothing would be claimed ahead.
-    monkeypatch.setattr(prefetch, "_BRIEF_SECONDS", 10)
-    monkeypatch.setattr(prefetch, "HELD_SECONDS", 2)
-    slow = threading.Event()
-
-    @client.worker("uneven")
-    def uneven(work: ringrift.Work) -> None:
-        if work.config["slow"]:
-            slow.wait(60)
-
-    work = [ringrift.new_work("uneven", {"slow": number == 50}) for number in range(60)]
-    items = client.work.submit_many(work)
-    with working(client):
-        until("the slow one", lambda: client.work.get(items[50].work_id).status == "running")
-        until("the rest is free", lambda: {client.work.get(item.work_id).status for item in items[51:]} == {"pending"})
-        held = max(client.work.get(item.work_id).last_attempt for item in items[51:])
-        slow.set()
-        assert {client.work.wait(item.work_id, 60).status for item in items} == {"completed"}
-    assert held == 1
 
 
 def test_retry_gives_work_back_and_give_up_ends_it(client: ringrift.Client) -> None:
