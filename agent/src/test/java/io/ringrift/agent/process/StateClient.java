@@ -15,8 +15,9 @@ import java.util.List;
 
 /** A user of one agent's replicated state. */
 final class StateClient {
-    /** A large backup may take so long to restore. */
-    private static final Duration LONGEST = Duration.ofMinutes(15);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    /** The largest backup may take this long to restore. */
+    private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(15);
 
     private static final HttpClient HTTP =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5)).build();
@@ -73,7 +74,7 @@ final class StateClient {
 
     byte[] bytes(String path) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + agent.port() + path))
-                .timeout(LONGEST)
+                .timeout(TIMEOUT)
                 .build();
         try {
             HttpResponse<byte[]> response = HTTP.send(request, BodyHandlers.ofByteArray());
@@ -89,7 +90,7 @@ final class StateClient {
 
     Answer upload(String path, byte[] body) {
         try {
-            return exchange("POST", path, HttpRequest.BodyPublishers.ofByteArray(body));
+            return exchange("POST", path, HttpRequest.BodyPublishers.ofByteArray(body), UPLOAD_TIMEOUT);
         } catch (IOException e) {
             throw new UncheckedIOException("POST " + path + " at " + agent.nodeId(), e);
         }
@@ -109,13 +110,14 @@ final class StateClient {
 
     /** @throws IOException where no answer came */
     Answer trySend(String method, String path, String body, String... headers) throws IOException {
-        return exchange(method, path, HttpRequest.BodyPublishers.ofString(body), headers);
+        return exchange(method, path, HttpRequest.BodyPublishers.ofString(body), TIMEOUT, headers);
     }
 
-    private Answer exchange(String method, String path, HttpRequest.BodyPublisher body, String... headers)
+    private Answer exchange(
+            String method, String path, HttpRequest.BodyPublisher body, Duration timeout, String... headers)
             throws IOException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + agent.port() + path))
-                .timeout(LONGEST)
+                .timeout(timeout)
                 .method(method, body);
         if (headers.length > 0) {
             request.headers(headers);
