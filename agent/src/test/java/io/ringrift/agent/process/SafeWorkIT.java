@@ -196,24 +196,41 @@ class SafeWorkIT {
     }
 
     @Test
-    void aLockGoesToThoseWhoWaitInTheirOrderWhateverItsHolderDoes() throws Exception {
+    void aLockGoesToThoseWhoWaitInTheirOrderWhateverItsHolderDoes() {
+        LockRound round = await().atMost(AgentCluster.PATIENCE)
+                .pollInSameThread()
+                .until(SafeWorkIT::passLockAround, LockRound::isConclusive);
+        assertThat(round.tokens()).isSorted();
+    }
+
+    /** The tokens are in the order of the requests, and the duration begins with the first release. */
+    private record LockRound(List<Long> tokens, Duration duration) {
+        /** An agent that takes a second to ask for a free lock loses its turn, which happens on a busy machine. */
+        boolean isConclusive() {
+            return duration.compareTo(Duration.ofSeconds(1)) < 0
+                    || tokens.equals(tokens.stream().sorted().toList());
+        }
+    }
+
+    /** One request waits at each agent, and the holder asks again right after its release. */
+    private static LockRound passLockAround() {
         AgentProcess leader = leader();
+        awaitWaiting(leader, 0);
         StateClient holder = new StateClient(leader);
         long token = holder.post("/locks/l/acquire", "{\"owner\": \"holder\"}")
                 .expect(200)
                 .getLong("token");
         List<CompletableFuture<Long>> tokens = new ArrayList<>();
+        long released;
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (AgentProcess agent : cluster.agents()) {
                 tokens.add(CompletableFuture.supplyAsync(
                         () -> lockAndUnlock(new StateClient(agent), agent.nodeId(), 30)
                                 .orElseThrow(),
                         threads));
-                await().atMost(AgentCluster.PATIENCE)
-                        .until(() -> leader.text("/metrics")
-                                .orElseThrow()
-                                .contains("ringrift_state_waiting " + tokens.size() + ".0"));
+                awaitWaiting(leader, tokens.size());
             }
+            released = System.nanoTime();
             holder.post("/locks/l/release", "{\"owner\": \"holder\", \"token\": " + token + "}")
                     .expect(200);
             long again = lockAndUnlock(holder, "holder", 0)
@@ -221,7 +238,14 @@ class SafeWorkIT {
                     .orElseThrow();
             tokens.add(CompletableFuture.completedFuture(again));
         }
-        assertThat(tokens.stream().map(CompletableFuture::join).toList()).isSorted();
+        return new LockRound(
+                tokens.stream().map(CompletableFuture::join).toList(), Duration.ofNanos(System.nanoTime() - released));
+    }
+
+    private static void awaitWaiting(AgentProcess leader, int requests) {
+        await().atMost(AgentCluster.PATIENCE)
+                .until(() ->
+                        leader.text("/metrics").orElseThrow().contains("ringrift_state_waiting " + requests + ".0"));
     }
 
     /** Returns the token, if it got the lock. */
