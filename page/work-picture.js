@@ -1,4 +1,4 @@
-// Takes the README's picture of work: the page at the given address, which names a work item that has printed something.
+// Takes the manual's picture of work: the page at the given address, which names a work item that has printed something.
 
 import { fileURLToPath } from "node:url";
 import { launch, visit } from "./test/browser.js";
