@@ -93,7 +93,14 @@ lane_simulations() {
 lane_unit() { junit simulation surefire:test -pl clients/java,agent,operator,e2e; }
 lane_plugin() { "$ROOT/hack/plugin" test; }
 lane_chart() { use_clients; junit simulation surefire:test -pl e2e '-Dtest=**/chart/*Test'; }
-lane_agents() { integration agent releases,root; }
+
+lane_agents() {
+  local status=0
+  integration agent releases,root,alone || status=1
+  ! is_long || integration agent root -Dgroups=alone -Delection.forks=1 || status=1
+  return "$status"
+}
+
 lane_python() { if is_long; then "$ROOT/hack/python" test --long; else "$ROOT/hack/python" test; fi; }
 lane_page() { "$ROOT/hack/page" test; }
 lane_releases() { "$ROOT/hack/released" agents; integration agent root -Dgroups=releases; }

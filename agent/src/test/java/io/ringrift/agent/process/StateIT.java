@@ -102,6 +102,7 @@ class StateIT {
 
     /** As much as there may be: the voters agree on what all of them have room for before it is needed, and a restore has them agree once more. */
     @Tag("long")
+    @Tag("alone")
     @Test
     void thereIsRoomForAsMuchWorkAsTheVotersHaveMemoryForAndForItsBackup() {
         cluster = new AgentCluster(root, 4, AgentCluster.THREE_VOTERS);
