@@ -244,8 +244,7 @@ class SafeWorkIT {
 
     private static void awaitWaiting(AgentProcess leader, int requests) {
         await().atMost(AgentCluster.PATIENCE)
-                .until(() ->
-                        leader.text("/metrics").orElseThrow().contains("ringrift_state_waiting " + requests + ".0"));
+                .until(() -> SwimCluster.metric(leader, "ringrift_state_waiting") == requests);
     }
 
     /** Returns the token, if it got the lock. */

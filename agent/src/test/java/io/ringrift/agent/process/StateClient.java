@@ -16,7 +16,7 @@ import java.util.List;
 /** A user of one agent's replicated state. */
 final class StateClient {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
-    /** The largest backup may take this long to restore. */
+    /** This outlasts the five minutes that an agent waits for a restore, so that its own answer arrives. */
     private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(15);
 
     private static final HttpClient HTTP =
