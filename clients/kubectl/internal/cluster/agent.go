@@ -125,7 +125,7 @@ func ReadError(status int, body []byte) *AgentError {
 		Code  string `json:"code"`
 	}
 	if json.Unmarshal(body, &document) != nil || document.Error == "" {
-		return &AgentError{Status: status, Words: fmt.Sprintf("it answers %d", status)}
+		return &AgentError{Status: status, Words: fmt.Sprintf("HTTP status %d", status)}
 	}
 	return &AgentError{Status: status, Code: document.Code, Words: document.Error}
 }

@@ -64,7 +64,7 @@ func (r *Resource) QueueAdvice() string {
 	case r.Spec.Consensus.Mode == "bully":
 		return "remove spec.consensus.mode: bully, and run kubectl ringrift stage " + r.Name + " 3"
 	case r.ModesAt(r.Spec.Stage).HasQueue():
-		return "it is on its way, see kubectl ringrift status " + r.Name
+		return "wait for the roll-out, see kubectl ringrift status " + r.Name
 	default:
 		return "kubectl ringrift stage " + r.Name + " 3"
 	}

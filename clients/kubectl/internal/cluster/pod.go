@@ -50,7 +50,7 @@ func DescribePod(pod *corev1.Pod) Pod {
 		case condition.Type == corev1.PodReady && condition.Status == corev1.ConditionTrue:
 			described.Ready = true
 		case condition.Type == corev1.PodScheduled && condition.Status == corev1.ConditionFalse:
-			described.Trouble = because("no node takes it", condition.Message)
+			described.Trouble = because("it cannot be scheduled", condition.Message)
 		}
 	}
 	if described.Ready || described.Trouble != "" {
@@ -85,11 +85,11 @@ func containerTrouble(container *corev1.ContainerStatus) string {
 	}
 	for _, state := range []corev1.ContainerState{container.State, container.LastTerminationState} {
 		if end := state.Terminated; end != nil && end.ExitCode != 0 {
-			return because(fmt.Sprintf("container %s ended with exit code %d (%s)", container.Name, end.ExitCode, end.Reason), end.Message)
+			return because(fmt.Sprintf("container %s exited with code %d (%s)", container.Name, end.ExitCode, end.Reason), end.Message)
 		}
 	}
 	if waiting := container.State.Waiting; waiting != nil && waiting.Reason != "ContainerCreating" && waiting.Reason != "PodInitializing" {
-		return because(fmt.Sprintf("container %s waits (%s)", container.Name, waiting.Reason), waiting.Message)
+		return because(fmt.Sprintf("container %s is waiting (%s)", container.Name, waiting.Reason), waiting.Message)
 	}
 	return ""
 }

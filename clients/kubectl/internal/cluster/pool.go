@@ -35,7 +35,7 @@ type PoolStatus struct {
 // Concern says why the pool is not known to be well. Older operators call a pool that lacks pods "not degraded".
 func (p Pool) Concern() (reason, message string, found bool) {
 	if len(p.Status.Conditions) == 0 {
-		return "NoStatus", "The operator has not reported on it. Its log says why.", true
+		return "NoStatus", "The pool has no status yet. Check the operator's log.", true
 	}
 	for _, c := range p.Status.Conditions {
 		if c.Type == "Degraded" && c.Status != "False" {

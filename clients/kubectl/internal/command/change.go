@@ -23,25 +23,27 @@ import (
 func (a *app) stage() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "stage [NAME] STAGE",
-		Short: "Has a cluster go to a stage from 0 to 4",
-		Long: `Has a cluster go to a stage from 0 to 4: it sets spec.stage. Upwards the operator walks one stage at a time, each after the soak and through its gates;
-downwards it reaches every agent at once.`,
+		Short: "Set the target stage (0 to 4)",
+		Long: `Set the target stage (0 to 4) in spec.stage.
+
+The operator raises the stage one at a time, after each soak and if the gates pass.
+A lower stage is applied to all agents at once.`,
 		Example: `  kubectl ringrift stage demo 2 --dry-run
   kubectl ringrift stage demo 2 --wait --timeout=30m`,
 		Args:              cobra.RangeArgs(1, 2),
 		ValidArgsFunction: a.completeClusters,
 	}
 	format := addOutput(command)
-	dryRun := command.Flags().Bool("dry-run", false, "Change nothing, and say what would stop and what is in the way; exit code 3 if something is in the way")
-	wait := command.Flags().Bool("wait", false, "Wait until it is reached; exit code 8 where it was rolled back")
-	timeout := command.Flags().Duration("timeout", 0, "How long --wait waits, such as 30m; 0 for as long as it takes")
+	dryRun := command.Flags().Bool("dry-run", false, "Only print the effects and blockers; exit code 3 if there is a blocker")
+	wait := command.Flags().Bool("wait", false, "Wait until the stage is reached; exit code 8 if the roll-out fails")
+	timeout := command.Flags().Duration("timeout", 0, "Timeout for --wait, such as 30m; 0 means no timeout")
 	command.RunE = func(command *cobra.Command, words []string) error {
 		stage, err := stageNumber(words[len(words)-1])
 		if err != nil {
 			return err
 		}
 		if *format != "" && !*dryRun {
-			return problem.New(problem.Usage, "-o goes with --dry-run; for what is so afterwards: kubectl ringrift status -o json")
+			return problem.New(problem.Usage, "-o requires --dry-run. To see the result of a change, run: kubectl ringrift status -o json")
 		}
 		name := ""
 		if len(words) == 2 {
@@ -57,15 +59,15 @@ downwards it reaches every agent at once.`,
 				return a.examine(ctx, server, r, stage, *format)
 			}
 			if r.Spec.Stage == stage {
-				a.say("%s is told to go to stage %d already.", r.Name, stage)
+				a.say("%s already has target stage %d.", r.Name, stage)
 				if outcome := show.ChangeTo(stage, changed); outcome.Code != 0 {
 					return &problem.Problem{Code: outcome.Code, Words: outcome.Words}
 				}
 			} else {
-				a.say("%s goes to stage %d; it was told %d before.", r.Name, stage, r.Spec.Stage)
+				a.say("%s: target stage set to %d (was %d).", r.Name, stage, r.Spec.Stage)
 				fmt.Fprint(a.out, doctor.DrawEffects(r.Name, stage, stageEffects(ctx, server, r, stage), a.screen()))
 				if keeper := show.KeptBy(r, "spec", "stage"); keeper != "" {
-					a.note("spec.stage is also kept by %s, which may put the old one back: change it there, too.", keeper)
+					a.note("spec.stage is also managed by %s, which may revert this change. Update it there too.", keeper)
 				}
 			}
 			if !*wait {
@@ -80,7 +82,7 @@ downwards it reaches every agent at once.`,
 func stageNumber(word string) (int, error) {
 	stage, err := strconv.Atoi(word)
 	if err != nil || stage < 0 || stage > cluster.LastStage {
-		return 0, problem.New(problem.Usage, "%q is no stage: 0 (polling, Bully) to %d (SWIM, Raft) are allowed.", word, cluster.LastStage)
+		return 0, problem.New(problem.Usage, "Invalid stage %q: must be 0 (polling, Bully) to %d (SWIM, Raft).", word, cluster.LastStage)
 	}
 	return stage, nil
 }
@@ -127,82 +129,82 @@ func (a *app) direct(ctx context.Context, server *kube.Server, r *cluster.Resour
 		return err
 	}
 	if keeper := show.KeptBy(r, "metadata", "annotations", cluster.RolloutAnnotation); keeper != "" {
-		a.note("The annotation %s is also kept by %s, which may put the old text back: change it there, too.", cluster.RolloutAnnotation, keeper)
+		a.note("The annotation %s is also managed by %s, which may revert this change. Update it there too.", cluster.RolloutAnnotation, keeper)
 	}
 	return nil
 }
 
 func (a *app) pause() *cobra.Command {
-	return a.clusterCommand("pause", "Holds a higher stage and all pod replacement until resume; never a lower stage", "",
+	return a.clusterCommand("pause", "Pause roll-outs and pod replacement; the stage can still be lowered", "",
 		func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
 			if show.IsPaused(r) {
-				a.say("%s is held already.", r.Name)
+				a.say("%s is already paused.", r.Name)
 				return nil
 			}
 			if err := a.direct(ctx, server, r, "pause"); err != nil {
 				return err
 			}
-			a.say("%s is held. kubectl ringrift resume %s goes on.", r.Name, r.Name)
+			a.say("%s paused. To continue, run: kubectl ringrift resume %s", r.Name, r.Name)
 			return nil
 		})
 }
 
 func (a *app) resume() *cobra.Command {
-	return a.clusterCommand("resume", "Goes on after pause", "",
+	return a.clusterCommand("resume", "Resume a paused cluster", "",
 		func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
 			if !show.IsPaused(r) {
-				a.say("%s is not held.", r.Name)
+				a.say("%s is not paused.", r.Name)
 				return nil
 			}
 			if err := a.direct(ctx, server, r, nil); err != nil {
 				return err
 			}
-			a.say("%s goes on.", r.Name)
+			a.say("%s resumed.", r.Name)
 			return nil
 		})
 }
 
 func (a *app) promote() *cobra.Command {
-	return a.clusterCommand("promote", "Skips the rest of this soak, or tries again what failed", "Skips the rest of this soak, or tries again what failed. Ends a pause.",
+	return a.clusterCommand("promote", "Skip the current soak, or retry a failed roll-out", "Skip the current soak, or retry a failed roll-out. This also resumes a paused cluster.",
 		func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
 			rollout := r.Status.Rollout
 			soaks := rollout.Direction == "" && r.Status.Stage != nil && *r.Status.Stage < r.Spec.Stage
 			if !soaks && rollout.FailedGeneration == nil {
-				a.say("There is no soak to skip in %s, and nothing that failed.", r.Name)
+				a.say("%s has no soak to skip and no failed roll-out to retry.", r.Name)
 				return nil
 			}
 			if err := a.direct(ctx, server, r, show.Directive("promote", r, unique())); err != nil {
 				return err
 			}
 			if rollout.FailedGeneration != nil {
-				a.say("%s tries stage %d again.", r.Name, r.Spec.Stage)
+				a.say("%s is retrying stage %d.", r.Name, r.Spec.Stage)
 			} else {
-				a.say("%s goes to stage %d as soon as every gate holds.", r.Name, *r.Status.Stage+1)
+				a.say("%s will move to stage %d as soon as all gates pass.", r.Name, *r.Status.Stage+1)
 			}
 			return nil
 		})
 }
 
 func (a *app) abort() *cobra.Command {
-	return a.clusterCommand("abort", "Gives up the way up, in a step or in a soak: the last good stage stays", "",
+	return a.clusterCommand("abort", "Abort a roll-out or soak, and keep the last good stage", "",
 		func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
 			rollout := r.Status.Rollout
 			waits := r.Status.Stage != nil && *r.Status.Stage < r.Spec.Stage || rollout.Direction == "Down" && rollout.To < r.Spec.Stage
 			if rollout.Direction != "Up" && !waits && rollout.FailedGeneration == nil {
-				a.say("%s is on no way up that could be given up.", r.Name)
+				a.say("%s has no roll-out to abort.", r.Name)
 				return nil
 			}
 			if err := a.direct(ctx, server, r, show.Directive("abort", r, unique())); err != nil {
 				return err
 			}
-			verb, stage := "goes back to", r.Status.LastGoodStage
+			verb, stage := "is rolling back to", r.Status.LastGoodStage
 			switch rollout.Direction {
 			case "":
 				verb = "stays at"
 			case "Down":
 				stage = rollout.To
 			}
-			a.say("%s %s stage %d, and does not try stage %d again until its resource changes, or promote.", r.Name, verb, stage, r.Spec.Stage)
+			a.say("%s %s stage %d, and will not retry stage %d until you change the spec or run kubectl ringrift promote.", r.Name, verb, stage, r.Spec.Stage)
 			return nil
 		})
 }
@@ -211,13 +213,14 @@ func unique() string { return time.Now().UTC().Format(time.RFC3339) }
 
 func (a *app) transfer() *cobra.Command {
 	var to string
-	command := a.clusterCommand("transfer", "Hands Raft's leadership to another voter",
-		"Hands Raft's leadership to another voter: the one that --to names, or the one that has most of the log. Requests that come meanwhile are held, not failed.",
+	command := a.clusterCommand("transfer", "Transfer Raft leadership to another voter",
+		"Transfer Raft leadership to the voter given by --to, or to the most up-to-date voter.\n"+
+			"Requests wait during the transfer; they do not fail.",
 		func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
 			body := "{}"
 			if to != "" {
 				if !r.IsVoter(to) {
-					return problem.New(problem.Usage, "%s does not vote in Raft, so it cannot lead. These do: %s.", to, strings.Join(r.Voters(), ", "))
+					return problem.New(problem.Usage, "%s is not a Raft voter, so it cannot lead. Voters: %s.", to, strings.Join(r.Voters(), ", "))
 				}
 				body = fmt.Sprintf(`{"to": %q}`, to)
 			}
@@ -242,7 +245,7 @@ func (a *app) transfer() *cobra.Command {
 			a.say("%s leads %s.", leader, r.Name)
 			return nil
 		})
-	command.Flags().StringVar(&to, "to", "", "The member that is to lead")
+	command.Flags().StringVar(&to, "to", "", "The voter to transfer leadership to")
 	_ = command.RegisterFlagCompletionFunc("to", func(command *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
 		return a.completeMembers(command, nil, typed)
 	})
@@ -285,10 +288,11 @@ func withoutRaft(err error, r *cluster.Resource) error {
 		return err
 	}
 	if refused.Code == "RAFT_DISABLED" {
-		return problem.New(problem.Failed, "%s There is replicated state, and a leader to transfer, only while Raft decides: %s. Until then a leader hands over when its pod is deleted: kubectl delete pod %s",
+		return problem.New(problem.Failed, "%s Replicated state and leadership transfer require Raft: %s. To change the leader without Raft, delete its "+
+			"pod: kubectl delete pod %s",
 			refused.Words, r.QueueAdvice(), r.Status.Consensus.Leader)
 	}
-	return problem.New(problem.Failed, "The agent refuses it (%s): %s", refused.Code, refused.Words)
+	return problem.New(problem.Failed, "The agent rejected the request (%s): %s", refused.Code, refused.Words)
 }
 
 // examine prints what doctor finds, and ends with code 3 where it is not fit.

@@ -48,14 +48,14 @@ func TestWhatIsWrongIsSaidWithAWayOut(t *testing.T) {
 		code   int
 		said   string
 	}{
-		{"no such type", refuse(http.StatusNotFound, "404 page not found"), []string{"status"}, 6, `(context "here") does not know RingRiftClusters`},
-		{"a stranger", refuse(http.StatusUnauthorized, "Unauthorized"), []string{"status", "demo"}, 5, `does not know you: the credentials of context "here"`},
-		{"an unknown context", nobody, []string{"status", "--context=there"}, 2, `no context "there"; it has: here.`},
-		{"a bad name", nobody, []string{"status", "de\x1bmo"}, 2, `"de\x1bmo" is no name of a RingRiftCluster`},
-		{"a bad stage", nobody, []string{"stage", "demo", "5"}, 2, `"5" is no stage: 0 (polling, Bully) to 4 (SWIM, Raft) are allowed.`},
+		{"no such type", refuse(http.StatusNotFound, "404 page not found"), []string{"status"}, 6, `CRD is not installed (context "here")`},
+		{"a stranger", refuse(http.StatusUnauthorized, "Unauthorized"), []string{"status", "demo"}, 5, `failed: the credentials of context "here"`},
+		{"an unknown context", nobody, []string{"status", "--context=there"}, 2, `no context "there". Available contexts: here.`},
+		{"a bad name", nobody, []string{"status", "de\x1bmo"}, 2, `Invalid RingRiftCluster name "de\x1bmo"`},
+		{"a bad stage", nobody, []string{"stage", "demo", "5"}, 2, `Invalid stage "5": must be 0 (polling, Bully) to 4 (SWIM, Raft).`},
 		{"a bad format", nobody, []string{"status", "-o", "yaml"}, 2, "the only format is json"},
 		{"an unknown command", nobody, []string{"stauts"}, 2, `unknown command "stauts"`},
-		{"a cordon that is too long", nobody, []string{"cordon", "demo-0", "--for=1000h"}, 2, "allowed are 1s to 720h"},
+		{"a cordon that is too long", nobody, []string{"cordon", "demo-0", "--for=1000h"}, 2, "must be 1s to 720h"},
 		{"no backup", nobody, []string{"restore", "demo"}, 2, `required flag(s) "file" not set`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -70,14 +70,14 @@ func TestWhatIsWrongIsSaidWithAWayOut(t *testing.T) {
 func TestAServerWhoseCertificateIsNotTrustedIsNotReached(t *testing.T) {
 	server := httptest.NewTLSServer(http.HandlerFunc(nobody))
 	server.Config.ErrorLog = log.New(io.Discard, "", 0)
-	if code, said := runOn(t, server, "status"); code != 7 || !strings.Contains(said, "certificate signed by unknown authority. Is it the right --context?") {
+	if code, said := runOn(t, server, "status"); code != 7 || !strings.Contains(said, "certificate signed by unknown authority. Check --context") {
 		t.Errorf("ended with %d and said: %s", code, said)
 	}
 }
 
 func TestHelpListsTheExitCodes(t *testing.T) {
 	code, said := run(t, nobody, "--help")
-	if code != 0 || !strings.Contains(said, "  8  the change of stage failed") {
+	if code != 0 || !strings.Contains(said, "  8  the stage change failed") {
 		t.Errorf("ended with %d and said: %s", code, said)
 	}
 }
@@ -105,7 +105,7 @@ func TestABackupThatWasCutIsNotSaved(t *testing.T) {
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = w.Write([]byte(`{"apiVersion": "ringrift.io/v1alpha1", "kind": "RingRiftCluster", "metadata": {"name": "demo", "namespace": "prod"}}`))
 	}
-	if code, said := run(t, list, "restore", "demo", "-f", path, "--yes"); code != 1 || !strings.Contains(said, "no whole backup") {
+	if code, said := run(t, list, "restore", "demo", "-f", path, "--yes"); code != 1 || !strings.Contains(said, "incomplete or corrupt") {
 		t.Errorf("ended with %d and said: %s", code, said)
 	}
 }

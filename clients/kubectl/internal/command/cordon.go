@@ -41,22 +41,23 @@ type cordonRequest struct {
 func (a *app) cordon() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "cordon MEMBER",
-		Short: "Keeps new work away from a member",
-		Long:  "Keeps new work away from a member or a pod of a pool, until uncordon or the end of its pod. The work that it holds goes on.",
+		Short: "Stop assigning new work to a member",
+		Long: "Stop assigning new work to a member or a pool's pod, until it is uncordoned or its pod is deleted.\n" +
+			"Running work continues.",
 		Example: `  kubectl ringrift cordon demo-3 --reason "bad GPU"
   kubectl ringrift cordon demo-3 --wait --timeout=2h && kubectl delete pod demo-3`,
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: a.completeMembers,
 	}
 	var request cordonRequest
-	command.Flags().StringVar(&request.Reason, "reason", "", "Why, for status to show")
-	command.Flags().BoolVar(&request.IfIdle, "if-idle", false, "Change nothing if the member holds work (exit code 3)")
-	lasts := command.Flags().Duration("for", 0, "End the cordon after this time, such as 2h")
+	command.Flags().StringVar(&request.Reason, "reason", "", "The reason for the cordon, shown by status")
+	command.Flags().BoolVar(&request.IfIdle, "if-idle", false, "Cordon only if the member holds no work; otherwise exit with code 3")
+	lasts := command.Flags().Duration("for", 0, "Remove the cordon after this duration, such as 2h")
 	wait := command.Flags().Bool("wait", false, "Wait until the member holds no work")
-	timeout := command.Flags().Duration("timeout", 0, "How long --wait waits, such as 30m; 0 for as long as it takes")
+	timeout := command.Flags().Duration("timeout", 0, "Timeout for --wait, such as 30m; 0 means no timeout")
 	command.RunE = func(command *cobra.Command, words []string) error {
 		if command.Flags().Changed("for") && (*lasts < time.Second || *lasts > longestCordon) {
-			return problem.New(problem.Usage, "--for is %s: allowed are 1s to 720h. Without it the cordon does not expire.", *lasts)
+			return problem.New(problem.Usage, "--for is %s: must be 1s to 720h. Omit it for a cordon that does not expire.", *lasts)
 		}
 		request.TTLSeconds = int64(*lasts / time.Second)
 		ctx := command.Context()
@@ -83,9 +84,10 @@ func (a *app) cordon() *cobra.Command {
 
 func (a *app) uncordon() *cobra.Command {
 	return &cobra.Command{
-		Use:               "uncordon MEMBER",
-		Short:             "Lets a member get work again",
-		Long:              "Lets a member get work again. The operator's own cordon of a pod that is about to be replaced stays (exit code 3).",
+		Use:   "uncordon MEMBER",
+		Short: "Allow a member to receive work again",
+		Long: "Allow a member to receive work again.\n" +
+			"A cordon that the operator set before replacing the pod is not removed (exit code 3).",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: a.completeMembers,
 		RunE: func(command *cobra.Command, words []string) error {
@@ -123,7 +125,7 @@ func findPod(ctx context.Context, server *kube.Server, name string) (*cluster.Re
 	}
 	at := slices.IndexFunc(pods, func(pod cluster.Pod) bool { return pod.Name == name })
 	if at < 0 {
-		return nil, nil, problem.New(problem.NotFound, "%s has no pod now, and a cordon belongs to a pod. Try again once it has one.", name)
+		return nil, nil, problem.New(problem.NotFound, "%s has no pod, and cordons apply to pods. Try again when the pod exists.", name)
 	}
 	return r, &pods[at], nil
 }
@@ -173,7 +175,7 @@ func (a *app) awaitIdle(ctx context.Context, member string, work show.Work, time
 			if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 				code = problem.TimedOut
 			}
-			return problem.New(code, "The wait is over, and %s still %s. It stays cordoned.", member, work.Holding(time.Now()))
+			return problem.New(code, "Stopped waiting: %s still %s. It stays cordoned.", member, work.Holding(time.Now()))
 		case <-time.After(idlePoll):
 		}
 		next, err := read(ctx)
@@ -205,7 +207,7 @@ func callCordon(ctx context.Context, agent requester, method, path string, body 
 	defer answer.Close()
 	var node cluster.NodeWork
 	if err := json.NewDecoder(answer).Decode(&node); err != nil {
-		return show.Work{}, problem.New(problem.Failed, "The agent's answer to %s cannot be read: %v", path, err)
+		return show.Work{}, problem.New(problem.Failed, "Cannot parse the agent's response to %s: %v", path, err)
 	}
 	return show.WorkOf(node), nil
 }
@@ -217,12 +219,12 @@ func explainCordon(err error) error {
 	case !errors.As(err, &refused):
 		return err
 	case refused.Status == http.StatusNotFound || refused.Code == "UPGRADE_PENDING":
-		return problem.New(problem.Failed, "Cordons need agents of version 0.2 or later, and every voter running one. Upgrade them (spec.agent.image).")
+		return problem.New(problem.Failed, "Cordons require version 0.2 or later on the agents, including all voters. Upgrade them (spec.agent.image).")
 	case refused.Code == "RAFT_DISABLED":
 		return problem.New(problem.Failed, "Work and cordons need stage 3 or 4, and spec.consensus.mode must not be bully. kubectl ringrift status shows both.")
 	case refused.Code == "WRONG_STATE":
 		return problem.New(problem.Attention, "%s Nothing was changed.", refused.Words)
 	default:
-		return problem.New(problem.Failed, "The agent refuses it (%s): %s", refused.Code, refused.Words)
+		return problem.New(problem.Failed, "The agent rejected the request (%s): %s", refused.Code, refused.Words)
 	}
 }

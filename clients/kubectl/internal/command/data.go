@@ -24,8 +24,8 @@ import (
 
 func (a *app) backup() *cobra.Command {
 	var path string
-	command := a.clusterCommand("backup", "Saves keys, work, jobs and locks to a file",
-		"Saves keys, work, jobs and locks, as they are in one moment, to a file. It is there whole or not at all.",
+	command := a.clusterCommand("backup", "Back up the cluster's state to a file",
+		"Save a consistent snapshot of keys, work, jobs and locks to a file. The file is written atomically.",
 		func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
 			agent, err := anyAgent(ctx, server, r)
 			if err != nil {
@@ -54,7 +54,7 @@ func (a *app) backup() *cobra.Command {
 			a.say("%s: %s of %s", path, text.Bytes(size), r.Name)
 			return nil
 		})
-	command.Flags().StringVarP(&path, "file", "f", "", "Where to, - for standard output (default NAME-TIME.gz)")
+	command.Flags().StringVarP(&path, "file", "f", "", "Output file, or - for standard output (default NAME-TIME.gz)")
 	return command
 }
 
@@ -64,7 +64,7 @@ func checkWhole(compressed io.Reader) error {
 		_, err = io.Copy(io.Discard, content)
 	}
 	if err != nil {
-		return problem.New(problem.Failed, "This is no whole backup: %v", err)
+		return problem.New(problem.Failed, "The backup is incomplete or corrupt: %v", err)
 	}
 	return nil
 }
@@ -72,7 +72,7 @@ func checkWhole(compressed io.Reader) error {
 // saveAs writes a file that only its owner may read, under its name when it is whole.
 func saveAs(path string, write func(io.Writer) error) (int64, error) {
 	if there, err := os.Stat(path); err == nil && !there.Mode().IsRegular() {
-		return 0, problem.New(problem.Usage, "%s is no file that could be replaced. For standard output: -f -", path)
+		return 0, problem.New(problem.Usage, "%s is not a regular file. To write to standard output, use -f -", path)
 	}
 	file, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"-*")
 	if err != nil {
@@ -99,8 +99,8 @@ func saveAs(path string, write func(io.Writer) error) (int64, error) {
 func (a *app) restore() *cobra.Command {
 	var path string
 	var yes bool
-	command := a.clusterCommand("restore", "Puts a backup in the place of keys, work, jobs and locks",
-		"Puts a backup in the place of all keys, work, jobs and locks that there are. It asks first, unless --yes says so already.",
+	command := a.clusterCommand("restore", "Replace the cluster's state with a backup",
+		"Replace all keys, work, jobs and locks with a backup. Prompts for confirmation unless --yes is set.",
 		func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
 			content, err := a.openBackup(path)
 			if err != nil {
@@ -126,11 +126,11 @@ func (a *app) restore() *cobra.Command {
 				return withoutRaft(err, r)
 			}
 			_ = answer.Close()
-			a.say("%s has what the backup held.", r.Name)
+			a.say("%s restored from the backup.", r.Name)
 			return nil
 		})
-	command.Flags().StringVarP(&path, "file", "f", "", "The backup, - for standard input")
-	command.Flags().BoolVarP(&yes, "yes", "y", false, "Do not ask")
+	command.Flags().StringVarP(&path, "file", "f", "", "Backup file, or - for standard input")
+	command.Flags().BoolVarP(&yes, "yes", "y", false, "Do not prompt for confirmation")
 	_ = command.MarkFlagRequired("file")
 	return command
 }
@@ -211,9 +211,9 @@ func (a *app) confirm(r *cluster.Resource, path string) error {
 func (a *app) confirmByName(r *cluster.Resource, effect string, inputIsFree bool) error {
 	file, ok := a.in.(*os.File)
 	if !inputIsFree || !ok || !term.IsTerminal(int(file.Fd())) {
-		return problem.New(problem.Usage, "%s Without a terminal to ask at, --yes says that you mean it.", effect)
+		return problem.New(problem.Usage, "%s Cannot prompt without a terminal: pass --yes to confirm.", effect)
 	}
-	fmt.Fprintf(a.err, "%s\nType the cluster's name to go on: ", effect)
+	fmt.Fprintf(a.err, "%s\nType the cluster's name to confirm: ", effect)
 	var typed string
 	_, err := fmt.Fscanln(file, &typed)
 	if err != nil && !errors.Is(err, io.EOF) && err.Error() != "unexpected newline" {

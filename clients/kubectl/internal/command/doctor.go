@@ -21,12 +21,12 @@ import (
 func (a *app) doctor() *cobra.Command {
 	var format *output
 	var shadow bool
-	command := a.clusterCommand("doctor", "Looks for what is wrong, and for what would keep a cluster from its stages",
-		`Looks for what is wrong, and for what would keep a cluster from its stages: ports, clocks, disks, where voters run, memory, older agents.
-Exit code 3 where something keeps it from the stage that spec.stage names. For another stage: kubectl ringrift stage NAME STAGE --dry-run.
+	command := a.clusterCommand("doctor", "Check a cluster for problems and stage blockers",
+		`Check a cluster for problems and stage blockers: ports, clocks, disks, voter placement, memory and agent versions.
+Exit code 3 if something blocks spec.stage. To check another stage, run: kubectl ringrift stage NAME STAGE --dry-run
 
-Whether UDP and Raft's port are open is known where SWIM and Raft run. Below their stages --shadow runs them for a minute beside what decides
-(spec.membership.shadow, spec.consensus.shadow), and turns them off again.`,
+The SWIM and Raft ports can only be tested while those protocols run. At lower stages, --shadow runs them
+in shadow mode for a minute (spec.membership.shadow, spec.consensus.shadow), and then turns them off.`,
 		func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
 			if !shadow {
 				return a.examine(ctx, server, r, r.Spec.Stage, *format)
@@ -36,7 +36,7 @@ Whether UDP and Raft's port are open is known where SWIM and Raft run. Below the
 			})
 		})
 	format = addOutput(command)
-	command.Flags().BoolVar(&shadow, "shadow", false, "Run SWIM and Raft for a minute where they do not run, so that they find out whom they reach")
+	command.Flags().BoolVar(&shadow, "shadow", false, "Run SWIM and Raft in shadow mode for a minute to test connectivity")
 	return command
 }
 
@@ -123,7 +123,7 @@ func (a *app) inShadow(ctx context.Context, server *kube.Server, r *cluster.Reso
 		}
 	}()
 	watched := min(max(shadowLeast, time.Duration(r.Status.Replicas)*shadowEach), shadowMost)
-	a.note("SWIM and Raft begin beside what decides; in about %s it is known whom they reach.", watched)
+	a.note("Starting SWIM and Raft in shadow mode. Testing connectivity takes about %s.", watched)
 	if err := a.awaitShadow(ctx, server, r); err != nil {
 		return err
 	}
@@ -160,7 +160,7 @@ func (a *app) awaitShadow(ctx context.Context, server *kube.Server, r *cluster.R
 			return nil
 		}
 		if time.Now().After(deadline) {
-			return problem.New(problem.TimedOut, "SWIM and Raft did not begin on %s within %s.", strings.Join(without, ", "), shadowStart)
+			return problem.New(problem.TimedOut, "SWIM and Raft did not start on %s within %s.", strings.Join(without, ", "), shadowStart)
 		}
 		select {
 		case <-ctx.Done():

@@ -31,15 +31,15 @@ type drillRun struct {
 func (a *app) drill() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "drill",
-		Short: "Rehearses a rollback or a failover, and measures it",
+		Short: "Test and time a rollback or a failover",
 		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			return problem.New(problem.Usage, "Which drill? There are: kubectl ringrift drill rollback, kubectl ringrift drill failover.")
+			return problem.New(problem.Usage, "Specify a drill: kubectl ringrift drill rollback, or kubectl ringrift drill failover.")
 		},
 	}
 	command.AddCommand(
-		a.drillCommand(cluster.RollbackDrill, "Goes down to a lower stage and comes back"),
-		a.drillCommand(cluster.FailoverDrill, "Crashes the leader's agent"),
+		a.drillCommand(cluster.RollbackDrill, "Roll back to a lower stage and return"),
+		a.drillCommand(cluster.FailoverDrill, "Crash the leader's agent"),
 	)
 	return command
 }
@@ -47,7 +47,7 @@ func (a *app) drill() *cobra.Command {
 func (a *app) drillCommand(kind cluster.DrillKind, short string) *cobra.Command {
 	run := &drillRun{app: a, request: cluster.DrillRequest{Kind: kind}}
 	var to string
-	command := a.clusterCommand(string(kind), short, short+`, and prints the measured times.
+	command := a.clusterCommand(string(kind), short, short+`, and print the measured times.
 The operator runs the drill, and finishes it if this command is interrupted. The spec does not change.
 Exit code 3 if the drill is refused or slower than --within, and 8 if it fails.`,
 		func(ctx context.Context, server *kube.Server, r *cluster.Resource) (err error) {
@@ -60,12 +60,12 @@ Exit code 3 if the drill is refused or slower than --within, and 8 if it fails.`
 		})
 	run.format = addOutput(command)
 	flags := command.Flags()
-	flags.BoolVar(&run.yes, "yes", false, "Do not ask first")
-	flags.BoolVar(&run.dryRun, "dry-run", false, "Change nothing, and say what the drill would do")
-	flags.DurationVar(&run.within, "within", 0, "Exit with 3 if it takes longer than this until there is a leader, such as 2s")
-	flags.DurationVar(&run.timeout, "timeout", 0, "How long to wait for the end, such as 10m; 0 for as long as it takes")
+	flags.BoolVar(&run.yes, "yes", false, "Do not prompt for confirmation")
+	flags.BoolVar(&run.dryRun, "dry-run", false, "Only print what the drill would do")
+	flags.DurationVar(&run.within, "within", 0, "Exit with code 3 if electing a leader takes longer than this, such as 2s")
+	flags.DurationVar(&run.timeout, "timeout", 0, "How long to wait for the drill to finish, such as 10m; 0 means no timeout")
 	if kind == cluster.RollbackDrill {
-		flags.StringVar(&to, "to", "", "The stage to go down to; by default the next lower one")
+		flags.StringVar(&to, "to", "", "The stage to roll back to (default: the next lower stage)")
 	}
 	return command
 }
@@ -79,7 +79,7 @@ func lowerStage(r *cluster.Resource, word string) (int, error) {
 	}
 	to, err := stageNumber(word)
 	if err == nil && to >= r.Spec.Stage {
-		err = problem.New(problem.Usage, "--to is %d, but %s is at stage %d: allowed are 0 to %d.", to, r.Name, r.Spec.Stage, r.Spec.Stage-1)
+		err = problem.New(problem.Usage, "--to is %d, but %s is at stage %d: must be 0 to %d.", to, r.Name, r.Spec.Stage, r.Spec.Stage-1)
 	}
 	return to, err
 }
@@ -133,7 +133,7 @@ func (d *drillRun) showPreview(preview drill.Preview) error {
 		d.progress(effect)
 	}
 	for _, obstacle := range preview.Obstacles {
-		d.progress("In the way: " + obstacle)
+		d.progress("Blocker: " + obstacle)
 	}
 	if len(preview.Obstacles) > 0 {
 		return attention
@@ -194,10 +194,10 @@ func (d *drillRun) awaitEnd(ctx context.Context, server *kube.Server, r *cluster
 		}
 		return latest.Finished != nil, nil
 	})
-	const goesOn = "The operator goes on with the drill, and keeps the result in status.drills."
+	const goesOn = "The operator continues the drill, and records the result in status.drills."
 	switch {
 	case err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded):
-		return nil, problem.New(problem.TimedOut, "It has not ended within %s. %s", d.timeout, goesOn)
+		return nil, problem.New(problem.TimedOut, "The drill did not finish within %s. %s", d.timeout, goesOn)
 	case err != nil && ctx.Err() != nil:
 		return nil, problem.New(problem.Failed, "Interrupted. %s", goesOn)
 	}
@@ -221,7 +221,7 @@ func (d *drillRun) showResult(result *cluster.Drill) error {
 		d.progress("A crash is the quickest fault to detect. A lost host takes longer.")
 	}
 	if took := drill.UntilLeader(result); d.within > 0 && took > d.within {
-		return problem.New(problem.Attention, "It took %s until there was a leader, and --within allows %s.", took, d.within)
+		return problem.New(problem.Attention, "Electing a leader took %s, but --within allows %s.", took, d.within)
 	}
 	return nil
 }

@@ -41,17 +41,17 @@ func TestDrills(t *testing.T) {
 		code                      int
 		said, request             string
 	}{
-		{"rollback demo --yes", "", passed, 0, "1.50 s  all agents name one leader", "rollback to=1 uid=u1"},
+		{"rollback demo --yes", "", passed, 0, "1.50 s  all agents agree on the leader", "rollback to=1 uid=u1"},
 		{"rollback demo --yes --to 0 -o json", "", passed, 0, `"seconds": 1.5`, "rollback to=0 uid=u1"},
-		{"rollback demo --yes --within 1s", "", passed, 3, "It took 1.5s", "rollback to=1 uid=u1"},
+		{"rollback demo --yes --within 1s", "", passed, 3, "Electing a leader took 1.5s", "rollback to=1 uid=u1"},
 		{"failover demo --yes", "", failed, 8, "It failed: UDP.", "failover uid=u1"},
 		{"failover demo --yes", "", `{"request": "REQUEST", "refusal": "Too few."}`, 3, "Too few.", "failover uid=u1"},
-		{"rollback demo", "", passed, 2, "--yes says that you mean it", ""},
+		{"rollback demo", "", passed, 2, "pass --yes to confirm", ""},
 		{"rollback demo --dry-run", "", passed, 0, "from stage 2 to stage 1 and back", ""},
-		{"rollback demo --dry-run", degraded, passed, 3, "In the way: demo-1 failed.", ""},
+		{"rollback demo --dry-run", degraded, passed, 3, "Blocker: demo-1 failed.", ""},
 		{"rollback demo --yes", degraded, passed, 3, "No drill was started. demo-1 failed.", ""},
-		{"rollback demo --yes --to 2", "", passed, 2, "allowed are 0 to 1", ""},
-		{"", "", passed, 2, "Which drill?", ""},
+		{"rollback demo --yes --to 2", "", passed, 2, "must be 0 to 1", ""},
+		{"", "", passed, 2, "Specify a drill", ""},
 	} {
 		t.Run(c.words, func(t *testing.T) {
 			var request string

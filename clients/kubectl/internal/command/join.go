@@ -22,9 +22,9 @@ const addressPoll = 500 * time.Millisecond
 func (a *app) join() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "join [CLUSTER] [NAME]",
-		Short: "Prints the command that connects a machine outside Kubernetes",
-		Long: `Creates the token NAME, and prints one shell command with the address, the token and the CA. After that command,
-ringrift run works on any machine that can call the cluster's outside port (spec.outside). Many machines can use the same command.`,
+		Short: "Print the command that connects a machine outside Kubernetes",
+		Long: `Create the token NAME, and print one shell command with the address, the token and the CA. After that command,
+ringrift run works on any machine that can reach the cluster's outside port (spec.outside). Many machines can use the same command.`,
 		Example: `  kubectl ringrift join rented --types train --expires 30d
   kubectl ringrift join demo rented --url https://work.example.com --public-ca`,
 		Args:              cobra.MaximumNArgs(2),
@@ -32,13 +32,13 @@ ringrift run works on any machine that can call the cluster's outside port (spec
 	}
 	flags := addTokenFlags(command)
 	command.Flags().StringVar(&flags.role, "role", "worker", "worker, submit or read")
-	address := command.Flags().String("url", "", "The address that the machine calls, such as an ingress; by default the Service's")
-	public := command.Flags().Bool("public-ca", false, "An ingress at --url has a public certificate, so the cluster's CA is left out")
-	timeout := command.Flags().Duration("timeout", 5*time.Minute, "How long to wait for the load balancer's address; 0 for as long as it takes")
+	address := command.Flags().String("url", "", "The URL that the machine connects to, such as an ingress (default: the Service's address)")
+	public := command.Flags().Bool("public-ca", false, "Omit the cluster's CA, because --url has a publicly trusted certificate")
+	timeout := command.Flags().Duration("timeout", 5*time.Minute, "How long to wait for the load balancer's address; 0 means no timeout")
 	command.RunE = func(command *cobra.Command, words []string) error {
 		ctx := command.Context()
 		if parsed, err := url.Parse(*address); (*address != "" || *public) && (err != nil || parsed.Scheme != "https" || parsed.Hostname() == "") {
-			return problem.New(problem.Usage, "--url is %q: allowed is an address like https://work.example.com", *address)
+			return problem.New(problem.Usage, "--url is %q: must be a URL such as https://work.example.com", *address)
 		}
 		if *timeout < 0 {
 			return problem.New(problem.Usage, "--timeout is %s: it must not be negative.", *timeout)
@@ -130,7 +130,7 @@ func (a *app) outsideAddresses(ctx context.Context, server *kube.Server, r *clus
 		return nil, problem.New(problem.Attention, "The Service %s has a node port, but no node's address could be read. Give one with --url.", service.Name)
 	}
 	if warning != "" {
-		a.note("%s --url gives another address.", warning)
+		a.note("%s Use --url to set another address.", warning)
 	}
 	return urls, nil
 }

@@ -28,10 +28,11 @@ const mostLines = 5000
 
 func (a *app) report() *cobra.Command {
 	var path string
-	command := a.clusterCommand("report", "Packs what somebody who helps needs to see into one file",
-		`Packs what somebody who helps needs to see into one .tar.gz: the resource and what belongs to it, Events, the logs of agents and operator, what the agents say, and
-what doctor finds. Secrets are not read. Of your own containers only name, image and resources are in it, and not their logs. What you may not
-read is left out, and noted under missing/.`,
+	command := a.clusterCommand("report", "Collect a support bundle",
+		`Collect a support bundle (.tar.gz) with the resource, its objects, Events, agent and operator logs, agent status and doctor's findings.
+
+Secrets are not read. For your own containers, only the name, image and resources are included, and no logs.
+Anything that you lack permission to read is skipped and listed under missing/.`,
 		func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
 			now := time.Now()
 			name := fmt.Sprintf("ringrift-%s-%s", r.Name, now.UTC().Format("20060102T150405Z"))
@@ -50,10 +51,10 @@ read is left out, and noted under missing/.`,
 			if err != nil {
 				return err
 			}
-			a.say("%s: %s. Look through it before you send it.", path, text.Bytes(size))
+			a.say("%s: %s. Review it before you share it.", path, text.Bytes(size))
 			return nil
 		})
-	command.Flags().StringVarP(&path, "file", "f", "", "Where to, - for standard output (default ringrift-NAME-TIME.tar.gz)")
+	command.Flags().StringVarP(&path, "file", "f", "", "Output file, or - for standard output (default ringrift-NAME-TIME.tar.gz)")
 	return command
 }
 

@@ -62,7 +62,7 @@ func Run(version string, arguments []string, in io.Reader, out, errs io.Writer) 
 	var known *problem.Problem
 	if !errors.As(err, &known) {
 		// What cobra finds wrong has no code of its own.
-		known = problem.New(problem.Usage, "%s. kubectl ringrift --help says what there is.", strings.TrimSuffix(firstLine(err.Error()), "."))
+		known = problem.New(problem.Usage, "%s. Run kubectl ringrift --help for usage.", strings.TrimSuffix(firstLine(err.Error()), "."))
 	}
 	if known.Words != "" {
 		fmt.Fprintln(errs, text.Visible(known.Words))
@@ -78,10 +78,10 @@ func firstLine(words string) string {
 func (a *app) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "kubectl-ringrift",
-		Short: "Shows and changes RingRiftClusters",
-		Long: `Shows and changes RingRiftClusters, with the rights that your KUBECONFIG gives.
+		Short: "Inspect and manage RingRiftClusters",
+		Long: `Inspect and manage RingRiftClusters, using the credentials in your kubeconfig.
 
-NAME is a cluster of the namespace; where there is only one it may be left out.
+NAME is the name of a cluster. It is optional if the namespace has only one.
 
 Exit codes:
 ` + exitCodes(),
@@ -164,7 +164,7 @@ func clusterName(word string) (string, error) {
 		return "", nil
 	}
 	if len(validation.NameIsDNSSubdomain(word, false)) > 0 {
-		return "", problem.New(problem.Usage, "%q is no name of a RingRiftCluster: those have lower-case letters, digits, - and . in them.", word)
+		return "", problem.New(problem.Usage, "Invalid RingRiftCluster name %q: must consist of lower-case letters, digits, '-' and '.'.", word)
 	}
 	return word, nil
 }
@@ -208,7 +208,7 @@ func (o *output) Set(word string) error {
 
 func addOutput(command *cobra.Command) *output {
 	var format output
-	command.Flags().VarP(&format, "output", "o", "json: for programs")
+	command.Flags().VarP(&format, "output", "o", "Output format: json")
 	_ = command.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]string{"json"}, cobra.ShellCompDirectiveNoFileComp))
 	return &format
 }
@@ -223,7 +223,7 @@ func (a *app) json(document any) error {
 func (a *app) versionCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "version",
-		Short: "Prints the version of this plugin",
+		Short: "Print the plugin version",
 		Args:  cobra.NoArgs,
 	}
 	format := addOutput(command)

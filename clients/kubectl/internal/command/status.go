@@ -15,14 +15,15 @@ import (
 
 func (a *app) status() *cobra.Command {
 	command := &cobra.Command{
-		Use:               "status [NAME]",
-		Short:             "Shows the stages, what goes on, who leads, who holds work, and what wants attention",
-		Long:              "Shows the stages, what goes on, who leads, who holds work, and what wants attention. Of several clusters without a NAME: one line each. Exit code 3 where something is wrong.",
+		Use:   "status [NAME]",
+		Short: "Show a cluster's stage, roll-out, leader, members and problems",
+		Long: "Show a cluster's stage, roll-out, leader, members and problems.\n" +
+			"If NAME is omitted and there are several clusters, print one line for each. Exit code 3 if there is a problem.",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: a.completeClusters,
 	}
 	format := addOutput(command)
-	watch := command.Flags().BoolP("watch", "w", false, "Go on showing it as it changes")
+	watch := command.Flags().BoolP("watch", "w", false, "Watch for changes")
 	command.RunE = func(command *cobra.Command, words []string) error {
 		ctx := command.Context()
 		name, err := clusterName(first(words))

@@ -20,7 +20,7 @@ import (
 func (a *app) token() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "token",
-		Short: "Creates, lists and revokes tokens with limited rights",
+		Short: "Create, list and revoke tokens with limited permissions",
 		Args:  cobra.NoArgs,
 		RunE:  func(command *cobra.Command, _ []string) error { return command.Help() },
 	}
@@ -39,8 +39,8 @@ type tokenFlags struct {
 
 func addTokenFlags(command *cobra.Command) *tokenFlags {
 	f := &tokenFlags{command: command}
-	command.Flags().StringSliceVar(&f.types, "types", nil, "The work types that it is limited to, with commas between them; by default all")
-	command.Flags().StringVar(&f.expires, "expires", "", "When it ends, such as 12h, 30d or 2030-01-31; by default never")
+	command.Flags().StringSliceVar(&f.types, "types", nil, "Comma-separated work types that the token may use (default: all)")
+	command.Flags().StringVar(&f.expires, "expires", "", "When the token expires, such as 12h, 30d or 2030-01-31 (default: never)")
 	command.Flags().DurationVar(&f.lease, "lease", tokens.DefaultLease, "How long a worker keeps its work items without reaching the cluster")
 	return f
 }
@@ -76,15 +76,15 @@ func (f *tokenFlags) issue(name string) (tokens.Token, string, error) {
 func (a *app) createToken() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "create [CLUSTER] NAME --role worker|submit|read",
-		Short: "Creates a token and prints it",
-		Long:  "Creates a token and prints it, and nothing else, on stdout. Only its hash is stored, so it cannot be shown again.",
+		Short: "Create a token and print it",
+		Long:  "Create a token and print it to standard output. Only its hash is stored, so it cannot be shown again.",
 		Example: `  kubectl ringrift token create ci --role submit --types train,evaluate --expires 90d
   kubectl ringrift token create demo dashboard --role read > token.txt`,
 		Args:              cobra.RangeArgs(1, 2),
 		ValidArgsFunction: a.completeClusters,
 	}
 	flags := addTokenFlags(command)
-	command.Flags().StringVar(&flags.role, "role", "", "worker: claims and reports work; submit: adds and follows work; read: changes nothing")
+	command.Flags().StringVar(&flags.role, "role", "", "worker: claims and reports work; submit: adds and follows work; read: read-only")
 	_ = command.RegisterFlagCompletionFunc("role", cobra.FixedCompletions(tokens.Roles, cobra.ShellCompDirectiveNoFileComp))
 	command.RunE = func(command *cobra.Command, words []string) error {
 		token, secret, err := flags.issue(words[len(words)-1])
@@ -125,9 +125,10 @@ func (a *app) storeToken(ctx context.Context, server *kube.Server, r *cluster.Re
 
 func (a *app) revokeToken() *cobra.Command {
 	return &cobra.Command{
-		Use:               "revoke [CLUSTER] NAME",
-		Short:             "Revokes a token",
-		Long:              "Revokes a token, and waits until the agents refuse it (exit code 4 if they do not). Its workers stop, and their work items return to the queue.",
+		Use:   "revoke [CLUSTER] NAME",
+		Short: "Revoke a token",
+		Long: "Revoke a token, and wait until the agents reject it (exit code 4 if they do not). Its workers stop, and their " +
+			"work items return to the queue.",
 		Args:              cobra.RangeArgs(1, 2),
 		ValidArgsFunction: a.completeClusters,
 		RunE: func(command *cobra.Command, words []string) error {
@@ -158,7 +159,7 @@ func (a *app) revokeToken() *cobra.Command {
 
 func (a *app) listTokens() *cobra.Command {
 	var format *output
-	command := a.clusterCommand("list", "Lists the tokens and their rights", "", func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
+	command := a.clusterCommand("list", "List tokens and their permissions", "", func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
 		stored, err := server.Tokens(ctx, r)
 		switch {
 		case err != nil:
@@ -166,7 +167,7 @@ func (a *app) listTokens() *cobra.Command {
 		case *format != "":
 			return a.json(tokens.Decode(stored))
 		case len(stored) == 0:
-			a.note("%s has no limited tokens. kubectl ringrift token create makes one.", r.Name)
+			a.note("%s has no limited tokens. Create one with kubectl ringrift token create.", r.Name)
 			return nil
 		}
 		table := tabwriter.NewWriter(a.out, 0, 0, 3, ' ', 0)

@@ -35,7 +35,7 @@ func (a *app) awaitTokens(ctx context.Context, server *kube.Server, r *cluster.R
 	}
 	var known *problem.Problem
 	if errors.As(err, &known) && known.Code == problem.Forbidden {
-		a.note("The agents take the change within 10 s. This was not checked: %s", known.Words)
+		a.note("The agents should apply the change within 10 s. Could not verify this: %s", known.Words)
 		return nil
 	}
 	return err

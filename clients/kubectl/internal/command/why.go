@@ -20,8 +20,8 @@ import (
 func (a *app) why() *cobra.Command {
 	command := &cobra.Command{
 		Use:               "why MEMBER",
-		Short:             "Says why a member is held to be dead or suspected, and why it does not lead",
-		Long:              "Says why a member is held to be dead or suspected, and why it does not lead: from the resource, the agents, the member's pod and its Events.",
+		Short:             "Explain a member's health and why it is not the leader",
+		Long:              "Explain a member's health and why it is not the leader, based on the resource, the agents, the pod and its Events.",
 		Example:           "  kubectl ringrift why demo-3",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: a.completeMembers,

@@ -120,17 +120,18 @@ func (e *examination) conditions() {
 		}
 	}
 	if !summary.Troubled() {
-		e.find(0, Good, "conditions", "The resource's conditions tell of no trouble", "")
+		e.find(0, Good, "conditions", "The resource's conditions report no problems", "")
 	}
 }
 
 func (e *examination) rollout() {
 	r := e.resource
 	if show.IsPaused(r) {
-		e.find(1, Trouble, "pause", "The annotation "+cluster.RolloutAnnotation+" holds every way up", "kubectl ringrift resume "+r.Name)
+		e.find(1, Trouble, "pause", "Roll-outs are paused by the annotation "+cluster.RolloutAnnotation, "kubectl ringrift resume "+r.Name)
 	}
 	if r.Spec.Membership.Mode != "" || r.Spec.Consensus.Mode != "" {
-		e.find(1, Warning, "modes", fmt.Sprintf("The resource sets membership.mode %q and consensus.mode %q, which win over the stage: a stage is walked and may change nothing",
+		e.find(1, Warning, "modes", fmt.Sprintf("The resource sets membership.mode %q and consensus.mode %q, which override the stage, so a stage change "+
+			"may have no effect",
 			r.Spec.Membership.Mode, r.Spec.Consensus.Mode), "Remove them from the spec.")
 	}
 	e.soak()
@@ -140,7 +141,8 @@ func (e *examination) rollout() {
 
 func (e *examination) silent() {
 	if len(e.Agents) == 0 {
-		e.find(0, Trouble, "agents", "No pod runs, so there is no agent to ask", "kubectl ringrift status "+e.resource.Name+" says what the operator knows of it.")
+		e.find(0, Trouble, "agents", "No pods are running, so no agent can be checked", "Run kubectl ringrift status "+e.resource.Name+
+			" for details.")
 		return
 	}
 	var silent []string
@@ -151,10 +153,10 @@ func (e *examination) silent() {
 	}
 	asked := fmt.Sprintf("%d of %d agents answer", len(e.answered), len(e.Agents))
 	if members := len(show.Summarize(e.Snapshot).Members); members > len(e.Agents) {
-		asked += fmt.Sprintf(" (of %d members so many were asked)", members)
+		asked += fmt.Sprintf(" (a sample of the %d members)", members)
 	}
 	if len(silent) > 0 {
-		e.find(0, Trouble, "agents", asked+". "+strings.Join(silent, " "), "kubectl ringrift why MEMBER says more.")
+		e.find(0, Trouble, "agents", asked+". "+strings.Join(silent, " "), "Run kubectl ringrift why MEMBER for details.")
 		return
 	}
 	e.find(0, Good, "agents", asked, "")
@@ -181,7 +183,7 @@ func (e *examination) versions() {
 	}
 	slices.Sort(lacking)
 	if len(versions) == 1 && len(lacking) == 0 {
-		e.find(0, Good, "versions", "All agents are of version "+e.answered[0].Status.Version, "")
+		e.find(0, Good, "versions", "All agents run version "+e.answered[0].Status.Version, "")
 		return
 	}
 	var words []string
@@ -189,9 +191,9 @@ func (e *examination) versions() {
 		words = append(words, fmt.Sprintf("%s on %s", version, text.Names(members)))
 	}
 	slices.Sort(words)
-	sentence := "Agents of several versions work side by side: " + strings.Join(words, "; ")
+	sentence := "Agents run different versions: " + strings.Join(words, "; ")
 	if len(lacking) > 0 {
-		sentence += ". Some do not read " + strings.Join(lacking, ", ") + ", which is refused until all voters do"
+		sentence += ". Some do not support " + strings.Join(lacking, ", ") + ", which is unavailable until all voters do"
 	}
 	e.find(0, Warning, "versions", sentence, "Set spec.agent.image: the operator replaces the older ones one by one.")
 }
@@ -228,7 +230,7 @@ func (e *examination) clocks() {
 	}
 	if len(wrong) > 0 {
 		e.find(0, Trouble, "clocks", "Clocks differ: "+strings.Join(wrong, "; "),
-			"Set the clocks of their nodes (NTP): a certificate that is not valid yet keeps agents apart.")
+			"Synchronize the node clocks (NTP). Agents reject a certificate that is not valid yet.")
 		return
 	}
 	e.find(0, Good, "clocks", "The nodes' clocks are within a minute of each other", "")
@@ -243,7 +245,7 @@ func direction(off time.Duration) string {
 
 func (e *examination) nodes() {
 	if e.NodesHidden != "" {
-		e.find(0, Unknown, "nodes", "Zones and pressures of nodes are not known: "+e.NodesHidden, "")
+		e.find(0, Unknown, "nodes", "Cannot read node zones and pressure conditions: "+e.NodesHidden, "")
 		return
 	}
 	if len(e.usedNodes()) == 0 {
@@ -259,7 +261,7 @@ func (e *examination) nodes() {
 		e.find(0, Trouble, "nodes", strings.Join(troubled, "; "), "kubectl describe node")
 		return
 	}
-	e.find(0, Good, "nodes", "No node that is used is short of memory, disk or processes", "")
+	e.find(0, Good, "nodes", "No node in use has memory, disk or PID pressure", "")
 }
 
 func (e *examination) usedNodes() []string {
@@ -274,7 +276,7 @@ func (e *examination) usedNodes() []string {
 }
 
 // shadow is how one finds out what a stage will meet, while nothing depends on it.
-const shadow = "kubectl ringrift doctor --shadow runs it beside what decides now, for a minute, and finds out."
+const shadow = "Run kubectl ringrift doctor --shadow to test it in shadow mode for a minute."
 
 // udp asks the agents whom gossip reaches. Where SWIM does not run nobody has tried.
 func (e *examination) udp() {
@@ -287,7 +289,7 @@ func (e *examination) udp() {
 		case !agent.Status.SwimRaft.Swim.Enabled:
 			off = append(off, agent.Member)
 		case !agent.Status.SwimRaft.Swim.Available:
-			deaf = append(deaf, agent.Member+" "+cmp.Or(agent.Status.Fallback.Membership.Reason, "does not hear anybody"))
+			deaf = append(deaf, agent.Member+" "+cmp.Or(agent.Status.Fallback.Membership.Reason, "receives no gossip"))
 		default:
 			gossiping = append(gossiping, agent)
 		}
@@ -299,23 +301,23 @@ func (e *examination) udp() {
 			}
 		}
 	}
-	do := fmt.Sprintf("Open UDP %d between all pods of the cluster: NetworkPolicies, firewalls and security groups between nodes.", port)
+	do := fmt.Sprintf("Open UDP %d between all pods of the cluster. Check NetworkPolicies, firewalls and security groups between nodes.", port)
 	switch {
 	case len(pairs)+len(deaf) > 0:
 		var words []string
 		if len(pairs) > 0 {
-			words = append(words, "It does not get through between "+text.Names(pairs))
+			words = append(words, "Traffic is blocked between "+text.Names(pairs))
 		}
 		if len(deaf) > 0 {
-			words = append(words, "Without gossip: "+strings.Join(deaf, "; "))
+			words = append(words, "Gossip is unavailable: "+strings.Join(deaf, "; "))
 		}
 		e.find(1, Trouble, subject, strings.Join(words, ". "), do)
 	case len(e.answered) == 0:
 		e.find(1, Unknown, subject, "No agent answers", "")
 	case len(off) > 0:
-		e.find(1, Unknown, subject, "SWIM does not run on "+text.Names(off)+", so nobody has tried whether it gets through", shadow)
+		e.find(1, Unknown, subject, "Not tested: SWIM is not running on "+text.Names(off), shadow)
 	default:
-		e.find(1, Good, subject, fmt.Sprintf("%d agents hear of each other by gossip, which may be relayed: single pairs were not tried", len(e.answered)), "")
+		e.find(1, Good, subject, fmt.Sprintf("%d agents exchange gossip, possibly through relays; individual pairs were not tested", len(e.answered)), "")
 	}
 }
 
@@ -331,7 +333,7 @@ func (e *examination) voters() {
 	const stage = 3
 	voters := e.resource.Voters()
 	if len(voters) == 0 {
-		e.find(stage, Unknown, "voters", "The operator has not said yet who votes in Raft", "")
+		e.find(stage, Unknown, "voters", "The operator has not reported the Raft voters yet", "")
 		return
 	}
 	nodes, zones, away := map[string][]string{}, map[string][]string{}, []string{}
@@ -348,18 +350,18 @@ func (e *examination) voters() {
 		}
 	}
 	if len(away) > 0 {
-		e.find(stage, Trouble, "voters", "Raft begins with every voter, and these have no pod that is ready: "+text.Names(away), "kubectl ringrift why "+away[0])
+		e.find(stage, Trouble, "voters", "Raft needs all voters to start, but these have no ready pod: "+text.Names(away), "kubectl ringrift why "+away[0])
 	}
 	majority := len(voters)/2 + 1
 	if len(voters) < 3 {
-		e.find(stage, Warning, "voters", fmt.Sprintf("%d votes in Raft: when its node is gone nobody leads", len(voters)), "Have three members at least, and spec.consensus.voters: 3.")
+		e.find(stage, Warning, "voters", fmt.Sprintf("Raft has only %d voter: if its node fails, the cluster has no leader", len(voters)), "Use at least three members, and set spec.consensus.voters: 3.")
 		return
 	}
 	together := func(where string, places map[string][]string) bool {
 		for place, there := range places {
 			if len(there) >= majority {
-				e.find(stage, Warning, "voters", fmt.Sprintf("A majority of the voters is in one %s, %s (%s): with it the cluster loses its leader", where, place, text.Names(there)),
-					"Give the scheduler room in another "+where+", or name voters elsewhere (spec.consensus.voterNames).")
+				e.find(stage, Warning, "voters", fmt.Sprintf("A majority of the voters is in one %s, %s (%s): if it fails, the cluster loses its leader", where, place, text.Names(there)),
+					"Add capacity in another "+where+", or choose other voters (spec.consensus.voterNames).")
 				return true
 			}
 		}
@@ -380,8 +382,8 @@ func (e *examination) tcp() {
 	port := e.resource.Spec.Ports.Raft
 	subject := fmt.Sprintf("TCP %d", port)
 	if silent := e.unreached(); len(silent) > 0 {
-		e.find(stage, Trouble, subject, "It does not get through from "+strings.Join(silent, "; from "),
-			fmt.Sprintf("Open TCP %d between all pods of the cluster: NetworkPolicies, firewalls and security groups between nodes.", port))
+		e.find(stage, Trouble, subject, "Traffic is blocked from "+strings.Join(silent, "; from "),
+			fmt.Sprintf("Open TCP %d between all pods of the cluster. Check NetworkPolicies, firewalls and security groups between nodes.", port))
 		return
 	}
 	var off, apart []string
@@ -401,19 +403,19 @@ func (e *examination) tcp() {
 	}
 	switch {
 	case len(apart) > 0:
-		e.find(stage, Trouble, subject, strings.Join(apart, "; "), fmt.Sprintf("Where it is the network: open TCP %d between all pods of the cluster.", port))
+		e.find(stage, Trouble, subject, strings.Join(apart, "; "), fmt.Sprintf("If the network is the cause, open TCP %d between all pods of the cluster.", port))
 	case len(leaders) > 1:
-		e.find(stage, Trouble, subject, "The voters follow different leaders of Raft: something keeps them apart", "")
+		e.find(stage, Trouble, subject, "The voters report different Raft leaders, which suggests a network partition", "")
 	case len(off) > 0 && e.everybodyTried():
-		e.find(stage, Good, subject, "Nothing drops it between the voters. A firewall that rejects it shows only once Raft runs", "")
+		e.find(stage, Good, subject, "No traffic is dropped between the voters. A firewall that rejects connections is only detected once Raft runs", "")
 	case len(off) > 0:
-		e.find(stage, Unknown, subject, "Raft does not run on "+text.Names(off)+", so nobody has tried whether it gets through", shadow)
+		e.find(stage, Unknown, subject, "Not tested: Raft is not running on "+text.Names(off), shadow)
 	case len(leaders) == 1 && e.everybodyTried():
 		e.find(stage, Good, subject, "Every voter reaches every other one", "")
 	case len(leaders) == 1 && e.votersThatTried() == answering:
-		e.find(stage, Good, subject, fmt.Sprintf("The %d voters that answer reach each other; the others have not tried", answering), "")
+		e.find(stage, Good, subject, fmt.Sprintf("The %d voters that answer reach each other; the others were not tested", answering), "")
 	case len(leaders) == 1:
-		e.find(stage, Unknown, subject, "The voters name one leader, but not every voter has tried all others", "")
+		e.find(stage, Unknown, subject, "The voters agree on the leader, but not all pairs were tested", "")
 	}
 }
 
@@ -469,17 +471,18 @@ func (e *examination) disks() {
 		}
 	}
 	if len(short) > 0 {
-		e.find(stage, Trouble, "disks", "Raft's log has little room: "+strings.Join(short, "; "), "Enlarge the volumes, or remove what else lies on them.")
+		e.find(stage, Trouble, "disks", "Low disk space for the Raft log: "+strings.Join(short, "; "), "Expand the volumes, or delete other files on them.")
 		return
 	}
 	if e.resource.Spec.Storage == nil {
-		e.find(stage, Warning, "disks", "Without spec.storage what Raft acknowledges does not outlive its pods",
+		e.find(stage, Warning, "disks", "Without spec.storage, the replicated state is lost with the voters' pods",
 			"If the replicated state matters, set spec.storage.size. The operator then replaces the voters one by one.")
 		return
 	}
 	size, err := resource.ParseQuantity(e.resource.Spec.Storage.Size)
 	if err == nil && size.Value() < enoughDisk {
-		e.find(stage, Warning, "disks", "Volumes of "+e.resource.Spec.Storage.Size+" may become too small: 256Mi hold all that the replicated state accepts", "")
+		e.find(stage, Warning, "disks", "Volumes of "+e.resource.Spec.Storage.Size+
+			" may be too small: a full replicated state needs up to 256Mi", "")
 		return
 	}
 	e.find(stage, Good, "disks", "Each agent has a volume of "+e.resource.Spec.Storage.Size, "")
@@ -497,7 +500,7 @@ func (e *examination) memory() {
 		}
 	}
 	if len(killed) > 0 {
-		e.find(0, Trouble, "memory", "Within the last hour agents were killed because they needed more than they may take: "+strings.Join(killed, ", "), raise)
+		e.find(0, Trouble, "memory", "Agents exceeded their memory limit and were killed in the last hour: "+strings.Join(killed, ", "), raise)
 		return
 	}
 	var most, limit int64
@@ -515,11 +518,11 @@ func (e *examination) memory() {
 	if most == 0 {
 		return
 	}
-	words := fmt.Sprintf("The agent of %s takes %s of the %s that it may", who, text.Bytes(most), text.Bytes(limit))
+	words := fmt.Sprintf("The agent of %s uses %s of its %s limit", who, text.Bytes(most), text.Bytes(limit))
 	switch {
 	case most > limit/10*9:
 		// A risk only: the mapped files among it give way to what the agent needs, so it may even be more than the limit.
-		e.find(0, Warning, "memory", fmt.Sprintf("The agent of %s takes %s, the files that it maps included, and its limit is %s", who, text.Bytes(most), text.Bytes(limit)), raise)
+		e.find(0, Warning, "memory", fmt.Sprintf("The agent of %s uses %s including mapped files, and its limit is %s", who, text.Bytes(most), text.Bytes(limit)), raise)
 	case limit < enoughForRaft:
 		e.find(3, Warning, "memory", words+"; a voter in Raft may need "+text.Bytes(enoughForRaft), raise)
 	default:
@@ -529,9 +532,9 @@ func (e *examination) memory() {
 
 // Draw shows the findings as a tree.
 func Draw(name string, stage int, findings []Finding, screen text.Screen) string {
-	verdict := text.Span{Style: text.Good, Text: fmt.Sprintf("%s: nothing that is known keeps it from stage %d", name, stage)}
+	verdict := text.Span{Style: text.Good, Text: fmt.Sprintf("%s: no blockers found for stage %d", name, stage)}
 	if !Fit(findings, stage) {
-		verdict = text.Span{Style: text.Bad, Text: fmt.Sprintf("%s is not fit for stage %d", name, stage)}
+		verdict = text.Span{Style: text.Bad, Text: fmt.Sprintf("%s is not ready for stage %d", name, stage)}
 	}
 	root := text.Line(verdict)
 	for _, f := range findings {

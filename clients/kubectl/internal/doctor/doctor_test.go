@@ -55,17 +55,17 @@ func healthy(t *testing.T, stage int) Facts {
 func TestAHealthyClusterAtStageZero(t *testing.T) {
 	facts := healthy(t, 0)
 	got := Draw("demo", 0, Examine(facts), text.Screen{})
-	want := `demo: nothing that is known keeps it from stage 0
-├─ ✓ conditions: The resource's conditions tell of no trouble.
+	want := `demo: no blockers found for stage 0
+├─ ✓ conditions: The resource's conditions report no problems.
 ├─ ✓ agents: 3 of 3 agents answer.
-├─ ✓ versions: All agents are of version 0.1.0.
+├─ ✓ versions: All agents run version 0.1.0.
 ├─ ✓ clocks: The nodes' clocks are within a minute of each other.
-├─ ✓ nodes: No node that is used is short of memory, disk or processes.
-├─ ✓ memory: The agent of demo-0 takes 80 MiB of the 256 MiB that it may.
-├─ ? UDP 7947 (from stage 1 on): SWIM does not run on demo-0, demo-1, demo-2, so nobody has tried whether it gets through.
-│  └─ kubectl ringrift doctor --shadow runs it beside what decides now, for a minute, and finds out.
+├─ ✓ nodes: No node in use has memory, disk or PID pressure.
+├─ ✓ memory: The agent of demo-0 uses 80 MiB of its 256 MiB limit.
+├─ ? UDP 7947 (from stage 1 on): Not tested: SWIM is not running on demo-0, demo-1, demo-2.
+│  └─ Run kubectl ringrift doctor --shadow to test it in shadow mode for a minute.
 ├─ ✓ voters (from stage 3 on): 3 voters on 3 nodes in 3 zones.
-├─ ✓ TCP 4321 (from stage 3 on): Nothing drops it between the voters. A firewall that rejects it shows only once Raft runs.
+├─ ✓ TCP 4321 (from stage 3 on): No traffic is dropped between the voters. A firewall that rejects connections is only detected once Raft runs.
 ├─ ✓ disks (from stage 3 on): Each agent has a volume of 1Gi.
 └─ ✓ reads (from stage 3 on): Other pods need the credential to read the replicated state.
 `
@@ -88,7 +88,7 @@ func TestFindings(t *testing.T) {
 		{"UDP between two, from the start", "UDP 7947", Trouble, "between demo-1 and demo-2.", func(f *Facts) {
 			f.Agents[2].Swim = f.Agents[2].Swim[:1]
 		}},
-		{"no gossip", "UDP 7947", Trouble, "Without gossip: demo-1 no packet came for 5 s", func(f *Facts) {
+		{"no gossip", "UDP 7947", Trouble, "Gossip is unavailable: demo-1 no packet came for 5 s", func(f *Facts) {
 			f.Agents[1].Status.SwimRaft.Swim.Available = false
 			f.Agents[1].Status.Fallback.Membership.Reason = "no packet came for 5 s"
 		}},
@@ -101,8 +101,8 @@ func TestFindings(t *testing.T) {
 		{"Raft's port open and mute", "TCP 4321", Trouble, "from demo-0 to demo-1.", func(f *Facts) {
 			f.Agents[0].Status.SwimRaft.Raft.Links.Unreached = []string{"demo-1"}
 		}},
-		{"Raft's port not tried", "TCP 4321", Unknown, "not every voter has tried", func(f *Facts) { f.Agents[0].Reach = nil }},
-		{"Raft apart", "TCP 4321", Trouble, "different leaders", func(f *Facts) { f.Agents[1].Status.SwimRaft.Raft.Leader = "demo-1" }},
+		{"Raft's port not tried", "TCP 4321", Unknown, "not all pairs were tested", func(f *Facts) { f.Agents[0].Reach = nil }},
+		{"Raft apart", "TCP 4321", Trouble, "different Raft leaders", func(f *Facts) { f.Agents[1].Status.SwimRaft.Raft.Leader = "demo-1" }},
 		{"clock", "clocks", Trouble, "demo-1 5 min ahead", func(f *Facts) {
 			ahead := now.Add(5 * time.Minute)
 			f.Agents[1].Status.Time = &ahead
@@ -113,22 +113,22 @@ func TestFindings(t *testing.T) {
 			f.Agents[1] = cluster.Agent{Member: "demo-1", Problem: "it does not answer"}
 		}},
 		{"an older agent", "versions", Warning, "0.0.9 on demo-1", func(f *Facts) { f.Agents[1].Status.Version = "0.0.9" }},
-		{"an agent that reads less", "versions", Warning, "Some do not read if_version", func(f *Facts) { f.Agents[0].Status.Reads = []string{"if_version"} }},
+		{"an agent that reads less", "versions", Warning, "Some do not support if_version", func(f *Facts) { f.Agents[0].Status.Reads = []string{"if_version"} }},
 		{"a node without disk", "nodes", Trouble, "b: DiskPressure", func(f *Facts) { f.Nodes["b"] = Node{Trouble: []string{"DiskPressure"}} }},
 		{"nodes hidden", "nodes", Unknown, "no right", func(f *Facts) { f.Nodes, f.NodesHidden = nil, "no right" }},
 		{"voters on one node", "voters", Warning, "one node, a (demo-0, demo-1)", func(f *Facts) { f.Snapshot.Pods[1].Node = "a" }},
 		{"voters in one zone", "voters", Warning, "one zone, zone-a (demo-0, demo-1)", func(f *Facts) { f.Nodes["b"] = Node{Zone: "zone-a"} }},
-		{"a voter is away", "voters", Trouble, "no pod that is ready: demo-1.", func(f *Facts) { f.Snapshot.Pods[1].Ready = false }},
-		{"no storage", "disks", Warning, "does not outlive", func(f *Facts) { f.Snapshot.Resource.Spec.Storage = nil }},
-		{"small storage", "disks", Warning, "100Mi may become too small", func(f *Facts) { f.Snapshot.Resource.Spec.Storage.Size = "100Mi" }},
-		{"memory", "memory", Warning, "demo-1 takes 240 MiB, the files that it maps included, and its limit is 256 MiB", func(f *Facts) {
+		{"a voter is away", "voters", Trouble, "no ready pod: demo-1.", func(f *Facts) { f.Snapshot.Pods[1].Ready = false }},
+		{"no storage", "disks", Warning, "is lost with the voters' pods", func(f *Facts) { f.Snapshot.Resource.Spec.Storage = nil }},
+		{"small storage", "disks", Warning, "100Mi may be too small", func(f *Facts) { f.Snapshot.Resource.Spec.Storage.Size = "100Mi" }},
+		{"memory", "memory", Warning, "demo-1 uses 240 MiB including mapped files, and its limit is 256 MiB", func(f *Facts) {
 			f.Agents[1].Metrics["ringrift_process_resident_memory_bytes"] = 240 << 20
 		}},
-		{"a limit of its own", "memory", Warning, "demo-1 takes 80 MiB, the files that it maps included, and its limit is 78 MiB", func(f *Facts) {
+		{"a limit of its own", "memory", Warning, "demo-1 uses 80 MiB including mapped files, and its limit is 78 MiB", func(f *Facts) {
 			f.Agents[0].Metrics["ringrift_process_resident_memory_bytes"] = 140 << 20
 			f.Snapshot.Pods[1].MemoryLimit = 78 << 20
 		}},
-		{"killed for its memory", "memory", Trouble, "more than they may take: demo-1 (256 MiB)", func(f *Facts) {
+		{"killed for its memory", "memory", Trouble, "were killed in the last hour: demo-1 (256 MiB)", func(f *Facts) {
 			f.Snapshot.Pods[1].OutOfMemory = f.Snapshot.Now.Add(-time.Minute)
 		}},
 		{"a low limit", "memory", Warning, "may need 192 MiB", func(f *Facts) {
@@ -136,7 +136,7 @@ func TestFindings(t *testing.T) {
 				f.Snapshot.Pods[i].MemoryLimit = 128 << 20
 			}
 		}},
-		{"held", "pause", Trouble, "holds every way up", func(f *Facts) {
+		{"held", "pause", Trouble, "Roll-outs are paused", func(f *Facts) {
 			f.Snapshot.Resource.Annotations = map[string]string{cluster.RolloutAnnotation: "pause for the night"}
 		}},
 		{"modes", "modes", Warning, `membership.mode "http"`, func(f *Facts) { f.Snapshot.Resource.Spec.Membership.Mode = "http" }},

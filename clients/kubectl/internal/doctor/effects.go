@@ -18,7 +18,7 @@ func Effects(seen show.Snapshot, stage int) []Finding {
 	e := &examination{Facts: Facts{Snapshot: seen, Stage: stage}, resource: r}
 	from, to := r.RunningModes(), r.ModesAt(stage)
 	if from == to {
-		e.find(0, Warning, "no effect", fmt.Sprintf("The modes in the spec win over the stage, so the cluster keeps running %s and %s", to.MembershipWords(), to.ConsensusWords()),
+		e.find(0, Warning, "no effect", fmt.Sprintf("The modes in the spec override the stage, so the cluster keeps running %s and %s", to.MembershipWords(), to.ConsensusWords()),
 			"Remove spec.membership.mode and spec.consensus.mode.")
 	}
 	if from.Membership != to.Membership {
@@ -42,9 +42,9 @@ func QueueEffects(seen show.Snapshot) []Finding {
 	stops("keys and locks", "Requests get 503 until the queue is back. Keys are kept. Locks cannot be renewed, so their holders stop", "")
 	stops("running work", runningWork(seen), "")
 	if seen.WorkUnknown != "" {
-		stops("waiting work", "Nothing is added or started", "")
+		stops("waiting work", "No work can be submitted or started", "")
 	} else {
-		stops("waiting work", fmt.Sprintf("Nothing is added or started. Items that wait: %d", seen.Pending), "")
+		stops("waiting work", fmt.Sprintf("No work can be submitted or started. Waiting items: %d", seen.Pending), "")
 	}
 	if len(seen.Outside) > 0 || r.Spec.Outside != nil {
 		var names []string
@@ -61,7 +61,7 @@ func QueueEffects(seen show.Snapshot) []Finding {
 		stops("pools", "They stop scaling, and keep their busy pods"+listed(names), "")
 	}
 	if r.Spec.Backup != nil {
-		stops("backups", "None is taken or restored", "Take one first: kubectl ringrift backup "+r.Name+" -f backup.gz")
+		stops("backups", "No backup is taken or restored", "Take one first: kubectl ringrift backup "+r.Name+" -f backup.gz")
 	}
 	return e.findings
 }
@@ -77,14 +77,14 @@ func (e *examination) risksOfASuspension() {
 			"spec.consensus.shadow: true keeps the log alive, so that they can be replaced.")
 	}
 	if !r.GuardsSuspension() {
-		e.find(0, Warning, "operator", "It is older than 0.4.0, so rolls and drains no longer wait for the jobs of members (spec.work)", "Upgrade it, or replace no pod until the queue is back.")
+		e.find(0, Warning, "operator", "The operator is older than 0.4.0, so rolls and drains no longer wait for the jobs of members (spec.work)", "Upgrade it, or replace no pod until the queue is back.")
 	}
 }
 
 func runningWork(seen show.Snapshot) string {
-	const fate = "Jobs run on, and their workers keep the results until the queue is back"
+	const fate = "Jobs keep running, and their workers keep the results until the queue is back"
 	if seen.WorkUnknown != "" {
-		return fate + ". How many there are is not known"
+		return fate + ". The number of running jobs is unknown"
 	}
 	held := 0
 	var names []string
@@ -97,7 +97,7 @@ func runningWork(seen show.Snapshot) string {
 	if held == 0 {
 		return "No job is running"
 	}
-	return fmt.Sprintf("%s. Items that are running: %d%s", fate, held, listed(names))
+	return fmt.Sprintf("%s. Running items: %d%s", fate, held, listed(names))
 }
 
 func listed(names []string) string {

@@ -16,7 +16,7 @@ func TestALowerStageSaysWhatStops(t *testing.T) {
 		stage      int
 		said, left []string
 	}{
-		{`"backup": {}, "outside": {}`, 0, []string{"keys and locks", "running: 2 (demo-1)", "wait: 40", "outside workers", "(gpu)", "backups", "only copies", `{"mode":"http"}`}, []string{"erases", "older than"}},
+		{`"backup": {}, "outside": {}`, 0, []string{"keys and locks", "Running items: 2 (demo-1)", "Waiting items: 40", "outside workers", "(gpu)", "backups", "only copies", `{"mode":"http"}`}, []string{"erases", "older than"}},
 		{`"storage": {}`, 2, []string{"keys and locks", "stage demo 3"}, []string{"only copies", "backups", "outside", "membership"}},
 		{`"consensus": {"shadow": true}`, 1, []string{`{"mode":"hybrid"}`}, []string{"only copies"}},
 		{`"replicas": 3`, 3, []string{"Raft, else Bully"}, []string{"keys", "remedy"}},

@@ -26,7 +26,7 @@ func (e *examination) forecast() {
 	if profile := forecast.SwimProfile; profile != "" {
 		e.predict(1, "declared-dead", "SWIM", "declared a living member dead", nextProfile("membership", swimProfiles, profile))
 		if count(forecast, "fallback").Count > 0 {
-			e.predict(1, "fallback", "SWIM", "fallen back to polling", fmt.Sprintf("Let UDP port %d pass between all pods.", e.resource.Spec.Ports.Swim))
+			e.predict(1, "fallback", "SWIM", "fallen back to polling", fmt.Sprintf("Open UDP port %d between all pods.", e.resource.Spec.Ports.Swim))
 		}
 	}
 	if profile := forecast.RaftProfile; profile != "" {
@@ -36,7 +36,7 @@ func (e *examination) forecast() {
 
 func (e *examination) predict(stage int, kind, protocol, deed, advice string) {
 	forecast, now := e.resource.Status.Rollout.Forecast, e.Snapshot.Now
-	begin := fmt.Sprintf("In %s in the shadow, %s would", text.Duration(now.Sub(forecast.Since)), protocol)
+	begin := fmt.Sprintf("During %s in shadow mode, %s would", text.Duration(now.Sub(forecast.Since)), protocol)
 	seen := count(forecast, kind)
 	if seen.Count == 0 {
 		if !forecast.NotCounted {
@@ -65,5 +65,5 @@ func nextProfile(part string, profiles []string, current string) string {
 	if at := slices.Index(profiles, current); at >= 0 && at+1 < len(profiles) {
 		return fmt.Sprintf("Try spec.%s.profile: %s, which starts a new forecast. Or find out %s", part, profiles[at+1], cause)
 	}
-	return "No profile is more patient. Find out " + cause
+	return "No profile has longer timeouts. Find out " + cause
 }

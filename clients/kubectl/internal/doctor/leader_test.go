@@ -7,7 +7,7 @@ import (
 )
 
 func TestNamesTheFieldIfTheLeadersWorkloadIsDown(t *testing.T) {
-	const crash = "container w ended with exit code 1 (Error)"
+	const crash = "container w exited with code 1 (Error)"
 	for _, c := range []struct{ leader, needs, trouble, want string }{
 		{"demo-1", "", crash, "set spec.consensus.leaderNeeds: RunningWorkload"},
 		{"demo-1", "RunningWorkload", "", "set spec.consensus.leaderNeeds: ReadyWorkload"},

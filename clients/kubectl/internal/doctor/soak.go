@@ -17,7 +17,7 @@ func (e *examination) soak() {
 	}
 	const promote = "kubectl ringrift promote skips the rest of one soak."
 	if former := r.ReturnsTo(now); former > *r.Status.Stage {
-		words := fmt.Sprintf("The cluster has left stage %d recently, so it returns through the gates without soaks", former)
+		words := fmt.Sprintf("The cluster recently left stage %d, so it can return without soaks if the gates pass", former)
 		if former < e.Stage {
 			words += "; each stage above that waits for a soak of " + text.Duration(soak)
 		}
@@ -28,7 +28,7 @@ func (e *examination) soak() {
 	if since := r.Status.Rollout.HealthySince; since != nil {
 		healthy = min(now.Sub(since.Time), soak)
 	}
-	e.find(1, Good, "soak", fmt.Sprintf("The next stage begins when this one has been healthy for %s, which it has for %s; each stage on the way soaks as long",
+	e.find(1, Good, "soak", fmt.Sprintf("The next stage starts after this one has been healthy for %s (%s so far); each later stage has the same soak",
 		text.Duration(soak), text.Duration(healthy)), promote)
 }
 
@@ -37,7 +37,7 @@ func (e *examination) soaked() {
 	switch soaked := e.resource.Condition("Soaked"); {
 	case soaked == nil:
 	case soaked.Status == "False":
-		e.find(0, Warning, "incidents", soaked.Message, "Remove the cause, or lower the stage. Nothing rolls back by itself.")
+		e.find(0, Warning, "incidents", soaked.Message, "Fix the cause, or lower the stage. There is no automatic rollback.")
 	case soaked.Reason == "Soaking" || soaked.Reason == "Passed":
 		e.find(0, Good, "incidents", soaked.Message, "")
 	}

@@ -18,10 +18,10 @@ func TestAReturnHasNoSoakAndABriefVerification(t *testing.T) {
 		soak, verify time.Duration
 		words        string
 	}{
-		{"", 4, day, 0, 10 * time.Second, "has left stage 4 recently, so it returns through the gates without soaks."},
+		{"", 4, day, 0, 10 * time.Second, "recently left stage 4, so it can return without soaks if the gates pass."},
 		{"", 2, day, 0, 10 * time.Second, "each stage above that waits for a soak of 1 d"},
-		{"", 4, 8 * day, day, 30 * time.Second, "each stage on the way soaks as long"},
-		{"0s", 4, 0, day, 30 * time.Second, "each stage on the way soaks as long"},
+		{"", 4, 8 * day, day, 30 * time.Second, "each later stage has the same soak"},
+		{"0s", 4, 0, day, 30 * time.Second, "each later stage has the same soak"},
 	} {
 		facts := healthy(t, 0)
 		facts.Stage = 4

@@ -47,7 +47,7 @@ func rollbackEffects(to int, seen show.Snapshot) []string {
 func failoverEffects(seen show.Snapshot) []string {
 	leader := seen.Resource.Status.Consensus.Leader
 	if leader == "" {
-		return []string{"The leader's agent crashes, but nobody leads now."}
+		return []string{"The drill crashes the leader's agent, but there is currently no leader."}
 	}
 	effects := []string{fmt.Sprintf("The agent of the leader %s crashes, and the kubelet restarts it. Its workload keeps running, without an agent meanwhile.", leader)}
 	if held := heldBy(seen, leader); held > 0 {
@@ -71,7 +71,7 @@ func obstacles(r *cluster.Resource) []string {
 	found := []string{}
 	for _, d := range []*cluster.Drill{r.Status.Drills.Rollback, r.Status.Drills.Failover} {
 		if d != nil && d.Finished == nil {
-			return append(found, "Another drill is under way.")
+			return append(found, "Another drill is in progress.")
 		}
 	}
 	if show.IsPaused(r) {
@@ -84,17 +84,17 @@ func obstacles(r *cluster.Resource) []string {
 		}
 	}
 	if rollout := r.Status.Rollout; len(found) == 0 && (r.Status.Phase != "Stable" || len(rollout.WaitingFor) > 0) {
-		found = append(found, fmt.Sprintf("The cluster is not healthy and at rest: %s.", cmp.Or(rollout.Message, "no operator has looked at it")))
+		found = append(found, fmt.Sprintf("The cluster is not healthy and stable: %s.", cmp.Or(rollout.Message, "not reconciled yet")))
 	}
 	return found
 }
 
 var milestones = map[string]string{
 	"Switched":      "all agents run the lower stage",
-	"OneLeader":     "all agents name one leader",
+	"OneLeader":     "all agents agree on the leader",
 	"NewLeader":     "a new leader is elected",
 	"LabelMoved":    "the leader's label has moved",
-	"Healthy":       "all gates hold",
+	"Healthy":       "all gates pass",
 	"ReturnStarted": "the return starts",
 	"QueueBack":     "keys, work and locks are back",
 	"StageBack":     "the stage is back",

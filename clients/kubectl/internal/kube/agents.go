@@ -65,7 +65,7 @@ func (a *Agent) Authorized(ctx context.Context, r *cluster.Resource) error {
 	}
 	a.token = strings.TrimSpace(string(secret.Data["token"]))
 	if a.token == "" {
-		return problem.New(problem.Failed, "The Secret %s has no key token, which the agents' credential stands in.", name)
+		return problem.New(problem.Failed, "The Secret %s has no key \"token\" with the agents' credential.", name)
 	}
 	return nil
 }
@@ -123,7 +123,7 @@ func (a *Agent) Read(ctx context.Context, path string, into any) error {
 		return err
 	}
 	if err := json.Unmarshal(document, into); err != nil {
-		return problem.New(problem.Failed, "What the agent of %s answers to %s cannot be read: %v", a.Member, path, err)
+		return problem.New(problem.Failed, "Cannot parse the response of the agent of %s to %s: %v", a.Member, path, err)
 	}
 	return nil
 }
@@ -137,7 +137,7 @@ func (s *Server) explainAgent(member string, err error) error {
 		return problem.New(problem.Forbidden, "%s", right.words())
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		return problem.New(problem.Unreachable, "The agent of %s does not answer in time.", member)
+		return problem.New(problem.Unreachable, "The request to the agent of %s timed out.", member)
 	}
 	return problem.New(problem.Unreachable, "The agent of %s cannot be reached: %v", member, err)
 }
@@ -277,7 +277,7 @@ func (s *Server) Any(ctx context.Context, r *cluster.Resource, pods []cluster.Po
 		return !slices.ContainsFunc(pods, func(p cluster.Pod) bool { return p.Name == member && (p.Ready || p.AgentReady) })
 	})
 	if len(ready) == 0 {
-		return nil, problem.New(problem.Unreachable, "No agent of %s is ready, so none can be asked. kubectl ringrift status %s says more.", r.Name, r.Name)
+		return nil, problem.New(problem.Unreachable, "No agent of %s is ready. Run kubectl ringrift status %s for details.", r.Name, r.Name)
 	}
 	type result struct {
 		agent *Agent

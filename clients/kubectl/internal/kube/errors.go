@@ -27,17 +27,18 @@ func (s *Server) explain(err error) error {
 	var network net.Error
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return problem.New(problem.TimedOut, "No answer from the API server at %s in time. A longer --request-timeout waits longer.", s.config.Host)
+		return problem.New(problem.TimedOut, "The request to the API server at %s timed out. Try a longer --request-timeout.", s.config.Host)
 	case errors.Is(err, context.Canceled):
 		return problem.New(problem.Failed, "Interrupted.")
 	case apierrors.IsUnauthorized(err):
-		return problem.New(problem.Forbidden, "The API server at %s does not know you: the credentials of context %q are missing, or have run out. Log in again, or choose another --context (kubectl config get-contexts).", s.config.Host, s.context)
+		return problem.New(problem.Forbidden, "Authentication to the API server at %s failed: the credentials of context %q are missing or expired. Log in "+
+			"again, or choose another --context (kubectl config get-contexts).", s.config.Host, s.context)
 	case apierrors.IsForbidden(err):
-		return problem.New(problem.Forbidden, "The API server forbids it: %v", err)
+		return problem.New(problem.Forbidden, "Forbidden by the API server: %v", err)
 	case apierrors.IsInvalid(err), apierrors.IsBadRequest(err):
-		return problem.New(problem.Usage, "The API server refuses it: %v", err)
+		return problem.New(problem.Usage, "The API server rejected the request: %v", err)
 	case errors.As(err, &network), strings.Contains(err.Error(), "x509:"), strings.Contains(err.Error(), "tls:"):
-		return problem.New(problem.Unreachable, "The API server at %s (context %q) cannot be reached: %v. Is it the right --context? kubectl config get-contexts lists them.", s.config.Host, s.context, err)
+		return problem.New(problem.Unreachable, "The API server at %s (context %q) cannot be reached: %v. Check --context (kubectl config get-contexts).", s.config.Host, s.context, err)
 	default:
 		return problem.New(problem.Failed, "%v", err)
 	}
@@ -59,7 +60,7 @@ func missingRight(words string) (right, bool) {
 }
 
 func (r right) words() string {
-	where := "in the whole Kubernetes"
+	where := "at the cluster scope"
 	if r.namespace != "" {
 		where = "in namespace " + r.namespace
 	}
@@ -67,17 +68,18 @@ func (r right) words() string {
 	if r.group != "" {
 		resource += "." + r.group
 	}
-	words := fmt.Sprintf("A right is missing: %s may not %s %s %s.", r.user, r.verb, resource, where)
+	words := fmt.Sprintf("Permission denied: %s cannot %s %s %s.", r.user, r.verb, resource, where)
 	role := r.role()
 	if role == "" || r.namespace == "" {
-		return words + fmt.Sprintf(" None of Kubernetes' own Roles for a namespace gives it; an administrator can: kubectl create clusterrole ringrift-%[1]s --verb=%[2]s --resource=%[3]s"+
-			" && kubectl create clusterrolebinding ringrift-%[1]s --clusterrole=ringrift-%[1]s %[4]s", r.resource, r.verb, resource, r.subject())
+		return words + fmt.Sprintf(" No built-in namespace role grants this permission; an administrator can run: kubectl create clusterrole "+
+			"ringrift-%[1]s --verb=%[2]s --resource=%[3]s && kubectl create clusterrolebinding ringrift-%[1]s "+
+			"--clusterrole=ringrift-%[1]s %[4]s", r.resource, r.verb, resource, r.subject())
 	}
-	words += fmt.Sprintf(" The ClusterRole %s gives it", role)
+	words += fmt.Sprintf(" The ClusterRole %s grants this permission", role)
 	if r.group == cluster.Group {
-		words += ", where the chart made its roles (rbac.aggregateRoles)"
+		words += " if the chart's rbac.aggregateRoles is enabled"
 	}
-	return words + fmt.Sprintf("; an administrator can: kubectl create rolebinding ringrift-%s --clusterrole=%s %s --namespace=%s",
+	return words + fmt.Sprintf("; an administrator can run: kubectl create rolebinding ringrift-%s --clusterrole=%s %s --namespace=%s",
 		role, role, r.subject(), r.namespace)
 }
 

@@ -13,17 +13,17 @@ func TestAMissingRightIsNamedWithTheRoleThatGivesIt(t *testing.T) {
 	server := &Server{config: &rest.Config{Host: "https://example.com"}}
 	for said, want := range map[string]string{
 		`ringriftclusters.ringrift.io "demo" is forbidden: User "jane" cannot patch resource "ringriftclusters" in API group "ringrift.io" in the namespace "prod"`: //
-		`A right is missing: jane may not patch ringriftclusters.ringrift.io in namespace prod. The ClusterRole edit gives it, where the chart made its roles (rbac.aggregateRoles); ` +
-			`an administrator can: kubectl create rolebinding ringrift-edit --clusterrole=edit --user=jane --namespace=prod`,
+		`Permission denied: jane cannot patch ringriftclusters.ringrift.io in namespace prod. The ClusterRole edit grants this permission if the chart's rbac.aggregateRoles is enabled; ` +
+			`an administrator can run: kubectl create rolebinding ringrift-edit --clusterrole=edit --user=jane --namespace=prod`,
 		`pods is forbidden: User "system:serviceaccount:ci:deployer" cannot list resource "pods" in API group "" in the namespace "prod"`: //
-		`A right is missing: system:serviceaccount:ci:deployer may not list pods in namespace prod. The ClusterRole view gives it; ` +
-			`an administrator can: kubectl create rolebinding ringrift-view --clusterrole=view --serviceaccount=ci:deployer --namespace=prod`,
+		`Permission denied: system:serviceaccount:ci:deployer cannot list pods in namespace prod. The ClusterRole view grants this permission; ` +
+			`an administrator can run: kubectl create rolebinding ringrift-view --clusterrole=view --serviceaccount=ci:deployer --namespace=prod`,
 		`error upgrading connection: pods "demo-0" is forbidden: User "it's me" cannot create resource "pods/portforward" in API group "" in the namespace "prod"`: //
-		`A right is missing: it's me may not create pods/portforward in namespace prod. The ClusterRole edit gives it; ` +
-			`an administrator can: kubectl create rolebinding ringrift-edit --clusterrole=edit --user='it'\''s me' --namespace=prod`,
+		`Permission denied: it's me cannot create pods/portforward in namespace prod. The ClusterRole edit grants this permission; ` +
+			`an administrator can run: kubectl create rolebinding ringrift-edit --clusterrole=edit --user='it'\''s me' --namespace=prod`,
 		`nodes is forbidden: User "jane" cannot list resource "nodes" in API group "" at the cluster scope`: //
-		`A right is missing: jane may not list nodes in the whole Kubernetes. None of Kubernetes' own Roles for a namespace gives it; ` +
-			`an administrator can: kubectl create clusterrole ringrift-nodes --verb=list --resource=nodes && kubectl create clusterrolebinding ringrift-nodes --clusterrole=ringrift-nodes --user=jane`,
+		`Permission denied: jane cannot list nodes at the cluster scope. No built-in namespace role grants this permission; ` +
+			`an administrator can run: kubectl create clusterrole ringrift-nodes --verb=list --resource=nodes && kubectl create clusterrolebinding ringrift-nodes --clusterrole=ringrift-nodes --user=jane`,
 	} {
 		var known *problem.Problem
 		if err := server.explain(errors.New(said)); !errors.As(err, &known) || known.Code != problem.Forbidden || known.Words != want {

@@ -89,7 +89,7 @@ func (f *Flags) Connect() (*Server, error) {
 	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(f.rules, &f.overrides)
 	raw, err := loader.RawConfig()
 	if err != nil {
-		return nil, problem.New(problem.Usage, "The KUBECONFIG cannot be read: %v. Choose another with --kubeconfig, or by the environment variable KUBECONFIG.", err)
+		return nil, problem.New(problem.Usage, "Cannot read the kubeconfig: %v. Choose another with --kubeconfig or the KUBECONFIG environment variable.", err)
 	}
 	name := raw.CurrentContext
 	if f.overrides.CurrentContext != "" {
@@ -101,14 +101,14 @@ func (f *Flags) Connect() (*Server, error) {
 			names = append(names, known)
 		}
 		slices.Sort(names)
-		return nil, problem.New(problem.Usage, "The KUBECONFIG has no context %q; it has: %s.", name, strings.Join(names, ", "))
+		return nil, problem.New(problem.Usage, "The kubeconfig has no context %q. Available contexts: %s.", name, strings.Join(names, ", "))
 	}
 	config, err := loader.ClientConfig()
 	if clientcmd.IsEmptyConfig(err) || errors.Is(err, rest.ErrNotInCluster) {
-		return nil, problem.New(problem.Usage, "No KUBECONFIG says which Kubernetes is meant: set the environment variable KUBECONFIG, or --kubeconfig.")
+		return nil, problem.New(problem.Usage, "No kubeconfig found: set the KUBECONFIG environment variable, or pass --kubeconfig.")
 	}
 	if err != nil {
-		return nil, problem.New(problem.Usage, "The KUBECONFIG does not lead to a Kubernetes: %v", err)
+		return nil, problem.New(problem.Usage, "Invalid kubeconfig: %v", err)
 	}
 	namespace, _, err := loader.Namespace()
 	if err != nil {
@@ -120,7 +120,7 @@ func (f *Flags) Connect() (*Server, error) {
 	config.WarningHandler = rest.NoWarnings{}
 	client, err := rest.HTTPClientFor(config)
 	if err != nil {
-		return nil, problem.New(problem.Usage, "The KUBECONFIG's credentials cannot be used: %v", err)
+		return nil, problem.New(problem.Usage, "Cannot use the credentials in the kubeconfig: %v", err)
 	}
 	asker, err := dynamic.NewForConfigAndClient(config, client)
 	if err != nil {
@@ -160,7 +160,7 @@ func (s *Server) only(ctx context.Context) (*cluster.Resource, error) {
 	case 1:
 		return &there[0], nil
 	default:
-		return nil, problem.New(problem.Usage, "Namespace %s has several RingRiftClusters; say which: %s.", s.Namespace, strings.Join(names(there), ", "))
+		return nil, problem.New(problem.Usage, "Namespace %s has several RingRiftClusters; specify one: %s.", s.Namespace, strings.Join(names(there), ", "))
 	}
 }
 
@@ -183,12 +183,12 @@ func (s *Server) noneOf(ctx context.Context, name string) error {
 		return err
 	}
 	if len(here) > 0 {
-		return problem.New(problem.NotFound, "%s There is: %s.", missing, strings.Join(names(here), ", "))
+		return problem.New(problem.NotFound, "%s Available: %s.", missing, strings.Join(names(here), ", "))
 	}
 	// Whoever may not look into other namespaces is told less.
 	everywhere, err := s.List(ctx, "")
 	if err != nil || len(everywhere) == 0 {
-		return problem.New(problem.NotFound, "%s Choose another namespace with -n, or make one: kubectl apply -f samples/demo.yaml", missing)
+		return problem.New(problem.NotFound, "%s Choose another namespace with -n, or create one: kubectl apply -f samples/demo.yaml", missing)
 	}
 	var elsewhere []string
 	for i := range everywhere {
@@ -198,15 +198,15 @@ func (s *Server) noneOf(ctx context.Context, name string) error {
 	if len(elsewhere) > most {
 		elsewhere = append(elsewhere[:most], fmt.Sprintf("and %d more", len(elsewhere)-most))
 	}
-	return problem.New(problem.NotFound, "%s Elsewhere there is: %s.", missing, strings.Join(elsewhere, "; "))
+	return problem.New(problem.NotFound, "%s In other namespaces: %s.", missing, strings.Join(elsewhere, "; "))
 }
 
 // List returns the clusters of a namespace, or of all where it is empty.
 func (s *Server) List(ctx context.Context, namespace string) ([]cluster.Resource, error) {
 	list, err := s.dynamic.Resource(Clusters).Namespace(namespace).List(ctx, metav1.ListOptions{})
 	if apierrors.IsNotFound(err) {
-		return nil, problem.New(problem.NotFound, "This Kubernetes (context %q) does not know RingRiftClusters: the operator was never installed here. "+
-			"helm install ringrift helm/ringrift --namespace ringrift-system --create-namespace does that; or choose another --context.", s.context)
+		return nil, problem.New(problem.NotFound, "The RingRiftCluster CRD is not installed (context %q). Choose another --context, or install the operator: "+
+			"helm install ringrift helm/ringrift --namespace ringrift-system --create-namespace", s.context)
 	}
 	if err != nil {
 		return nil, s.explain(err)
@@ -361,7 +361,7 @@ func (s *Server) raw(ctx context.Context, path string, query url.Values) ([]byte
 		if json.Unmarshal(body, &status) == nil && status.Message != "" {
 			err = errors.New(status.Message)
 		} else {
-			err = fmt.Errorf("the API server answers %s", response.Status)
+			err = fmt.Errorf("the API server returned %s", response.Status)
 		}
 	}
 	return body, s.explain(err)
@@ -370,7 +370,7 @@ func (s *Server) raw(ctx context.Context, path string, query url.Values) ([]byte
 func read[T any](object *unstructured.Unstructured) (*T, error) {
 	var value T
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &value); err != nil {
-		return nil, problem.New(problem.Failed, "%s %q cannot be read: %v. Is the plugin of another version than the operator?", object.GetKind(), object.GetName(), err)
+		return nil, problem.New(problem.Failed, "%s %q cannot be read: %v. Check that the plugin and operator versions match.", object.GetKind(), object.GetName(), err)
 	}
 	return &value, nil
 }

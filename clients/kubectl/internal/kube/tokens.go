@@ -73,7 +73,7 @@ func (s *Server) tokenSecret(ctx context.Context, r *cluster.Resource) (*corev1.
 	case err != nil:
 		return &secret, s.explain(err)
 	case secret.Labels[cluster.Label] != r.Name:
-		return &secret, problem.New(problem.Attention, "The Secret %s is somebody else's: it lacks the label %s=%s. Rename or delete it.", name, cluster.Label, r.Name)
+		return &secret, problem.New(problem.Attention, "The Secret %s does not belong to this cluster: it lacks the label %s=%s. Rename or delete it.", name, cluster.Label, r.Name)
 	}
 	if secret.Data == nil {
 		secret.Data = map[string][]byte{}

@@ -20,15 +20,15 @@ var Codes = []struct {
 	Code    int
 	Meaning string
 }{
-	{0, "it is so, or was done"},
-	{Failed, "it failed, for another reason than those below"},
-	{Usage, "the command is wrong, or more than one cluster could be meant"},
-	{Attention, "something is wrong, or in the way of the stage (status, doctor, stage --dry-run), or of cordon --if-idle, uncordon or a drill"},
-	{TimedOut, "the time that --timeout allows was over"},
-	{Forbidden, "a right is missing; the message says which, and the Role that gives it"},
-	{NotFound, "there is no such cluster or member, or no RingRift in this Kubernetes"},
-	{Unreachable, "the API server, or an agent that is needed, does not answer"},
-	{RolledBack, "the change of stage failed, and was rolled back or held (stage --wait), or a drill failed"},
+	{0, "success"},
+	{Failed, "any other error"},
+	{Usage, "invalid usage, or ambiguous cluster"},
+	{Attention, "a problem or blocker was found (status, doctor, stage --dry-run, cordon --if-idle, uncordon, drill)"},
+	{TimedOut, "timed out (--timeout)"},
+	{Forbidden, "permission denied; the message names the permission and a role that grants it"},
+	{NotFound, "cluster or member not found, or RingRift is not installed"},
+	{Unreachable, "the API server or a required agent is unreachable"},
+	{RolledBack, "the stage change failed (stage --wait), or a drill failed"},
 }
 
 // Problem is an error with its exit code.

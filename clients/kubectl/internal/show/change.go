@@ -24,16 +24,16 @@ func ChangeTo(stage int, r *cluster.Resource) Outcome {
 	status := r.Status
 	switch {
 	case r.Spec.Stage != stage:
-		return Outcome{true, problem.Failed, fmt.Sprintf("Somebody has set the stage to %d meanwhile.", r.Spec.Stage)}
+		return Outcome{true, problem.Failed, fmt.Sprintf("The target stage was changed to %d while waiting.", r.Spec.Stage)}
 	case !r.Seen():
-		return Outcome{Words: "the operator has not looked at it yet"}
+		return Outcome{Words: "the operator has not reconciled the change yet"}
 	}
 	if refused := r.Condition("SpecAccepted"); refused != nil && refused.Status == "False" {
 		return Outcome{true, problem.Failed, text.Sentence(refused.Message)}
 	}
 	rollout := status.Rollout
 	if rollout.Direction == "" && rollout.FailedGeneration != nil {
-		return Outcome{true, problem.RolledBack, fmt.Sprintf("Stage %d was not reached: %s kubectl ringrift promote %s tries it again.", stage, text.Sentence(rollout.Failure), r.Name)}
+		return Outcome{true, problem.RolledBack, fmt.Sprintf("Stage %d was not reached: %s Run kubectl ringrift promote %s to retry.", stage, text.Sentence(rollout.Failure), r.Name)}
 	}
 	if degraded := r.Condition("Degraded"); degraded != nil && degraded.Status == "True" && degraded.Reason == "RolloutFailed" {
 		return Outcome{true, problem.RolledBack, text.Sentence(degraded.Message)}
@@ -41,7 +41,7 @@ func ChangeTo(stage int, r *cluster.Resource) Outcome {
 	if rollout.Direction == "" && status.Stage != nil && *status.Stage == stage {
 		words := fmt.Sprintf("%s runs stage %d.", r.Name, stage)
 		if modes := r.ModesAt(stage); modes != cluster.ModesOf(stage) {
-			words += fmt.Sprintf(" But the modes in its spec win: membership is %s, consensus is %s.", modes.Membership, modes.Consensus)
+			words += fmt.Sprintf(" But the modes in its spec override it: membership is %s, consensus is %s.", modes.Membership, modes.Consensus)
 		}
 		return Outcome{Done: true, Words: words}
 	}

@@ -41,9 +41,9 @@ func outsideList(workers []OutsideWorker, most int, now time.Time) []text.Node {
 	}
 	var rows [][]text.Span
 	for _, worker := range workers[:min(len(workers), most)] {
-		heard := text.Span{Text: "heard " + text.Duration(now.Sub(worker.LastHeard)) + " ago"}
+		heard := text.Span{Text: "last seen " + text.Duration(now.Sub(worker.LastHeard)) + " ago"}
 		if worker.LastHeard.IsZero() {
-			heard.Text = "not heard by this leader"
+			heard.Text = "not seen by this leader"
 		}
 		if now.Sub(worker.LastHeard) > silentAfter {
 			heard.Style = text.Warn

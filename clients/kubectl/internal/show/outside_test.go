@@ -22,7 +22,7 @@ func TestOutsideWorkersAreListedOnceWithWhatTheyHoldAndWhenTheyWereHeard(t *test
 
 	shown := Status(seen, text.Screen{})
 
-	want := regexp.MustCompile(`(?s)outside workers: 2.*gpu--b +heard 7.* ago +holds run-1.*gpu--a +not heard by this leader +idle`)
+	want := regexp.MustCompile(`(?s)outside workers: 2.*gpu--b +last seen 7.* ago +holds run-1.*gpu--a +not seen by this leader +idle`)
 	if !want.MatchString(shown) || strings.Count(shown, "gpu--b") != 1 {
 		t.Error(shown)
 	}

@@ -12,7 +12,7 @@ import (
 func TestWhyAPodOfAPoolDoesNotLead(t *testing.T) {
 	for _, stage := range []string{resting, walking} {
 		inquiry := Inquiry{Resource: resource(t, stage), Member: "gpu-x7k2p", Pod: &cluster.Pod{InPool: true}, Now: now}
-		if got := Explain(inquiry).Leadership; !strings.HasPrefix(got, "It cannot lead: the pods of a pool never do.") {
+		if got := Explain(inquiry).Leadership; !strings.HasPrefix(got, "It cannot lead: it belongs to a pool.") {
 			t.Error(got)
 		}
 	}
@@ -33,7 +33,7 @@ func TestStatusShowsPoolsWithTheirWorkers(t *testing.T) {
 	drawn := Status(seen, text.Screen{})
 	for _, want := range []string{
 		"pool gpu: 3 of 4 pods, 1 busy, 1 idle", "last decision: Wants 4 pods.", "gpu-bcdfghj  holds",
-		"Pool gpu (Unschedulable): No GPU.", "workers that are no members: 1",
+		"Pool gpu (Unschedulable): No GPU.", "non-member workers: 1",
 	} {
 		if !strings.Contains(drawn, want) {
 			t.Errorf("%q is missing in:\n%s", want, drawn)

@@ -56,21 +56,21 @@ func TestStatusOfAWalk(t *testing.T) {
 	compare(t, Status(seen, text.Screen{Width: 100}), `
 demo in namespace default: stage 2 -> 4, Canary
 ├─ stages
-│  ├─ ○ 4  SWIM                Raft              wanted
+│  ├─ ○ 4  SWIM                Raft              target
 │  ├─ ◐ 3  SWIM                Raft, else Bully  next
 │  │  ├─ stage 3, prepare (step 1 of 2): Raft is not available on demo-1: TCP port 4321 cannot be
 │  │  │    bound
 │  │  ├─ ███░░░░░░░░░░░░░░░░░ this step for 1 min 59 s of 10 min
-│  │  ├─ a gate has said no for 12 s
-│  │  ├─ … gates waited for: RaftAvailable
-│  │  └─ ✓ gates that hold: Acknowledged, Modes, NoFallback, ViewsAgree, OneLeader, NoFalseFailure,
+│  │  ├─ a gate has been failing for 12 s
+│  │  ├─ … waiting for gates: RaftAvailable
+│  │  └─ ✓ gates passing: Acknowledged, Modes, NoFallback, ViewsAgree, OneLeader, NoFalseFailure,
 │  │       VotersCaughtUp, DataIntact
 │  ├─ ● 2  SWIM                Bully             running
 │  ├─ ○ 1  SWIM, else polling  Bully
 │  └─ ○ 0  polling             Bully
-├─ wants attention
+├─ needs attention
 │  └─ AgentsCurrent (OlderAgents): 2 of 3 agents read kind 5.
-├─ leader demo-2, epoch 7, elected by bully; voters of Raft: demo-0, demo-1, demo-2
+├─ leader demo-2, epoch 7, elected by bully; Raft voters: demo-0, demo-1, demo-2
 └─ members: 3 of 3 alive
    ├─ demo-0  ready  votes  node-0
    ├─ demo-1  ready  votes  node-1
@@ -104,7 +104,7 @@ big in namespace default: stage 4, Stable
 │  ├─ ○ 2  SWIM                Bully
 │  ├─ ○ 1  SWIM, else polling  Bully
 │  └─ ○ 0  polling             Bully
-├─ leader big-1, epoch 7, elected by raft; voters of Raft: big-0, big-1, big-2
+├─ leader big-1, epoch 7, elected by raft; Raft voters: big-0, big-1, big-2
 └─ members: 39 of 40 alive, 1 failed
    ├─ big-0   ready           votes  node-0
    ├─ big-1   ready   alive   leads  node-1
@@ -130,7 +130,7 @@ func TestStatusShowsWorkAndCordons(t *testing.T) {
 │  ├─ demo-0  ready  votes  node-0  cordoned by kubectl (bad GPU); holds no work
 │  ├─ demo-1  ready  votes  node-1  holds a, b and 1 more for 5 min
 │  └─ demo-2  ready  leads  node-2
-└─ workers that are no members: 1
+└─ non-member workers: 1
    └─ laptop  holds c for 2 s
 `)
 	seen.Work, seen.WorkUnknown = nil, "No agent is ready."
@@ -166,7 +166,7 @@ func TestAClusterThatNoOperatorHasSeen(t *testing.T) {
 	if len(summary.Attention) != 1 || summary.Attention[0].Type != "Unseen" {
 		t.Errorf("got %+v", summary.Attention)
 	}
-	if got := headline(summary); got != "stage 0 is wanted, no operator has looked at it yet" {
+	if got := headline(summary); got != "target stage 0, not reconciled yet" {
 		t.Error(got)
 	}
 	r.CreationTimestamp.Time = now.Add(-time.Second)
@@ -181,12 +181,12 @@ func TestChangeOfStageIsFollowedToItsEnd(t *testing.T) {
 		status string
 		want   Outcome
 	}{
-		{`{"observedGeneration": 4, "stage": 3}}`, Outcome{false, 0, "the operator has not looked at it yet"}},
+		{`{"observedGeneration": 4, "stage": 3}}`, Outcome{false, 0, "the operator has not reconciled the change yet"}},
 		{`{"observedGeneration": 5, "stage": 2, "rollout": {"message": "stage 3 of 3 not before noon"}}}`, Outcome{false, 0, "stage 3 of 3 not before noon"}},
 		{`{"observedGeneration": 5, "stage": 3, "rollout": {"direction": "Up", "message": "verifying"}}}`, Outcome{false, 0, "verifying"}},
 		{`{"observedGeneration": 5, "stage": 3}}`, Outcome{true, 0, "demo runs stage 3."}},
 		{`{"observedGeneration": 5, "stage": 2, "rollout": {"failedGeneration": 5, "failure": "no leader"}}}`,
-			Outcome{true, 8, "Stage 3 was not reached: no leader. kubectl ringrift promote demo tries it again."}},
+			Outcome{true, 8, "Stage 3 was not reached: no leader. Run kubectl ringrift promote demo to retry."}},
 		{`{"observedGeneration": 5, "stage": 2, "rollout": {"direction": "Up"}, "conditions": [{"type": "Degraded", "status": "True", "reason": "RolloutFailed", "message": "held"}]}}`,
 			Outcome{true, 8, "held."}},
 		{`{"observedGeneration": 5, "conditions": [{"type": "SpecAccepted", "status": "False", "message": "no voters"}]}}`, Outcome{true, 1, "no voters."}},
@@ -247,41 +247,42 @@ func TestWhyAMemberIsDead(t *testing.T) {
 		t.Fatal(err)
 	}
 	compare(t, Why(q, text.Screen{Width: 110}), `
-demo-1 has been FAILED for 3 min, as 2 of 2 agents see it by SWIM.
-├─ Its agent answers through the API server, so it runs, and the others do not hear it: something lies between
-│    them.
-├─ It does not hear demo-0 itself.
-├─ What SWIM noted, as demo-2 has it
+demo-1 has been FAILED for 3 min, according to 2 of 2 agents (SWIM).
+├─ Its agent answers through the API server, but the other agents cannot reach it, which suggests a network
+│    problem.
+├─ It cannot reach demo-0.
+├─ SWIM history, reported by demo-2
 │  ├─ 11:56:55  probe failed by demo-0: no answer to 3 others (took 1.2 s)
 │  └─ 11:57:00  failed by demo-2 (took 3.0 s)
-├─ It does not lead: who is FAILED cannot. demo-2 leads under epoch 7, and a leader that works is left alone.
-├─ Events of its pod
+├─ It cannot lead: it is FAILED. demo-2 is the leader (epoch 7), and a healthy leader is not replaced.
+├─ Pod events
 │  └─ 1 h ago  Started  Container\x1b[2J started
 └─ What to do
-   └─ Open UDP 7947 and TCP 8770 between all pods of the cluster: NetworkPolicies, firewalls between nodes.
+   └─ Open UDP 7947 and TCP 8770 between all pods of the cluster. Check NetworkPolicies and firewalls between
+        nodes.
 `)
 }
 
 func TestWhyAMemberDoesNotLead(t *testing.T) {
 	r := resource(t, resting)
 	for member, want := range map[string]string{
-		"big-1": "It leads under epoch 7, elected by raft.",
-		"big-2": "big-1 leads under epoch 7, and a leader that works is left alone. To hand over: kubectl ringrift transfer big --to=big-2",
-		"big-9": "It cannot lead: it has no vote in Raft. big-0, big-1, big-2 vote; spec.consensus.voterNames chooses others. big-1 leads under epoch 7, and a leader that works is left alone.",
+		"big-1": "It is the leader (epoch 7), elected by raft.",
+		"big-2": "big-1 is the leader (epoch 7), and a healthy leader is not replaced. To transfer leadership: kubectl ringrift transfer big --to=big-2",
+		"big-9": "It cannot lead: it is not a Raft voter. The voters are big-0, big-1, big-2; set spec.consensus.voterNames to change them. big-1 is the leader (epoch 7), and a healthy leader is not replaced.",
 	} {
 		if got := Explain(Inquiry{Resource: r, Member: member, Now: now}).Leadership; got != want {
 			t.Errorf("%s: got %s", member, got)
 		}
 	}
 	bully := resource(t, walking)
-	if got := Explain(Inquiry{Resource: bully, Member: "demo-0", Now: now}).Leadership; !strings.Contains(got, "Bully takes the highest name") {
+	if got := Explain(Inquiry{Resource: bully, Member: "demo-0", Now: now}).Leadership; !strings.Contains(got, "Bully elects the highest name") {
 		t.Error(got)
 	}
 }
 
 func TestAMemberWithoutAPod(t *testing.T) {
 	e := Explain(Inquiry{Resource: resource(t, resting), Member: "big-17", Now: now})
-	if e.Verdict != "No other agent answers, so nobody can say what is held of big-17." || e.Because[0] != "There is no pod big-17." {
+	if e.Verdict != "No other agent answers, so the state of big-17 is unknown." || e.Because[0] != "There is no pod big-17." {
 		t.Errorf("got %+v", e)
 	}
 }

@@ -150,7 +150,8 @@ func attention(r *cluster.Resource, now time.Time) []Attention {
 	found := []Attention{}
 	if !r.Seen() && now.Sub(r.CreationTimestamp.Time) > operatorPatience {
 		found = append(found, Attention{false, "Unseen", "NoOperator",
-			"The operator has not looked at the resource as it is now. Where this lasts for more than a few seconds: does it run? kubectl get pods -A -l app.kubernetes.io/component=operator"})
+			"The operator has not reconciled the current spec. If this lasts more than a few seconds, check that it is " +
+				"running: kubectl get pods -A -l app.kubernetes.io/component=operator"})
 	}
 	said := ""
 	for _, c := range slices.SortedStableFunc(slices.Values(r.Status.Conditions), worstFirst) {
@@ -211,7 +212,7 @@ func Status(seen Snapshot, screen text.Screen) string {
 func Overview(summaries []Summary, screen text.Screen) string {
 	var rows [][]text.Span
 	for _, s := range summaries {
-		wants := text.Span{Style: text.Good, Text: "nothing wants attention"}
+		wants := text.Span{Style: text.Good, Text: "no problems"}
 		if len(s.Attention) > 0 {
 			wants = text.Span{Style: text.Bad, Text: s.Attention[0].Type + ": " + s.Attention[0].Message}
 		}
@@ -228,7 +229,7 @@ func tree(seen Snapshot, summary Summary, most int) text.Node {
 	)
 	root = root.With(ladder(seen, summary))
 	if len(summary.Attention) > 0 {
-		node := text.Say("wants attention")
+		node := text.Say("needs attention")
 		for _, a := range summary.Attention {
 			style := text.Bad
 			if a.Risk {
@@ -246,7 +247,7 @@ func tree(seen Snapshot, summary Summary, most int) text.Node {
 
 func headline(s Summary) string {
 	if s.Stage == nil {
-		return fmt.Sprintf("stage %d is wanted, %s", s.Wanted, cmp.Or(s.Phase, "no operator has looked at it yet"))
+		return fmt.Sprintf("target stage %d, %s", s.Wanted, cmp.Or(s.Phase, "not reconciled yet"))
 	}
 	where := fmt.Sprintf("stage %d", *s.Stage)
 	if *s.Stage != s.Wanted {
@@ -296,7 +297,7 @@ func ladder(seen Snapshot, summary Summary) text.Node {
 		case stage == next:
 			mark, word, style = "◐", "next", text.Warn
 		case stage == summary.Wanted:
-			mark, word, style = "○", "wanted", text.Plain
+			mark, word, style = "○", "target", text.Plain
 		}
 		rows = append(rows, []text.Span{
 			{Style: style, Text: fmt.Sprintf("%s %d", mark, stage)},
@@ -311,8 +312,8 @@ func ladder(seen Snapshot, summary Summary) text.Node {
 	}
 	node := text.Say("stages")
 	if r.PinsModes() {
-		node = text.Say(fmt.Sprintf("stages, but the resource sets modes that win over them: membership %s, consensus %s",
-			cmp.Or(r.Spec.Membership.Mode, "as the stage"), cmp.Or(r.Spec.Consensus.Mode, "as the stage")))
+		node = text.Say(fmt.Sprintf("stages (overridden by the spec: membership %s, consensus %s)",
+			cmp.Or(r.Spec.Membership.Mode, "unset"), cmp.Or(r.Spec.Consensus.Mode, "unset")))
 	}
 	return node.With(rungs...)
 }
@@ -358,10 +359,10 @@ func gates(waitingFor []string) []text.Node {
 	holding := slices.DeleteFunc(slices.Clone(cluster.Gates), func(gate string) bool { return slices.Contains(waitingFor, gate) })
 	var nodes []text.Node
 	if len(waitingFor) > 0 {
-		nodes = append(nodes, text.Line(text.Span{Style: text.Warn, Text: "… gates waited for: " + strings.Join(waitingFor, ", ")}))
+		nodes = append(nodes, text.Line(text.Span{Style: text.Warn, Text: "… waiting for gates: " + strings.Join(waitingFor, ", ")}))
 	}
 	if len(holding) > 0 {
-		nodes = append(nodes, text.Line(text.Span{Style: text.Good, Text: "✓ gates that hold: " + strings.Join(holding, ", ")}))
+		nodes = append(nodes, text.Line(text.Span{Style: text.Good, Text: "✓ gates passing: " + strings.Join(holding, ", ")}))
 	}
 	return nodes
 }
@@ -369,7 +370,7 @@ func gates(waitingFor []string) []text.Node {
 func clocks(r *cluster.Resource, now time.Time) []string {
 	rollout := r.Status.Rollout
 	if rollout.PausedSince != nil {
-		return []string{"held for " + text.Duration(now.Sub(rollout.PausedSince.Time)) + "; kubectl ringrift resume goes on"}
+		return []string{"paused for " + text.Duration(now.Sub(rollout.PausedSince.Time)) + "; continue with kubectl ringrift resume"}
 	}
 	var clocks []string
 	switch {
@@ -378,11 +379,11 @@ func clocks(r *cluster.Resource, now time.Time) []string {
 	case rollout.Direction == "" && rollout.HealthySince != nil:
 		clocks = append(clocks, bar("healthy", now.Sub(rollout.HealthySince.Time), r.Soak(now)))
 	case rollout.Direction == "Up" && rollout.PassingSince != nil:
-		clocks = append(clocks, bar("every gate holds", now.Sub(rollout.PassingSince.Time), r.Verify(now)))
+		clocks = append(clocks, bar("all gates passing", now.Sub(rollout.PassingSince.Time), r.Verify(now)))
 	case rollout.Direction == "Up" && rollout.StepSince != nil:
 		clocks = append(clocks, bar("this step", now.Sub(rollout.StepSince.Time), cluster.Time(r.Spec.Rollout.ProgressDeadline)))
 		if rollout.FailingSince != nil {
-			clocks = append(clocks, "a gate has said no for "+text.Duration(now.Sub(rollout.FailingSince.Time)))
+			clocks = append(clocks, "a gate has been failing for "+text.Duration(now.Sub(rollout.FailingSince.Time)))
 		}
 	}
 	return clocks
@@ -404,10 +405,10 @@ func leadership(r *cluster.Resource) text.Node {
 		leader = text.Line(
 			text.Span{Text: "leader "},
 			text.Span{Style: text.Strong, Text: c.Leader},
-			text.Span{Text: fmt.Sprintf(", epoch %d, elected by %s", c.Epoch, cmp.Or(c.Source, "nobody knows whom"))})
+			text.Span{Text: fmt.Sprintf(", epoch %d, elected by %s", c.Epoch, cmp.Or(c.Source, "an unknown protocol"))})
 	}
 	if voters := r.Voters(); len(voters) > 0 {
-		leader.Spans = append(leader.Spans, text.Span{Text: "; voters of Raft: " + text.Names(voters)})
+		leader.Spans = append(leader.Spans, text.Span{Text: "; Raft voters: " + text.Names(voters)})
 	}
 	return leader
 }
@@ -483,7 +484,7 @@ func memberRow(m Member, asked bool, now time.Time) []text.Span {
 	case m.Ready:
 		state = text.Span{Style: text.Good, Text: "ready"}
 	case m.StandsBy:
-		state = text.Span{Style: text.Good, Text: "stands by"}
+		state = text.Span{Style: text.Good, Text: "standby"}
 	}
 	held := text.Span{Style: text.Bad, Text: strings.ToLower(m.State)}
 	if m.State == "ALIVE" {

@@ -69,5 +69,5 @@ func drainList(pods []cluster.DrainingPod, most int, now time.Time) []text.Node 
 		}
 		rows = append(rows, []text.Span{{Text: pod.Pod}, {Style: text.Warn, Text: cmp.Or(drainReasons[pod.Reason], pod.Reason)}, {Text: waits}})
 	}
-	return []text.Node{text.Say(fmt.Sprintf("members about to go: %d", len(pods))).With(text.Columns(rows)...)}
+	return []text.Node{text.Say(fmt.Sprintf("members draining: %d", len(pods))).With(text.Columns(rows)...)}
 }

@@ -20,18 +20,18 @@ func TestStatusOfASuspendedQueueAndAHeldDrain(t *testing.T) {
 	seen := Snapshot{Resource: resource(t, suspended), Pods: pods("demo-0"), Now: now}
 	compare(t, Status(seen, text.Screen{Width: 120}), `
 demo in namespace default: stage 4, Stable, queue suspended
-├─ stages, but the resource sets modes that win over them: membership as the stage, consensus bully
+├─ stages (overridden by the spec: membership unset, consensus bully)
 │  ├─ ● 4  SWIM                Bully  running
 │  ├─ ○ 3  SWIM                Bully
 │  ├─ ○ 2  SWIM                Bully
 │  ├─ ○ 1  SWIM, else polling  Bully
 │  └─ ○ 0  polling             Bully
-├─ wants attention
+├─ needs attention
 │  └─ QueueSuspended (Mode): Remove consensus.mode.
 ├─ queue suspended for 1 h (Mode); waiting items: 40, busy pods: 1
 │  ├─ Raft's log is on demo-0
 │  └─ demo-0  was running a and 1 more
-├─ members about to go: 1
+├─ members draining: 1
 │  └─ demo-0  node drain  waits for a and 1 more, for at most 11 h more (until 2026-01-02T23:00:00Z)
 ├─ leader demo-0, epoch 0, elected by bully
 └─ members: 1 of 1 alive

@@ -130,7 +130,7 @@ func verdict(q Inquiry) (state, words string) {
 		}
 	}
 	if asked == 0 {
-		return "", "No other agent answers, so nobody can say what is held of " + q.Member + "."
+		return "", "No other agent answers, so the state of " + q.Member + " is unknown."
 	}
 	if state == "" {
 		return "", fmt.Sprintf("None of the %d agents that answer knows %s.", asked, q.Member)
@@ -139,11 +139,11 @@ func verdict(q Inquiry) (state, words string) {
 	if latest.Source == "swim" {
 		by = "SWIM"
 	}
-	words = fmt.Sprintf("%s has been %s for %s, as %d of %d agents see it by %s.",
+	words = fmt.Sprintf("%s has been %s for %s, according to %d of %d agents (%s).",
 		q.Member, state, text.Duration(q.Now.Sub(latest.Since)), len(holders[state]), asked, by)
 	for _, other := range []string{"ALIVE", "SUSPECTED", "FAILED", "LEFT", ""} {
 		if other != state && len(holders[other]) > 0 {
-			held := "take it for " + other
+			held := "report " + other
 			if other == "" {
 				held = "do not know it"
 			}
@@ -163,16 +163,16 @@ func (e *Explanation) fromPod(q Inquiry) {
 	switch pod := q.Pod; {
 	case pod == nil:
 		e.because("There is no pod %s", q.Member)
-		e.advise("Look why it is not made: kubectl describe statefulset, and the conditions that kubectl ringrift status shows.")
+		e.advise("Find out why the pod is not created: run kubectl describe statefulset and kubectl ringrift status.")
 	case pod.Trouble != "":
-		e.because("Its pod does not work: %s", pod.Trouble)
+		e.because("Its pod is unhealthy: %s", pod.Trouble)
 		if strings.Contains(pod.Trouble, "OOMKilled") {
 			e.advise("Give that container more memory: spec.agent.resources for the agent, spec.template for your own.")
 		}
 	case pod.Ending:
-		e.because("Its pod is ending")
+		e.because("Its pod is terminating")
 	case q.Resource.StandsBy(*pod):
-		e.because("Its pod on node %s stands by: its agent is ready, and its workload need not be", pod.Node)
+		e.because("Its pod on node %s is a standby: its agent is ready, and its workload need not be", pod.Node)
 	case !pod.Ready:
 		e.because("Its pod on node %s is not ready", pod.Node)
 	}
@@ -184,15 +184,15 @@ func (e *Explanation) fromAgent(q Inquiry, own *cluster.Agent) {
 			if answer.Member == q.Member {
 				e.because("%s", answer.Problem)
 				if q.Pod != nil && q.Pod.Ready {
-					e.advise("Kubernetes has not noticed yet, so it may be the node: kubectl describe node " + q.Pod.Node)
+					e.advise("Kubernetes still reports the pod as ready, so the node may be down: kubectl describe node " + q.Pod.Node)
 				}
 			}
 		}
 		return
 	}
 	if e.State == "FAILED" || e.State == "SUSPECTED" {
-		e.because("Its agent answers through the API server, so it runs, and the others do not hear it: something lies between them")
-		e.advise(fmt.Sprintf("Open UDP %d and TCP %d between all pods of the cluster: NetworkPolicies, firewalls between nodes.",
+		e.because("Its agent answers through the API server, but the other agents cannot reach it, which suggests a network problem")
+		e.advise(fmt.Sprintf("Open UDP %d and TCP %d between all pods of the cluster. Check NetworkPolicies and firewalls between nodes.",
 			q.Resource.Spec.Ports.Swim, q.Resource.Spec.Ports.HTTP))
 	}
 	if fallback := own.Status.Fallback.Membership; fallback.Active {
@@ -212,7 +212,7 @@ func (e *Explanation) fromOthers(q Inquiry, own *cluster.Agent) {
 		}
 	}
 	if len(without) > 0 {
-		e.because("It answers over TCP and not over UDP, as %s see it", text.Names(without))
+		e.because("It is reachable over TCP but not UDP, according to %s", text.Names(without))
 		e.advise(fmt.Sprintf("Open UDP %d between their nodes.", q.Resource.Spec.Ports.Swim))
 	}
 	if own == nil {
@@ -225,7 +225,7 @@ func (e *Explanation) fromOthers(q Inquiry, own *cluster.Agent) {
 		}
 	}
 	if len(deaf) > 0 {
-		e.because("It does not hear %s itself", text.Names(deaf))
+		e.because("It cannot reach %s", text.Names(deaf))
 	}
 }
 
@@ -234,35 +234,35 @@ func leads(q Inquiry, own *cluster.Agent, state string) string {
 	r := q.Resource
 	leader := r.Status.Consensus
 	if leader.Leader == q.Member {
-		return fmt.Sprintf("It leads under epoch %d, elected by %s.", leader.Epoch, leader.Source)
+		return fmt.Sprintf("It is the leader (epoch %d), elected by %s.", leader.Epoch, leader.Source)
 	}
 	raft := r.Status.Stage != nil && cluster.NeedsRaft(*r.Status.Stage) || leader.Source == "raft"
-	others := "Nobody leads."
+	others := "There is no leader."
 	if leader.Leader != "" {
-		others = fmt.Sprintf("%s leads under epoch %d, and a leader that works is left alone.", leader.Leader, leader.Epoch)
+		others = fmt.Sprintf("%s is the leader (epoch %d), and a healthy leader is not replaced.", leader.Leader, leader.Epoch)
 	}
 	switch {
 	case q.Pod != nil && q.Pod.InPool:
-		return "It cannot lead: the pods of a pool never do. " + others
+		return "It cannot lead: it belongs to a pool. " + others
 	case state == "FAILED" || state == "LEFT":
-		return "It does not lead: who is " + state + " cannot. " + others
+		return "It cannot lead: it is " + state + ". " + others
 	case raft && !r.IsVoter(q.Member):
-		return fmt.Sprintf("It cannot lead: it has no vote in Raft. %s vote; spec.consensus.voterNames chooses others. %s", text.Names(r.Voters()), others)
+		return fmt.Sprintf("It cannot lead: it is not a Raft voter. The voters are %s; set spec.consensus.voterNames to change them. %s", text.Names(r.Voters()), others)
 	case own != nil && own.Status.Draining:
-		return "It stands for no election: it was told to hand over, which holds until it is started again. " + others
+		return "It cannot lead: its agent was drained, and stays out of elections until it restarts. " + others
 	case raft && own != nil && !own.Status.SwimRaft.Raft.Available:
 		return "It cannot lead: Raft is not available there: " + text.Sentence(own.Status.SwimRaft.Raft.Message) + " " + others
 	case leader.Leader == "":
 		if condition := r.Condition("LeaderElected"); condition != nil {
-			return "Nobody leads: " + text.Sentence(condition.Message)
+			return "There is no leader: " + text.Sentence(condition.Message)
 		}
 		return others
 	case raft:
-		return fmt.Sprintf("%s To hand over: kubectl ringrift transfer %s --to=%s", others, r.Name, q.Member)
+		return fmt.Sprintf("%s To transfer leadership: kubectl ringrift transfer %s --to=%s", others, r.Name, q.Member)
 	case q.Member < leader.Leader: // As text: demo-9 is higher than demo-10.
-		return others + " Of equal priority Bully takes the highest name, which is not this one."
+		return others + " With equal priorities, Bully elects the highest name, which is another member's."
 	default:
-		return others + " It would win the next election of Bully's: of equal priority the highest name does."
+		return others + " It would win the next Bully election: with equal priorities, the highest name wins."
 	}
 }
 
@@ -278,7 +278,7 @@ func Why(q Inquiry, screen text.Screen) string {
 		root = root.With(text.Say(words))
 	}
 	if len(e.Steps) > 0 {
-		root = root.With(text.Say("What SWIM noted, as " + e.NotedBy + " has it").With(lines(e.Steps)...))
+		root = root.With(text.Say("SWIM history, reported by " + e.NotedBy).With(lines(e.Steps)...))
 	}
 	root = root.With(text.Say(e.Leadership))
 	if len(e.Events) > 0 {
@@ -292,7 +292,7 @@ func Why(q Inquiry, screen text.Screen) string {
 			}
 			rows = append(rows, []text.Span{{Text: text.Duration(q.Now.Sub(event.At)) + " ago"}, {Style: style, Text: event.Reason}, {Text: event.Message}})
 		}
-		root = root.With(text.Say("Events of its pod").With(text.Columns(rows)...))
+		root = root.With(text.Say("Pod events").With(text.Columns(rows)...))
 	}
 	if len(e.Do) > 0 {
 		root = root.With(text.Line(text.Span{Style: text.Strong, Text: "What to do"}).With(lines(e.Do)...))

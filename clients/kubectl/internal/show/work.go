@@ -92,7 +92,7 @@ func workNotes(summary Summary, most int, now time.Time) []text.Node {
 	if len(others) == 0 {
 		return nil
 	}
-	return []text.Node{text.Say(fmt.Sprintf("workers that are no members: %d", len(others))).With(workerRows(others, most, now)...)}
+	return []text.Node{text.Say(fmt.Sprintf("non-member workers: %d", len(others))).With(workerRows(others, most, now)...)}
 }
 
 func workerRows(workers []OtherWorker, most int, now time.Time) []text.Node {

@@ -44,7 +44,7 @@ func Addresses(service *corev1.Service, hostNames []string, nodes []corev1.Node)
 		hosts, warning = []string{service.Spec.ClusterIP}, "This is a cluster IP, which usually only pods reach."
 	default:
 		hosts, number = nodeAddresses(nodes), port.NodePort
-		warning = "The Service has no load balancer's address, so this uses the addresses of nodes, which may change."
+		warning = "The Service has no load balancer address, so the command uses node addresses, which may change."
 	}
 	for _, host := range hosts {
 		urls = append(urls, "https://"+net.JoinHostPort(host, strconv.Itoa(int(number))))

@@ -59,13 +59,13 @@ func (t *Token) check() error {
 	lease := time.Duration(t.LeaseSeconds) * time.Second
 	switch {
 	case len(t.Name) > maxName || !namePattern.MatchString(t.Name):
-		return fmt.Errorf("%q is no name of a token: allowed are 1 to %d of a-z, 0-9 and single hyphens between them", t.Name, maxName)
+		return fmt.Errorf("Invalid token name %q: must be 1 to %d characters of a-z and 0-9, with single hyphens between them", t.Name, maxName)
 	case !slices.Contains(Roles, t.Role):
-		return fmt.Errorf("--role is %q: allowed are %s", t.Role, strings.Join(Roles, ", "))
+		return fmt.Errorf("--role is %q: must be one of %s", t.Role, strings.Join(Roles, ", "))
 	case slices.ContainsFunc(t.Types, func(name string) bool { return name == "" || len(utf16.Encode([]rune(name))) > maxType }):
-		return fmt.Errorf("--types is %q: each work type has 1 to %d characters", strings.Join(t.Types, ","), maxType)
+		return fmt.Errorf("--types is %q: each work type must have 1 to %d characters", strings.Join(t.Types, ","), maxType)
 	case t.Role == "worker" && (lease < minLease || lease > maxLease):
-		return fmt.Errorf("--lease is %s: allowed are 10s to 24h", lease)
+		return fmt.Errorf("--lease is %s: must be 10s to 24h", lease)
 	case len(t.Encode()) > maxStored:
 		return fmt.Errorf("--types names more than one token can hold (%d types): create several tokens", len(t.Types))
 	}
@@ -126,7 +126,7 @@ func ParseExpiry(word string, now time.Time) (time.Time, error) {
 		end, _ = time.Parse(time.DateOnly, word)
 	}
 	if !end.After(now) {
-		return end, fmt.Errorf("--expires is %q: allowed is a duration such as 12h or 30d, or a future time such as %s", word, now.UTC().AddDate(0, 1, 0).Format(time.RFC3339))
+		return end, fmt.Errorf("--expires is %q: must be a duration such as 12h or 30d, or a future time such as %s", word, now.UTC().AddDate(0, 1, 0).Format(time.RFC3339))
 	}
 	return end, nil
 }

@@ -34,8 +34,8 @@ func TestTheDigestIsTheAgents(t *testing.T) {
 
 func TestWrongRightsAreRefusedByName(t *testing.T) {
 	for want, token := range map[string]Token{
-		`"a--b" is no name`: {Name: "a--b", Role: "read"},
-		`"" is no name`:     {Role: "read"},
+		`Invalid token name "a--b"`: {Name: "a--b", Role: "read"},
+		`Invalid token name ""`:     {Role: "read"},
 		"--role":            {Name: "a", Role: "admin"},
 		"--types is":        {Name: "a", Role: "read", Types: []string{"x", ""}},
 		"--lease":           {Name: "a", Role: "worker", LeaseSeconds: 1},

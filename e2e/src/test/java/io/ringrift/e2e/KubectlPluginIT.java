@@ -76,7 +76,7 @@ class KubectlPluginIT {
     void saysWhatThereIsInsteadOfWhatThereIsNot() {
         var mistyped = plugin("status", "rnig");
         assertThat(mistyped.exit()).isEqualTo(NOT_FOUND);
-        assertThat(mistyped.err()).contains("There is: ring.");
+        assertThat(mistyped.err()).contains("Available: ring.");
 
         var elsewhere = kubernetes.plugin("status", "ring", "-n", "kube-public");
         assertThat(elsewhere.exit()).isEqualTo(NOT_FOUND);
@@ -93,33 +93,33 @@ class KubectlPluginIT {
     void namesTheRoleThatGivesAMissingRight() {
         var refused = plugin("status", "ring", "--as=jane");
         assertThat(refused.exit()).isEqualTo(FORBIDDEN);
-        assertThat(refused.err()).contains("jane may not get ringriftclusters.ringrift.io in namespace plugin");
+        assertThat(refused.err()).contains("jane cannot get ringriftclusters.ringrift.io in namespace plugin");
 
-        String advice = refused.err().strip().replaceFirst(".*an administrator can: kubectl ", "");
+        String advice = refused.err().strip().replaceFirst(".*an administrator can run: kubectl ", "");
         kubernetes.kubectl(advice.split(" ")).ok();
         plugin("status", "ring", "--as=jane").ok();
 
         var change = plugin("stage", "ring", "1", "--as=jane");
         assertThat(change.exit()).isEqualTo(FORBIDDEN);
-        assertThat(change.err()).contains("may not patch", "ClusterRole edit");
+        assertThat(change.err()).contains("cannot patch", "ClusterRole edit");
     }
 
     @Test
     @Order(4)
     void explainsAMember() {
-        assertThat(plugin("why", "ring-1").ok()).contains("ring-1 has been ALIVE for ", "as 2 of 2 agents see it");
+        assertThat(plugin("why", "ring-1").ok()).contains("ring-1 has been ALIVE for ", "according to 2 of 2 agents");
     }
 
     @Test
     @Order(5)
     void walksToAStageOnceNothingIsInTheWay() {
         assertThat(plugin("stage", "ring", "1", "--dry-run").ok())
-                .contains("nothing that is known keeps it from stage 1", "Every voter reaches every other one");
+                .contains("no blockers found for stage 1", "Every voter reaches every other one");
         assertThat(ring.column("STAGE")).isEqualTo("0");
 
         assertThat(plugin("stage", "ring", "1", "--wait", "--timeout=60s").ok())
                 .endsWith(
-                        "ring runs stage 1. But the modes in its spec win: membership is hybrid, consensus is raft.\n");
+                        "ring runs stage 1. But the modes in its spec override it: membership is hybrid, consensus is raft.\n");
         assertThat(ring.column("STAGE")).isEqualTo("1");
     }
 
@@ -201,8 +201,8 @@ class KubectlPluginIT {
         }
 
         assertThat(plugin("stage", "ring", "0", "--dry-run").ok())
-                .containsPattern("Items that are running: \\d+ \\(ring-1")
-                .containsPattern("Items that wait: [1-9]")
+                .containsPattern("Running items: \\d+ \\(ring-1")
+                .containsPattern("Waiting items: [1-9]")
                 .contains("narrower remedy");
         assertThat(plugin("drill", "rollback", "ring", "--to=2", "--dry-run").out())
                 .contains("Keys and locks: ");
