@@ -176,7 +176,7 @@ def start(cluster):
         time.sleep(0.3)
         note("end")
 
-ringrift.Client().lead(start, grace=float(sys.argv[3]))
+ringrift.Client().lead(start, grace=float(sys.argv[3]), release_on_return=True)
 """
 
 

@@ -157,14 +157,18 @@ class AsyncClient:
         *,
         grace: Seconds = 5.0,
         fenced: bool = False,
+        release_on_return: bool = False,
     ) -> None:
         """Calls `on_start` when this node begins to lead and `on_stop` when it ends, over and over, until it is cancelled.
 
         :param on_start: is given a client whose requests are refused once another leads; what still runs of it when the lead is lost is interrupted
         :param grace: seconds that ending takes at most; the next leader may have to wait that long, so let it be the same everywhere
         :param fenced: the receivers of its writes check the epoch, so it starts at once and may overlap the former leader
+        :param release_on_return: no work goes on once both functions have returned, so the next leader may start then
         """
-        await Lead(self.transport, self.with_epoch, on_start, on_stop, to_seconds("grace", grace), fenced).run()
+        await Lead(
+            self.transport, self.with_epoch, on_start, on_stop, to_seconds("grace", grace), fenced, release_on_return
+        ).run()
 
     async def cordon(
         self, node_id: str, *, reason: str | None = None, ttl: Seconds | None = None, if_idle: bool = False

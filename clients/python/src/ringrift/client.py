@@ -12,7 +12,7 @@ from types import TracebackType
 from typing import Any, TypeVar
 
 from .aio import GRACE_SECONDS, AsyncClient, registering
-from .errors import Interrupted
+from .errors import Interrupted, LockLost
 from .keys import Keys
 from .model import Leader, Member
 from .portal import Blocking, Portal
@@ -160,12 +160,14 @@ class Client:
         *,
         grace: Seconds = 5.0,
         fenced: bool = False,
+        release_on_return: bool = False,
     ) -> None:
         """Calls `on_start`, in a thread, when this node begins to lead, and `on_stop` when it ends, until SIGTERM or SIGINT comes.
 
         :param on_start: gets a client whose requests are refused once another node leads; it is interrupted then
         :param grace: the time that ending takes at most. The next leader may wait that long, so use one value everywhere
         :param fenced: the receivers of its writes check the epoch, so it starts at once and may overlap the former leader
+        :param release_on_return: no work goes on once both functions have returned, so the next leader may start then
         """
 
         def start(leader: AsyncClient) -> Any:
@@ -173,7 +175,9 @@ class Client:
             return on_start(self.with_epoch(leader.epoch))
 
         async def begin(client: AsyncClient) -> asyncio.Task[None]:
-            return asyncio.create_task(client.lead(start, on_stop, grace=grace, fenced=fenced))
+            return asyncio.create_task(
+                client.lead(start, on_stop, grace=grace, fenced=fenced, release_on_return=release_on_return)
+            )
 
         async def ended(client: AsyncClient) -> None:
             await asyncio.wait([leading])
@@ -240,39 +244,66 @@ class Client:
 
 
 class Lock:
-    """A lock of the cluster, held inside a `with`.
+    """A cluster-wide lock, held inside a `with`. Threads and forked processes that share this object take turns.
 
     :ivar name: of the lock
-    :ivar token: the fencing token, higher than that of every lock before; to be sent to whatever the lock protects
+    :ivar token: the fencing token, higher than all earlier ones; send it to the resource that the lock protects
     """
 
     def __init__(self, portal: _Portal, name: str, ttl: int | timedelta, wait: Seconds | None) -> None:
         self.name = name
         self.token = 0
         self._portal = portal
-        self._inside = Interruptible()
-        self._lock = portal.inside.lock(name, ttl=ttl, wait=wait)
-        self._lock.on_lost = self._inside.interrupt
+        self._make = partial(AsyncClient.lock, name=name, ttl=ttl, wait=wait)
+        self._lock = self._make(portal.inside)
+        self._block: Interruptible | None = None
 
     @property
     def lost(self) -> bool:
-        """It is held no more: what it guards has to end."""
+        """Whether the lock has expired or was taken away, so that the block has to stop."""
         return self._lock.lost
 
     def __enter__(self) -> Lock:
-        thread = threading.current_thread()
-        self._portal.call(lambda it: self._lock._enter(thread))
-        self.token = self._lock.token
-        self._inside.__enter__()
-        if self._lock.lost:
-            self._inside.__exit__(None, None, None)
-            raise self._lock.loss()
+        thread, block = threading.current_thread(), Interruptible()
+        try:
+            self._portal.call(lambda it: self._acquire(it, thread, block))
+            block.__enter__()
+            if self.lost:
+                raise self._lock.loss()
+        except BaseException:
+            # An interruption can arrive together with the lock, which would then be renewed for ever.
+            self._leave(block)
+            raise
         return self
 
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
-        self._inside.__exit__(kind, error, trace)
-        self._portal.call(lambda it: self._lock.release())
-        if self.lost and (error is None or isinstance(error, Interrupted)):
-            raise self._lock.loss() from None
+        if (block := self._block) is None:
+            return
+        try:
+            loss = self._leave(block)
+        except BaseException as interruption:
+            # It may have come before the release began.
+            if (loss := self._leave(block)) is None or not isinstance(interruption, Interrupted):
+                raise
+        if loss is not None and (error is None or isinstance(error, Interrupted)):
+            raise loss from None
+
+    def _leave(self, block: Interruptible) -> LockLost | None:
+        block.__exit__(None, None, None)
+        return self._portal.call(lambda it: self._release(block))
+
+    async def _acquire(self, client: AsyncClient, thread: threading.Thread, block: Interruptible) -> None:
+        if self._lock._transport is not client.transport:  # The process has forked, or the client was closed.
+            self._lock = self._make(client)
+        await self._lock._enter(thread)
+        self._lock.on_lost = block.interrupt
+        self._block, self.token = block, self._lock.token
+
+    async def _release(self, block: Interruptible) -> LockLost | None:
+        if self._block is not block:
+            return None
+        self._block = None
+        await self._lock.release()
+        return self._lock.loss() if self.lost else None

@@ -170,8 +170,10 @@ class Lead(Generic[C]):
         on_start: Callable[[C], Any],
         on_stop: Callable[[], Any] | None,
         grace: float,
-        fenced: bool = False,
+        fenced: bool,
+        release_on_return: bool,
     ) -> None:
+        self._release_on_return = release_on_return
         self._transport = transport
         self._with_epoch = with_epoch
         self._fenced = fenced
@@ -220,7 +222,7 @@ class Lead(Generic[C]):
         if not running.result.done():
             log.error("What was begun as the leader does not end. It is not begun again before it has.")
             await asyncio.wait([running.result])
-        if all(result.done() for result in results):
+        if self._release_on_return and all(result.done() for result in results):
             watch.ended()
 
 

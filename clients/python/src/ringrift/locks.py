@@ -26,7 +26,7 @@ _entered: dict[tuple[object, ...], AsyncLock] = {}
 
 
 class AsyncLock:
-    """A lock of the cluster.
+    """A cluster-wide lock. Tasks that share this object take turns.
 
     :ivar name: of the lock
     :ivar token: the fencing token, higher than that of every lock before; to be sent to whatever the lock protects
@@ -65,16 +65,45 @@ class AsyncLock:
         self._keeper: asyncio.Task[None] | None = None
         self._holder: asyncio.Task[Any] | None = None
         self._entry: tuple[object, ...] = ()
+        # The fields above describe one holder, so the next task waits here until that one has left.
+        self._turn = asyncio.Lock()
+        self._acquired = False
 
     async def acquire(self) -> None:
         """Takes the lock and keeps it until it is released.
 
         :raises Locked: somebody else held it for as long as was waited
         """
+        began = asyncio.get_running_loop().time()
+        if self.lost and not self._entry:
+            await self.release()  # Outside a `with`, a lost lock may be acquired again without a release.
+        await self._take_turn()
+        try:
+            await self._acquire(began)
+        except BaseException:
+            self._turn.release()
+            raise
+        self._acquired = True
+
+    async def _take_turn(self) -> None:
+        # Before Python 3.12, `wait_for` can lose a cancellation or an acquired lock.
+        turn = asyncio.create_task(self._turn.acquire())
+        try:
+            await asyncio.wait([turn], timeout=self._wait)
+        except asyncio.CancelledError:
+            if not turn.cancel() and not turn.cancelled():
+                self._turn.release()
+            raise
+        if turn.cancel():
+            raise Locked(
+                f"The lock {self.name} is in use by another thread or task of this process.",
+                details={"owner": self._owner, "token": self.token},
+            )
+
+    async def _acquire(self, began: float) -> None:
         self.lost = False
         self._owner = f"{self._transport.settings.node_id or host_name()}/{os.getpid()}-{secrets.token_hex(4)}"
         clock = asyncio.get_running_loop().time
-        began = clock()
         try:
             while True:
                 left = _LONGEST_WAIT if self._wait is None else int(self._wait - (clock() - began))
@@ -88,21 +117,30 @@ class AsyncLock:
                     await self._renew(within=self._ttl)
                     break
         except asyncio.CancelledError:
-            await asyncio.shield(self._give_up())
+            await asyncio.shield(self._give_up(self._owner))
             raise
         self._keeper = asyncio.create_task(self._keep())
 
     async def release(self) -> None:
-        """Gives it back; where that fails, it ends by itself."""
+        """Releases the lock. If the request fails, the lock expires after its `ttl`."""
+        if not self._acquired:
+            return
+        self._acquired = False
         if _entered.get(self._entry) is self:
             del _entered[self._entry]
+        self._entry = ()
         if self._keeper is not None:
             self._keeper.cancel()
             self._keeper = None
-        if self.lost or not self.token:
-            return
         try:
-            await self._ask("release", {"owner": self._owner, "token": self.token}, timeout=5.0)
+            if not self.lost:
+                await asyncio.shield(self._release(self._owner, self.token))
+        finally:
+            self._turn.release()
+
+    async def _release(self, owner: str, token: int) -> None:
+        try:
+            await self._ask("release", {"owner": owner, "token": token}, timeout=5.0)
         except (NotOwner, NotFound):
             pass
         except RingRiftError as error:
@@ -116,7 +154,7 @@ class AsyncLock:
     async def _enter(self, holder: object) -> None:
         """Acquires it for a thread or task, unless that would wait for itself."""
         entry = (os.getpid(), holder, self._transport.settings.urls, self.name)
-        if (outer := _entered.get(entry)) is not None and not outer.lost:
+        if (outer := _entered.get(entry)) is not None and (outer is self or not outer.lost):
             raise Locked(
                 f"The lock {self.name} is already held by an outer `with` of this thread or task, and locks are not "
                 "reentrant. Take it once, or use another name.",
@@ -140,7 +178,7 @@ class AsyncLock:
 
     def loss(self) -> LockLost:
         """The exception that says that this lock is lost."""
-        return LockLost(f"The lock {self.name} (token {self.token}) is lost; what it guarded was ended.")
+        return LockLost(f"The lock {self.name} (token {self.token}) was lost while in use.")
 
     async def _try(self, wait: int, last: bool) -> bool:
         body: dict[str, Any] = {"owner": self._owner, "ttl_seconds": self._ttl}
@@ -155,12 +193,12 @@ class AsyncLock:
         self.token = held["token"]
         return True
 
-    async def _give_up(self) -> None:
+    async def _give_up(self, owner: str) -> None:
         """The lock may have been granted to a request whose answer nobody waits for."""
         with suppress(RingRiftError):
             held = await self._transport.request("GET", self._path, timeout=2.0)
-            if held.get("owner") == self._owner:
-                await self._ask("release", {"owner": self._owner, "token": held["token"]}, timeout=2.0)
+            if held.get("owner") == owner:
+                await self._ask("release", {"owner": owner, "token": held["token"]}, timeout=2.0)
 
     async def _keep(self) -> None:
         clock = asyncio.get_running_loop().time
