@@ -69,7 +69,12 @@ class UpgradeIT {
 
     @Test
     void whatTheLastReleaseStoredOpensWholeAndItOpensWhatThisOneStored() {
-        upgradeAndGoBack("last", (voters, client) -> {
+        upgradeAndGoBack("last", (voters, client) -> snapshot(voters));
+    }
+
+    @Test
+    void theReleaseBeforeSweepRecordsOpensTheStateAfterADowngrade() {
+        upgradeAndGoBack("8d872db", (voters, client) -> {
             String sweep = "{\"work_type\": \"t\", \"items\": [{\"number\": 1}]}";
             assertThat(ask(client, "POST", "/work-sweeps/s", sweep)
                             .expect(200)

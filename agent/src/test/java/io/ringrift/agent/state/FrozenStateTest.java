@@ -64,7 +64,9 @@ class FrozenStateTest {
         for (Command.Read read : StateFixtures.reads()) {
             assertThat(replica.state.read(read, OptionalLong.empty()))
                     .usingRecursiveComparison()
-                    .ignoringFields("values.version", "lock.token", "jobs.orphaned")
+                    .ignoringFields("values.version", "lock.token", "jobs.orphaned", "items.timeline.restored")
+                    // A restored claim gets a new heartbeat period.
+                    .withEqualsForFields((Long now, Long before) -> now >= before, "items.deadlineMillis")
                     .isEqualTo(then.read(read, OptionalLong.empty()));
         }
     }

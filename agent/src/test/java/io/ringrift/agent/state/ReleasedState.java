@@ -57,6 +57,11 @@ final class ReleasedState implements AutoCloseable {
     byte[] encode(byte[] entry) throws IOException, ReflectiveOperationException {
         Decoder in = new Decoder(entry);
         int kind = Math.min(in.tag(), newestKind());
+        if (kind == EntryKinds.RESUME) {
+            long now = in.number();
+            return (byte[]) type.getMethod("resume", long.class, String.class, long.class)
+                    .invoke(null, in.number(), in.text(), now);
+        }
         long epoch = in.number();
         if (kind < EntryKinds.FIRST) {
             return (byte[]) type.getMethod("begin", long.class, String.class).invoke(null, epoch, in.text());

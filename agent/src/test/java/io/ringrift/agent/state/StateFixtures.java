@@ -138,6 +138,9 @@ final class StateFixtures {
                 new Command.AcquireLock("held", "a", Optional.of("thread-1"), HOUR),
                 new Command.NodesDown(Set.of("gone-node")),
                 new Command.LimitState(40 << 20));
+        if (release.newestKind() >= EntryKinds.TAGGED) {
+            ask(RecordedSweeps.submit("recorded", 1, 3, 20, true));
+        }
     }
 
     /** Reads everything, uses every counter, lets leases and locks expire, and reads again. */
