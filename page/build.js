@@ -2,6 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
+import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
 const MADE = new URL("dist/ui.html", import.meta.url);
@@ -9,7 +10,7 @@ const MADE = new URL("dist/ui.html", import.meta.url);
 /** @param {string} entry @returns {Promise<string>} */
 async function bundled(entry) {
   const { outputFiles } = await build({
-    entryPoints: [new URL(`src/${entry}`, import.meta.url).pathname],
+    entryPoints: [fileURLToPath(new URL(`src/${entry}`, import.meta.url))],
     bundle: true,
     minify: true,
     charset: "utf8",

@@ -67,9 +67,6 @@ compile_pinned() {
     say "building Kubernetes $VERSION and what it runs on, from Go modules: about 12 minutes on two cores, once"
     rm -f "$BIN/.stamp"
     go_build tool ./coredns ./pause ./storage
-    local layout=$HOME_DIR/k8s/${VERSION#v}-linux-$(go env GOARCH)     # what Fabric8's kube-api-test looks for
-    mkdir -p "$layout"
-    ln -sf "$BIN"/{etcd,kube-apiserver,kubectl} "$layout/"
     stamp >"$BIN/.stamp"
   fi
   exec 9>&-

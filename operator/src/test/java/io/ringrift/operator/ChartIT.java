@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The chart and the samples as people and GitOps tools apply them, on the oldest and the newest API server. */
+/** The chart and the samples as people and GitOps tools apply them, on the oldest API server and this run's. */
 @ParameterizedClass
-@ValueSource(strings = {"oldest", "newest"})
+@MethodSource("versions")
 class ChartIT {
     private static final String CHART =
             Path.of("../helm/ringrift").toAbsolutePath().normalize().toString();
@@ -37,6 +37,10 @@ class ChartIT {
 
     @TempDir
     private Path directory;
+
+    static Stream<String> versions() {
+        return Stream.of("oldest", KubeApi.chosenVersion()).distinct();
+    }
 
     @BeforeEach
     void start() {

@@ -20,6 +20,7 @@ import io.ringrift.client.WorkFailure;
 import io.ringrift.client.WorkItem;
 import io.ringrift.client.Worker;
 import java.io.File;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -440,8 +441,8 @@ class JavaClientIT {
                 .split("```")[0];
         Path source = Files.writeString(root.resolve("Train.java"), program);
         String classPath = Stream.of(RingRift.class, ObjectMapper.class, JsonFactory.class, JsonProperty.class)
-                .map(type ->
-                        type.getProtectionDomain().getCodeSource().getLocation().getPath())
+                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+                .map(url -> Path.of(URI.create(url.toString())).toString())
                 .collect(Collectors.joining(File.pathSeparator));
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

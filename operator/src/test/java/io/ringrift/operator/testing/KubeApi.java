@@ -63,16 +63,19 @@ public final class KubeApi implements AutoCloseable {
      * @throws IllegalStateException if the programs are not there, saying how to get them
      */
     public static KubeApi start() {
-        return start(System.getenv().getOrDefault("RINGRIFT_KUBE_VERSION", "released"));
+        return start(chosenVersion());
+    }
+
+    /** The version of Kubernetes that this run tests. */
+    public static String chosenVersion() {
+        return System.getenv().getOrDefault("RINGRIFT_KUBE_VERSION", "released");
     }
 
     /** Starts a version of Kubernetes, such as "1.29", "oldest" or "newest". */
     public static KubeApi start(String version) {
-        Path programs = version.equals("newest")
-                ? programs()
-                : Path.of(
-                        output(List.of("env", "RINGRIFT_KUBE_VERSION=" + version, PROJECT + "/e2e/kube/kube", "server"))
-                                .strip());
+        Path programs =
+                Path.of(output(List.of("env", "RINGRIFT_KUBE_VERSION=" + version, PROJECT + "/e2e/kube/kube", "server"))
+                        .strip());
         try {
             Path directory = Files.createTempDirectory("ringrift-kube-api");
             int etcdPort = FreePorts.take();
@@ -429,23 +432,6 @@ public final class KubeApi implements AutoCloseable {
     private static String clientProgram(String program) {
         String clients = output(List.of(PROJECT + "/e2e/kube/kube", "clients")).strip();
         return Path.of(clients).resolve(program).toString();
-    }
-
-    private static Path home() {
-        String home = System.getenv("RINGRIFT_KUBE_HOME");
-        return home == null ? Path.of(System.getProperty("user.home"), ".cache", "ringrift-kube") : Path.of(home);
-    }
-
-    private static Path programs() {
-        Path layouts = home().resolve("k8s");
-        try (Stream<Path> versions = Files.isDirectory(layouts) ? Files.list(layouts) : Stream.empty()) {
-            return versions.filter(version -> Files.isExecutable(version.resolve("kube-apiserver")))
-                    .max(Comparator.naturalOrder())
-                    .orElseThrow(() -> new IllegalStateException(
-                            "no kube-apiserver under " + layouts + ": build it with `e2e/kube/kube build`"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static KeyPair rsaKey() {
