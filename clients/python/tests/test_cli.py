@@ -50,7 +50,7 @@ def test_configs_are_read_from_files(tmp_path: Path, text: str, encoding: str) -
     ("argument", "problem"),
     [
         ("", "config in the argument is empty"),
-        ("epochs: 3", "config in the argument is not JSON.*'epochs: 3'.*allowed is a JSON object"),
+        ("epochs: 3", "config in the argument is not JSON.*'epochs: 3'.*expected a JSON object"),
         ('{"a": 1}\n{"a": }', "line 2 column 7"),
         ('{"a": 1}\n7', "config in line 2 of the argument is 7"),
         ('{}\n{"a": {"b": [1e999]}}', "line 2 of the argument: 'b' is 1e999"),

@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -57,6 +58,7 @@ def test_a_sheet_is_read_however_it_was_saved(
         ("prompt\none; two\nthree; four", "line 1 has one cell.*--delimiter"),
         ("a,b\n", "no rows"),
         ("", "empty"),
+        ("```csv\nword\napple\n```", "line 1 has a Markdown code fence"),
     ],
 )
 def test_what_could_be_misread_is_refused(text: str, problem: str) -> None:
@@ -83,3 +85,69 @@ def test_options_decide_what_is_ambiguous() -> None:
 @pytest.mark.parametrize("text", ['{"a": 1, "b": 2}\n{"a": 1, "b": 2}', "a: [1, 2]\nb: [3, 4]", "a,b"])
 def test_other_formats_are_not_taken_for_csv(text: str) -> None:
     assert not looks_like_csv(text)
+
+
+@pytest.mark.parametrize(
+    ("text", "values"),
+    [
+        ("word\napple\nword\npear", ["apple", "word", "pear"]),
+        ("word\n1\nword\n2", [1, 2]),
+        ("word,n\napple,1\nword,n\npear,2", ["apple", "pear"]),
+        ("word,kind\napple,a\n\ufeffword,kind\npear,b", ["apple", "pear"]),
+    ],
+)
+def test_a_row_like_the_header_is_named(text: str, values: list[object], caplog: pytest.LogCaptureFixture) -> None:
+    assert [row["word"] for row in read_csv(text, "")] == values
+    assert "line 3" in caplog.text
+
+
+@pytest.mark.parametrize(
+    ("text", "code"),
+    [
+        ("code\n    return 1 ", "    return 1 "),
+        ("code\n\treturn 1", "\treturn 1"),
+        ("n,code\n 1,    return 1", "    return 1"),
+        ("n\tcode\n1\t  ", "  "),
+        ("n, code\n1,     return 1", "    return 1"),
+        ('n,code\n1, " a,  b\n  c"', " a,  b\n  c"),
+    ],
+)
+def test_a_text_column_keeps_its_whitespace(text: str, code: str) -> None:
+    assert [row["code"] for row in read_csv(text, "", as_text=["code"])] == [code]
+
+
+def test_an_indent_is_not_removed_in_silence(caplog: pytest.LogCaptureFixture) -> None:
+    assert read_csv("n, a,b\n 1, x,  y", "") == [{"n": 1, "a": "x", "b": "y"}]
+    [warning] = caplog.messages
+    assert "line 2" in warning and "--text b" in warning
+
+
+@pytest.mark.parametrize("title", ["Words of March\n\n", "# exported today\n"])
+def test_a_possible_title_above_one_column_is_named(title: str, caplog: pytest.LogCaptureFixture) -> None:
+    read_csv(title + "word\napple", "")
+    assert "in line 1 is read as the column's name" in caplog.text
+
+
+LINES = '{"a": 1, "b": 2}\n{"a": 3, "b": 4}\n'
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "problem"),
+    [
+        ("s.jsonl", "# seeds, second try\n" + LINES, "line 1 of .* has a comment"),
+        ("s.jsonl", LINES + '{"a": 5} // last', "line 3 of .* has a comment"),
+        ("s.txt", f"```json\n{LINES}```", "line 1 of .* has a Markdown code fence"),
+        ("s.json", '// seeds\n[{\n"a": 1,\n"b": 2,\n"c": 3}]', "line 1 of .* has a comment"),
+        ("s.txt", "Sure, here they are:\n" + LINES, "not JSON.*Sure, here"),
+        ("s.csv", '{"a": 1}\n{"a": 2}', "--format json"),
+    ],
+)
+def test_what_is_wrong_with_json_is_named(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str], name: str, text: str, problem: str
+) -> None:
+    (tmp_path / name).write_text(text)
+
+    with pytest.raises(SystemExit, match="2"):
+        main(["work", "add", "train", f"@{tmp_path / name}", "--dry-run"])
+
+    assert re.search(problem, capsys.readouterr().err)

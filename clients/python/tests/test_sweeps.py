@@ -143,7 +143,7 @@ def test_any_number_of_items_is_submitted(client: ringrift.Client, work_type: st
 @pytest.mark.parametrize(
     ("arguments", "problem"),
     [
-        ({"configs": {"n": 1}}, "allowed is a list"),
+        ({"configs": {"n": 1}}, "expected a list"),
         ({"configs": [5]}, "item 1: the config is 5"),
         ({"configs": [{}, {"n": float("nan")}]}, r"item 2: config\['n'\]"),
         ({"configs": [], "window": 0}, "window=0"),

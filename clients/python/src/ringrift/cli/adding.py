@@ -27,7 +27,7 @@ from ..sweep.window import DEFAULT_WINDOW, Window, new_name
 from ..terminal import is_terminal
 from ..work import RETRY_SECONDS, new_work
 from .commands import Arguments, add_command, print_answer, print_line
-from .inputs import parse_configs, read_text, source_of
+from .inputs import is_json_object, parse_configs, read_text, source_of
 from .spreadsheets import looks_like_csv, read_csv
 from .tables import as_json
 from .waiting import CUT_SHORT, Outcomes, wait_for_one
@@ -46,7 +46,7 @@ def add_to(actions: Any) -> None:
     add.add_argument(
         "config",
         nargs="?",
-        help="a JSON object for the worker; - reads standard input, and @FILE a file; JSON Lines and CSV add an item a row",
+        help="a JSON object for the worker; - reads standard input, and @FILE a file; JSON Lines and CSV add one item per row",
     )
     add.add_argument(
         "--id",
@@ -58,7 +58,7 @@ def add_to(actions: Any) -> None:
         metavar="0-999",
         help='an item for each number, with it as "index" in its config; also 1,5,10-50:10',
     )
-    add.add_argument("--skip-existing", action="store_true", help="a single item whose --id exists is no error")
+    add.add_argument("--skip-existing", action="store_true", help="succeed if a single item with this --id exists")
     add.add_argument(
         "--wait", action="store_true", help="also wait as `work wait` does; no result is forgotten meanwhile"
     )
@@ -81,7 +81,7 @@ def _add_item_options(add: Any) -> None:
     add.add_argument("--priority", type=int, help="0 to 1000, the highest first (50)")
     add.add_argument("--max-attempts", type=int, help="how often it may fail (3)")
     add.add_argument("--timeout-seconds", type=int, help="how long an attempt may take (30 days)")
-    add.add_argument("--heartbeat-seconds", type=int, default=60, help="how long its worker may be silent (60)")
+    add.add_argument("--heartbeat-seconds", type=int, default=60, help="the longest time between heartbeats (60)")
     add.add_argument(
         "--retry-seconds",
         type=int,
@@ -102,7 +102,9 @@ def _moment(text: str) -> datetime | timedelta:
             return timedelta(seconds=float(text))
         if (moment := datetime.fromisoformat(text.replace("Z", "+00:00"))).tzinfo is not None:
             return moment
-    raise argparse.ArgumentTypeError(f"{text}: allowed are seconds, or a time with a zone, like 2030-01-02T03:04:05Z")
+    raise argparse.ArgumentTypeError(
+        f"{text}: expected seconds, or a time with a time zone such as 2030-01-02T03:04:05Z"
+    )
 
 
 def _ranges(text: str) -> list[range]:
@@ -113,7 +115,7 @@ def _ranges(text: str) -> list[range]:
         numbers = range(int(found[1]), int(found[2] or found[1]) + 1, int(found[3] or 1)) if found else range(0)
         if not numbers or (ranges and numbers[0] <= ranges[-1][-1]):
             raise argparse.ArgumentTypeError(
-                f"{text}: allowed are rising numbers and ranges, like 0-999 or 1,5,10-50:10"
+                f"{text}: expected ascending numbers and ranges, such as 0-999 or 1,5,10-50:10"
             )
         ranges.append(numbers)
     return ranges
@@ -123,7 +125,7 @@ def _character(text: str) -> str:
     if text in ("tab", "\\t"):
         return "\t"
     if len(text) != 1 or text in '"\r\n':
-        raise argparse.ArgumentTypeError(f"{text}: allowed is one character, or tab")
+        raise argparse.ArgumentTypeError(f"{text}: expected one character, or tab")
     return text
 
 
@@ -160,6 +162,8 @@ def _read_file(parsed: Arguments) -> tuple[list[Any], bool]:
         raise ValueError(f"to read the file {argument}, write @{argument}")
     is_csv = parsed.format == "csv" or (parsed.format is None and is_named_csv)
     text = read_text(argument, parsed.encoding, may_be_csv=looks_like_csv if not is_csv else lambda _: True)
+    if is_csv and parsed.format is None and is_json_object(text.lstrip().partition("\n")[0]):
+        raise ValueError(f"{source} contains JSON, not CSV; add --format json")
     if is_csv or (parsed.format is None and looks_like_csv(text)):
         return read_csv(text, source, parsed.delimiter, parsed.decimal, parsed.text or ()), True
     if parsed.delimiter or parsed.decimal or parsed.text:

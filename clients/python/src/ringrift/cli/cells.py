@@ -51,7 +51,7 @@ class CellReader:
         if all(_is_truth_value(text) for _, text in filled):
             return [_trimmed(cell).lower() in _TRUE if _trimmed(cell) else None for _, cell in column]
         is_code = any(_LEADING_ZERO.fullmatch(text) or _FORMULA_TEXT.fullmatch(text) for _, text in filled)
-        if is_code or 2 * sum(_is_numeric(text) for _, text in filled) < len(filled):
+        if is_code or 2 * sum(is_numeric(text) for _, text in filled) < len(filled):
             if not is_code:
                 _warn_if_mixed(name, filled)
             return [_text(cell) for _, cell in column]
@@ -65,10 +65,10 @@ class CellReader:
             return int(text)
         if _DECIMAL[self._mark].fullmatch(text) and (self._is_sure or not _GROUPED[","].fullmatch(text)):
             return read_float(f"{name} in line {line}", text.replace(",", "."))
-        is_ambiguous = _is_numeric(text) and not _NOT_FINITE.fullmatch(text) and not self._is_given
+        is_ambiguous = is_numeric(text) and not _NOT_FINITE.fullmatch(text) and not self._is_given
         problem = "which can be read in two ways" if is_ambiguous else "which is not a finite number"
         way_out = (
-            "Give the decimal mark with --decimal . or --decimal ," if is_ambiguous else "Correct or empty the cell,"
+            "Set the decimal mark with --decimal . or --decimal ," if is_ambiguous else "Correct or empty the cell,"
         )
         raise ValueError(
             f"line {line} has {describe(text, 40)} in the column {name!r}, {problem}. "
@@ -79,10 +79,10 @@ class CellReader:
 def _warn_if_mixed(name: str, filled: Column) -> None:
     """A job would take the text "FALSE" for true, and could not compute with the text "0.5"."""
     for line, text in filled:
-        if _is_truth_value(text) or _is_numeric(text):
+        if _is_truth_value(text) or is_numeric(text):
             log.warning(
                 "The column %r has text, so %s in line %d arrives as text too. "
-                "For mixed types use JSON Lines; to confirm text, give --text %s",
+                "For mixed types use JSON Lines; to confirm text, use --text %s",
                 name,
                 describe(text, 40),
                 line,
@@ -105,7 +105,7 @@ def _text(cell: str) -> str | None:
     return (formula[1] if formula else cell) or None
 
 
-def _is_numeric(text: str) -> bool:
+def is_numeric(text: str) -> bool:
     return any(pattern.fullmatch(text) for pattern in (*_DECIMAL.values(), *_GROUPED.values(), _NOT_FINITE))
 
 

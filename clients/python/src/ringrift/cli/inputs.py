@@ -7,7 +7,7 @@ import logging
 import math
 import re
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from decimal import Decimal
 from pathlib import Path
@@ -15,8 +15,14 @@ from typing import Any
 
 from ..values import describe
 
+FENCES = ("```", "~~~")
 _MAX_BYTES = 2**30
 _BLANKS = re.compile(r"[\s\ufeff]*")
+_NOT_JSON = {
+    "a comment": ("#", "//", "/*", "<!--"),
+    "a Markdown code fence": FENCES,
+}
+_OBJECT_LINE = re.compile(r'\[?\{\s*"[^"].*\}[,\]]?')
 
 log = logging.getLogger("ringrift")
 
@@ -41,14 +47,16 @@ def read_text(argument: str, encoding: str | None = None, may_be_csv: Callable[[
     try:
         return content.decode(encoding or json.detect_encoding(content)).removeprefix("\ufeff")
     except LookupError:
-        raise ValueError(f"--encoding {encoding}: allowed are names such as utf-8, cp1250 and shift_jis") from None
+        raise ValueError(
+            f"--encoding {encoding}: unknown encoding; use a name such as utf-8, cp1250 or shift_jis"
+        ) from None
     except UnicodeDecodeError as error:
         with suppress(UnicodeDecodeError):
             is_undeclared = not encoding and json.detect_encoding(content) == "utf-8"
             if may_be_csv and is_undeclared and may_be_csv(text := content.decode("cp1252")):
-                log.warning("%s is not UTF-8, and is read as Windows-1252. If that is wrong, give --encoding.", source)
+                log.warning("%s is not UTF-8, and is read as Windows-1252. If that is wrong, use --encoding.", source)
                 return text
-        way_out = "Save it as UTF-8" + (", or give --encoding" if may_be_csv else "")
+        way_out = "Save it as UTF-8" + (", or use --encoding" if may_be_csv else "")
         raise ValueError(
             f"{source} is not {encoding or 'UTF-8 or UTF-16'} text: {error.reason} at byte {error.start}. {way_out}"
         ) from None
@@ -64,14 +72,30 @@ def _read_bytes(argument: str) -> bytearray:
                     raise ValueError(f"{source} has more than {_MAX_BYTES // 2**30} GiB: split it")
     except OSError as error:
         raise ValueError(
-            f"{source} cannot be read: {error.strerror}. A text that begins with @ needs JSON's quotes: '\"{argument}\"'"
+            f"{source} cannot be read: {error.strerror}. For a string that begins with @, add JSON quotes: '\"{argument}\"'"
         ) from None
     return content
 
 
+def looks_like_json(lines: Sequence[str]) -> bool:
+    """Whether these first lines are meant as JSON, even if a comment, a code fence or a sentence comes before it."""
+    content = [text for line in lines if (text := line.strip()) and not _not_json(text)]
+    return bool(content) and (
+        content[0][0] in "{[" or content[1:2] in (["["], ["{"]) or any(map(is_json_object, content))
+    )
+
+
+def is_json_object(line: str) -> bool:
+    return _OBJECT_LINE.fullmatch(line.strip()) is not None
+
+
+def _not_json(text: str, position: int = 0) -> str | None:
+    return next((kind for kind, marks in _NOT_JSON.items() if text.startswith(marks, position)), None)
+
+
 def parse_configs(text: str, source: str) -> list[dict[str, Any]]:
     """The configs in one JSON object, in a list of objects, or in JSON Lines."""
-    allowed = """allowed is a JSON object such as '{"epochs": 3}', a list of them, one on each line, or CSV"""
+    allowed = """expected a JSON object such as '{"epochs": 3}', a list of them, JSON Lines, or CSV"""
     decoder = json.JSONDecoder(object_pairs_hook=_object, parse_float=_Written, parse_constant=_Written)
     configs: list[dict[str, Any]] = []
     end = 0
@@ -79,6 +103,10 @@ def parse_configs(text: str, source: str) -> list[dict[str, Any]]:
         try:
             document, end = decoder.raw_decode(text, start)
         except (json.JSONDecodeError, RecursionError) as error:
+            if isinstance(error, json.JSONDecodeError) and (kind := _not_json(text, error.pos)):
+                raise ValueError(
+                    f"line {error.lineno} of {source} has {kind}, which JSON does not allow; remove it"
+                ) from None
             problem = f"{error} in {describe(text[start:].splitlines()[0], 60)}"
             raise ValueError(f"the config in {source} is not JSON ({problem}); {allowed}") from None
         except ValueError as error:
@@ -131,7 +159,7 @@ def read_float(field: str, text: str) -> float:
     """Refuses a number that would reach the worker as something else."""
     number = float(text)
     if not math.isfinite(number) or (number == 0 and Decimal(text) != 0):
-        raise ValueError(f"{field} is {text}; allowed is a finite number that fits 64 bits, null or a text")
+        raise ValueError(f"{field} is {text}; use a finite 64-bit number, null or a string")
     return number
 
 

@@ -30,7 +30,7 @@ def add_to(commands: Any) -> None:
     actions = work.add_subparsers(metavar="ACTION")
     adding.add_to(actions)
     listed = add_command(actions, "list", "work items, and why they are pending", shows(_list, item_table))
-    listed.add_argument("--node", help="held by this one")
+    listed.add_argument("--node", help="only the items that this node holds")
     add_filters(listed)
     getting = asks("GET", lambda it: f"/work/{segment(it.id)}", item_fields)
     add_command(actions, "get", "one work item, with the history of its attempts", getting).add_argument("id")
@@ -65,7 +65,7 @@ def _changing(action: str, one: Run) -> Run:
     async def run(client: AsyncClient, parsed: Arguments) -> int:
         chosen = Selection.of(parsed)
         if chosen.ids and parsed.status:
-            raise ValueError("--status goes with --sweep, --prefix or --type, and not with ids")
+            raise ValueError("--status needs --sweep, --prefix or --type; it cannot be used with ids")
         if chosen.single is not None:
             return await one(client, parsed)
         result = await change_chosen(client.request, action, chosen.ids, chosen.filter, parsed.status)
@@ -94,7 +94,7 @@ def _add_type_actions(actions: Any) -> None:
     resume = shows(lambda client, it: client.work.resume(it.type), one_row)
     limiting = shows(lambda client, it: client.work.limit(it.type, it.limit), one_row)
     add_command(actions, "types", "counts by type, with limits and pauses", types)
-    add_command(actions, "pause", "lets no item of a type begin", pause).add_argument("type")
+    add_command(actions, "pause", "stops starting items of a type", pause).add_argument("type")
     add_command(actions, "resume", "ends the pause of a type", resume).add_argument("type")
     limit = add_command(actions, "limit", "sets how many items of a type may run at once", limiting)
     limit.add_argument("type")
@@ -103,7 +103,7 @@ def _add_type_actions(actions: Any) -> None:
 
 def _limit(text: str) -> int | None:
     if text != "none" and not text.isdecimal():
-        raise argparse.ArgumentTypeError(f"{text}: allowed is a whole number from 0 on, or none")
+        raise argparse.ArgumentTypeError(f"{text}: expected an integer of at least 0, or none")
     return None if text == "none" else int(text)
 
 

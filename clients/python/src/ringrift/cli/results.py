@@ -5,20 +5,19 @@ from __future__ import annotations
 import argparse
 import logging
 import os
-import stat
 import sys
 from collections.abc import Sequence
-from contextlib import aclosing, suppress
-from io import UnsupportedOperation
+from contextlib import aclosing
 from typing import Any
 
 from ..aio import AsyncClient
-from ..model import WorkItem
+from ..model import SweepRecord, WorkItem
 from ..running import Running
 from ..sweep.filters import WorkFilter
 from ..sweep.progress import ProgressLine
 from ..sweep.results import collected_results, kept_results
 from .commands import REFUSED, Arguments, add_command
+from .result_file import output_is_file, resume_output
 from .selection import Selection
 from .tables import as_json
 from .waiting import CUT_SHORT, Outcomes
@@ -31,7 +30,8 @@ def add_to(actions: Any) -> argparse.ArgumentParser:
     results.add_argument(
         "--collect",
         action="store_true",
-        help="go on until all have ended, and release held results once they are written; status 1 unless all are completed",
+        help="wait for all items, and release held results once they are written; with >> FILE, skip those in the file; "
+        "status 1 unless all are completed",
     )
     results.set_defaults(status_if_cut_short=CUT_SHORT)
     return results
@@ -41,7 +41,7 @@ async def _results(client: AsyncClient, parsed: Arguments) -> int:
     chosen = Selection.of(parsed)
     if parsed.collect:
         if chosen.ids or parsed.status:
-            raise ValueError("--collect takes all items of a sweep, so it goes with neither ids nor --status")
+            raise ValueError("--collect takes all items of a sweep, so it cannot be used with ids or --status")
         return await _collect(client, chosen.filter)
     if chosen.ids is None:
         async for ended in kept_results(client.request, chosen.filter, parsed.status):
@@ -55,13 +55,39 @@ async def _results(client: AsyncClient, parsed: Arguments) -> int:
 
 
 async def _collect(client: AsyncClient, chosen: WorkFilter) -> int:
+    in_file = list(resume_output())
+    written = set(map(_identity, in_file))
+    records = await chosen.records(client.request)
+    stored = _of_sweeps(in_file, [record for record in records if chosen.covers(record)])
+    if stored:
+        log.warning("The output file already has %d of these results. They are not written again.", len(stored))
+    elif not output_is_file() and any(one.kept - one.pending - one.running > one.held for one in records):
+        log.warning("Any results that you have collected before are printed again. To skip them, use >> FILE.")
     outcomes = Outcomes(prints_results=True)
-    async with aclosing(collected_results(client.request, chosen, ProgressLine(chosen.sweep or "", None))) as batches:
+    outcomes.statuses.update((item.work_id, item.status) for item in stored)
+    progress = ProgressLine(chosen.sweep or "", None)
+    async with aclosing(collected_results(client.request, chosen, progress, stored)) as batches:
         async for ended in batches:
             # Heartbeats have to go on while a slow reader blocks the pipe.
-            await Running(_store, ended).result
+            await Running(_store, [item for item in ended if _identity(item) not in written]).result
             outcomes.statuses.update((item.work_id, item.status) for item in ended)
     return outcomes.conclude(chosen)
+
+
+def _identity(item: WorkItem) -> tuple[object, ...]:
+    """An item that is retried, or submitted again under the same id, has a new result."""
+    return item.work_id, item.created_at, item.last_attempt, item.status
+
+
+def _of_sweeps(items: Sequence[WorkItem], records: Sequence[SweepRecord]) -> list[WorkItem]:
+    """Leaves out the items of other sweeps, and those of deleted sweeps that had the same name."""
+    began = {record.name: _sortable(record.created_at) for record in records}
+    return [item for item in items if item.sweep in began and _sortable(item.created_at) >= began[item.sweep]]
+
+
+def _sortable(time: str | None) -> str:
+    """A time on a whole second may have no fraction, and its Z would sort after a point."""
+    return (time or "").removesuffix("Z")
 
 
 def _write(items: Sequence[WorkItem]) -> None:
@@ -73,6 +99,5 @@ def _write(items: Sequence[WorkItem]) -> None:
 def _store(items: Sequence[WorkItem]) -> None:
     """The cluster may forget these items next, so a file has to have them on its disk."""
     _write(items)
-    with suppress(UnsupportedOperation):
-        if stat.S_ISREG(os.fstat(sys.stdout.fileno()).st_mode):
-            os.fsync(sys.stdout.fileno())
+    if output_is_file():
+        os.fsync(sys.stdout.fileno())

@@ -7,12 +7,14 @@ import io
 import itertools
 import logging
 import re
+import shlex
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ..values import describe
-from .cells import CellReader
+from .cells import CellReader, Column, is_numeric
+from .inputs import FENCES, looks_like_json
 
 Row = tuple[int, list[str]]
 
@@ -21,6 +23,8 @@ _SAMPLE_ROWS = 100
 _DECLARED = re.compile(r'"?sep=(.)"?[,;\t]*(?:\n|$)', re.IGNORECASE)
 _TOTAL = re.compile(r"((grand )?totals?|sum|summe|gesamt):?", re.IGNORECASE)
 _YAML = re.compile(r"---|- |[\w-]+:\s")
+# Decoded text has no lone surrogate, so this one can mark places in it.
+_MARK = "\ud800"
 
 log = logging.getLogger("ringrift")
 
@@ -30,7 +34,10 @@ def looks_like_csv(text: str) -> bool:
     start = text[:100_000].lstrip("\ufeff \t\r\n")
     lines = start.splitlines()
     return (
-        len(lines) > 1 and start[0] not in "{[" and not _YAML.match(start) and _delimiter("\n".join(lines)) is not None
+        len(lines) > 1
+        and not looks_like_json(lines)
+        and not _YAML.match(start)
+        and _delimiter("\n".join(lines)) is not None
     )
 
 
@@ -50,13 +57,17 @@ def read_csv(
         columns = _columns(line, header, rows, source)
         if unknown := [name for name in as_text if name not in columns]:
             raise ValueError(f"--text {unknown[0]} names no column; the columns are {', '.join(columns)}")
-        # Files that were joined repeat their header.
-        rows = [(line, cells) for line, cells in rows if cells != header]
+        rows = _without_repeated_header(header, rows, source)
         if not rows:
             raise ValueError("it has a header, but no rows")
         if _TOTAL.fullmatch(rows[-1][1][0].strip()):
             log.warning("%s: line %d looks like a row of totals, but it becomes a work item too.", source, rows[-1][0])
-        cells = {name: [(line, _cell(row, index)) for line, row in rows] for name, index in columns.items()}
+        cells: dict[str, Column] = {
+            name: [(line, _cell(row, index)) for line, row in rows] for name, index in columns.items()
+        }
+        if indents := _indents(text, delimiter):
+            for name, index in columns.items():
+                cells[name] = _indented(name, cells[name], indents.get(index, {}), line, is_text=name in as_text)
         reader = CellReader([column for name, column in cells.items() if name not in as_text], delimiter, decimal)
         values = [
             [cell or None for _, cell in column] if name in as_text else reader.read(name, column)
@@ -82,12 +93,60 @@ def _rows(text: str, delimiter: str, strict: bool) -> Iterator[Row]:
             raise ValueError(f"line {line} is not CSV ({error}); check its quotes") from None
 
 
+def _indents(text: str, delimiter: str) -> dict[int, dict[int, int]]:
+    """The leading spaces of unquoted cells, by column and line. `_rows` skips them, to find quotes after ", "."""
+    marked, count = re.subn(rf'(?<![^\n{re.escape(delimiter)}])(?= +(?![ "]))', _MARK, text)
+    indents: dict[int, dict[int, int]] = {}
+    if count and delimiter != " ":
+        for line, cells in _rows(marked, delimiter, strict=False):
+            for index, cell in enumerate(cells):
+                if cell.startswith(_MARK):
+                    indents.setdefault(index, {})[line] = len(cell) - len(cell[1:].lstrip(" ")) - 1
+    return indents
+
+
+def _indented(name: str, column: Column, indents: dict[int, int], header_line: int, is_text: bool) -> Column:
+    """Gives a text column its leading spaces back, except for the padding that its header has too."""
+    padding = indents.get(header_line, 0)
+    if is_text:
+        return [(line, " " * (indents.get(line, 0) - padding) + cell) for line, cell in column]
+    if trimmed := [line for line, cell in column if indents.get(line, 0) > padding and cell and not is_numeric(cell)]:
+        log.warning(
+            "Leading spaces in the column %r are removed, first in line %d. To keep them, use --text %s",
+            name,
+            trimmed[0],
+            shlex.quote(name),
+        )
+    return column
+
+
+def _without_repeated_header(header: list[str], rows: list[Row], source: str) -> list[Row]:
+    """Concatenated files repeat their header. But in a single column of text, the same word may well be a value."""
+    repeats = {line for line, cells in rows if cells[1:] == header[1:] and cells[0].lstrip("\ufeff") == header[0]}
+    if not repeats:
+        return rows
+    others = [row for row in rows if row[0] not in repeats]
+    if sum(map(bool, header)) == 1 and not (others and all(is_numeric(cells[0]) for _, cells in others)):
+        log.warning("%s: line %d equals the header, and becomes a work item too.", source, min(repeats))
+        return rows
+    log.warning(
+        "%s: skipped %d repeated header row(s), first in line %d. To submit such a row, use JSON Lines.",
+        source,
+        len(repeats),
+        min(repeats),
+    )
+    return others
+
+
 def _delimiter(text: str) -> str | None:
     """The delimiter that gives most rows the same number of cells. None if there seems to be only one column."""
     shares: dict[str, float] = {}
     for delimiter in _DELIMITERS:
         sample = itertools.islice(_rows(text[:1_000_000], delimiter, strict=False), _SAMPLE_ROWS)
-        lengths = [len(cells) for _, cells in sample]
+        rows = [cells for _, cells in sample]
+        if delimiter == "\t" and rows and len(rows[0]) == 1 and not any(any(cells[:-1]) for cells in rows):
+            continue  # These tabs indent the text of a single column.
+        lengths = list(map(len, rows))
         for length, count in Counter(length for length in lengths if length > 1).most_common(1):
             # The header counts for more, because it has no decimal commas and is never cut short.
             share = count / len(lengths) + (0.5 if lengths[0] >= length else 0)
@@ -99,17 +158,28 @@ def _delimiter(text: str) -> str | None:
 def _without_title(rows: list[Row], source: str) -> list[Row]:
     """A title fills only the first cell of its row. The row is padded like the others, or a blank one follows."""
     if not rows:
-        raise ValueError("it is empty; allowed is a header, and a row for each work item")
+        raise ValueError("it is empty; expected a header and a row for each work item")
+    top_line, (top, *_) = rows[0]
+    if top.startswith(FENCES):
+        raise ValueError(f"line {top_line} has a Markdown code fence; remove it, and the closing one")
     first = next((index for index, (_, cells) in enumerate(rows) if any(map(str.strip, cells[1:]))), 0)
     if first == 0:
+        is_set_apart = len(rows) > 1 and rows[1][0] > top_line + 1
+        if not any(rows[0][1][1:]) and (is_set_apart or top.startswith("#")):
+            log.warning(
+                "%s: %s in line %d is read as the column's name. If it is a title, delete it.",
+                source,
+                describe(top, 40),
+                top_line,
+            )
         return rows
     line, cells = rows[first - 1]
     if len(cells) == 1 and rows[first][0] == line + 1 and not cells[0].startswith("#"):
         raise ValueError(
             f"line {line} has one cell, and line {line + 1} has {len(rows[first][1])}. "
-            "Delete what stands above the header, quote cells that hold a delimiter, or give --delimiter"
+            "Delete the lines above the header, quote cells that contain a delimiter, or use --delimiter"
         )
-    log.warning("%s: line %d is taken as the header, and what stands above it as a title.", source, rows[first][0])
+    log.warning("%s: line %d is read as the header; the lines above it are skipped.", source, rows[first][0])
     return rows[first:]
 
 
@@ -128,9 +198,9 @@ def _columns(line: int, header: list[str], rows: list[Row], source: str) -> dict
             if index > 0 or not all(cells[0].isdecimal() for _, cells in rows):
                 raise ValueError(
                     f"line {filled[0]} has {describe(filled[1], 40)} in column {index + 1}, which line {line} does not name. "
-                    "Name the column, or quote cells that hold a delimiter"
+                    "Name the column, or quote cells that contain a delimiter"
                 )
-            log.warning("%s: the first column has no name, and is left out as row numbers.", source)
+            log.warning("%s: the first column has no name, and is skipped as row numbers.", source)
     return columns
 
 

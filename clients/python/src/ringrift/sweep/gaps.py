@@ -70,7 +70,7 @@ class GapFinder:
         if unfinished := kept - read:
             gap = f"has {_items(len(unfinished))} not finished: {_as_ranges(_runs(unfinished))}."
             if record.behind:
-                gap += f" Its held results fill its share. To let it go on: ringrift work results {whole.options} --collect"
+                gap += f" Its held results fill its memory share. To continue: ringrift work results {whole.options} --collect"
             gaps.append(gap)
         known = {
             number for number in (kept | read if self._has_results else kept) if number <= (record.highest_number or 0)

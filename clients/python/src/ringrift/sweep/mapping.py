@@ -54,11 +54,11 @@ class Sweep:
 
     def __post_init__(self) -> None:
         if isinstance(self.configs, (str, bytes, Mapping)) or not isinstance(self.configs, (Iterable, AsyncIterable)):
-            raise TypeError(f"configs={describe(self.configs, 60)}: allowed is a list or an iterator of configs")
+            raise TypeError(f"configs={describe(self.configs, 60)}: expected a list or an iterator of configs")
         if not isinstance(self.size, int) or self.size < 1:
-            raise ValueError(f"window={self.size!r}: allowed is a whole number from 1 on")
+            raise ValueError(f"window={self.size!r}: expected an integer of at least 1")
         if self.name is not None and not (isinstance(self.name, str) and 0 < len(self.name) <= _LONGEST_NAME):
-            raise ValueError(f"name={self.name!r}: allowed is a text of 1 to {_LONGEST_NAME} characters, or None")
+            raise ValueError(f"name={self.name!r}: expected a string of 1 to {_LONGEST_NAME} characters, or None")
         self.make(None, "-")  # A wrong option is reported by the call, and not by the first step of the loop.
         self._prefix = self.name or new_name(self.work_type)
         self._numbers = itertools.count(1)
@@ -110,7 +110,7 @@ class Sweep:
             raise ValueError(f"item {number}: {error}") from None
         if not isinstance(item.get("config", {}), dict):
             raise ValueError(
-                f"item {number}: the config is {describe(config, 60)}; allowed is a dict, such as {{'x': 1}}"
+                f"item {number}: the config is {describe(config, 60)}; expected a dict, such as {{'x': 1}}"
             )
         return item
 

@@ -15,7 +15,7 @@ _PURPOSE = "know sweeps by name, which needs 0.4.0 (a prefix such as NAME- selec
 
 def path_of(name: str) -> str:
     if not isinstance(name, str) or not name:
-        raise ValueError(f"sweep={name!r}: allowed is the name of a sweep; is a variable unset?")
+        raise ValueError(f"sweep={name!r}: expected the name of a sweep; is a variable unset?")
     return f"/work-sweeps/{segment(name)}"
 
 

@@ -38,17 +38,22 @@ async def kept_results(
 
 
 async def collected_results(
-    request: Request, chosen: WorkFilter, progress: ProgressLine
+    request: Request, chosen: WorkFilter, progress: ProgressLine, stored: Sequence[WorkItem] = ()
 ) -> AsyncGenerator[list[WorkItem], None]:
-    """Yields items as they end, until all have. Asking for more releases the holds of those before."""
+    """Yields items as they end, until all have. Asking for more releases the holds of those before.
+
+    :param stored: the items that the caller has from an earlier run. They do not count as missing
+    """
     follower = FilterFollower(request, chosen, progress, brief=False, collects=True)
     finder = GapFinder(request, chosen, has_results=True)
+    for item in stored:
+        finder.add(item)
     async with aclosing(follower.run()) as batches:
         async for ended in batches:
             yield ended
             for item in ended:
                 finder.add(item)
-    await _conclude(request, chosen, await finder.find(follower.records), is_empty=not progress.done)
+    await _conclude(request, chosen, await finder.find(follower.records), is_empty=not progress.done and not stored)
 
 
 async def _conclude(request: Request, chosen: WorkFilter, gaps: Sequence[str], is_empty: bool) -> None:

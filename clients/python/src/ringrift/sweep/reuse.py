@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..model import SweepRecord
+from .equality import canonical
 from .filters import WorkFilter
 
 
@@ -16,18 +17,24 @@ class Digest:
 
     def __init__(self) -> None:
         self.count = 0
-        self._hash = hashlib.sha256()
+        self._by_value = hashlib.sha256()
+        self._by_bytes = hashlib.sha256()  # Version 0.4.0 recorded this one.
 
     def add(self, encoded: bytes) -> str:
         self.count += 1
-        self._hash.update(encoded)
-        return f"py:{self.count}:{self._hash.hexdigest()}"
+        self._by_value.update(canonical(encoded))
+        self._by_bytes.update(encoded)
+        return f"py:{self.count}:{self._by_value.hexdigest()}"
 
-
-def is_comparable(digest: str, record: SweepRecord) -> bool:
-    """Whether this digest and the record's both stand for as many items as the sweep has."""
-    start = f"py:{record.submitted}:"
-    return digest.startswith(start) and (record.digest or "").startswith(start)
+    def differs(self, record: SweepRecord) -> bool:
+        """Whether the items so far show a difference that the agent cannot see, because it has forgotten some."""
+        start, _, recorded = (record.digest or "").rpartition(":")
+        return (
+            self.count == record.submitted
+            and start == f"py:{self.count}"
+            and any(record.forgotten.values())
+            and recorded not in (self._by_value.hexdigest(), self._by_bytes.hexdigest())
+        )
 
 
 @dataclass
@@ -79,5 +86,5 @@ class Tally:
             (others, "in the sweep but not in this request, and left alone"),
         )
         listed = "; ".join(f"{count:,} {text}" for count, text in parts if count > 0)
-        way_out = f"To start anew, use another name, or: ringrift work delete {chosen.options}"
+        way_out = f"To start over, use another name, or: ringrift work delete {chosen.options}"
         return f"The sweep {name!r} exists, and is continued. Items: {listed}. {way_out}"

@@ -70,7 +70,7 @@ class StallReporter:
     def _say_error(self, work_id: str, error: object) -> None:
         cause = shortened(str(error).strip().partition("\n")[0], 256).rstrip(".")
         more = f"ringrift work get {shlex.quote(work_id)}"
-        self.say_once("error", f"An attempt of {work_id} has failed: {cause}. For the whole error: {more}")
+        self.say_once("error", f"An attempt of {work_id} has failed: {cause}. For the full error: {more}")
 
     def _say_reason(self, item: WorkItem, pending: int) -> None:
         if item.pending_reason is None or item.pending_message is None:

@@ -12,6 +12,7 @@ from ..errors import AlreadyExists, InvalidRequest, LimitExceeded, RingRiftError
 from ..older_agents import WITHOUT_HEARTBEATS, is_unknown
 from ..transport import Request, warn_once
 from ..values import encode
+from .equality import with_stored_configs
 
 Document = dict[str, Any]
 
@@ -123,11 +124,15 @@ class Submitter:
 
     async def _deliver(self, batch: Sequence[Entry]) -> list[Document]:
         try:
-            return await self._post(b"[" + b",".join(entry.encoded for entry in batch) + b"]")
+            answers = await self._post(b"[" + b",".join(entry.encoded for entry in batch) + b"]")
         except (InvalidRequest, UpgradePending) as refused:
             if not is_unknown(refused) or self._if_exists == "skip_kept":
                 raise
             return await self._send_to_older_agent([entry.item for entry in batch], refused)
+        if differing := [entry.item for entry, answer in zip(batch, answers, strict=True) if answer.get("differs")]:
+            again = iter(await self._post(encode(await with_stored_configs(self._request, differing))))
+            return [next(again) if answer.get("differs") else answer for answer in answers]
+        return answers
 
     async def _post(self, body: bytes) -> list[Document]:
         if self._if_exists is None:

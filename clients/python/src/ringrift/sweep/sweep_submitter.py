@@ -12,10 +12,11 @@ from ..older_agents import newer_route
 from ..transport import Request
 from ..values import encode
 from .bulk import change_many
+from .equality import with_stored_configs
 from .filters import WorkFilter
 from .progress import ProgressLine
 from .records import find_record, path_of
-from .reuse import Digest, Tally, is_comparable
+from .reuse import Digest, Tally
 from .submitter import MAX_BYTES, MAX_ITEMS, Document, Entry, Submitter, refuse_other_work
 
 # Long enough for a laptop that is closed over a weekend.
@@ -65,8 +66,8 @@ class SweepSubmitter(Submitter):
         return bool(self) or self._owes_size
 
     def add(self, item: Document) -> None:
-        self._push(entry := self._entry(item, self._digest))
-        if self.earlier and not self._is_compared and self._differs(entry, self.earlier):
+        self._push(self._entry(item, self._digest))
+        if self.earlier and not self._is_compared and self._digest.differs(self.earlier):
             self._warn_of_other_configs()
 
     def add_again(self, items: Sequence[Document]) -> None:
@@ -138,11 +139,9 @@ class SweepSubmitter(Submitter):
         self._holders.add(holder)
         cause = str(full)
         if is_own_share:
-            cause = "This sweep has its share of the room."
+            cause = "This sweep has reached its share of the queue's memory."
             if self._holds:
-                cause += (
-                    f" Held results stop it, until you run: ringrift work results {self.selection.options} --collect"
-                )
+                cause += f" Its held results block it until you run: ringrift work results {self.selection.options} --collect"
         self._progress.warn(f"The queue is full. The other items are added as work ends. {cause}")
 
     def _entry(self, item: Document, digest: Digest | None) -> Entry:
@@ -154,6 +153,16 @@ class SweepSubmitter(Submitter):
         return Entry(item, encoded, len(encoded) + self._overhead, digest.add(encoded) if digest else None)
 
     async def _post_sweep(self, batch: Sequence[Entry], dry_run: bool = False) -> list[Document]:
+        try:
+            return await self._post_entries(batch, dry_run)
+        except AlreadyExists as refused:
+            if refused.details.get("field") != "config":
+                raise
+        items = await with_stored_configs(self._request, [entry.item for entry in batch])
+        entries = [self._entry(item, None)._replace(digest=old.digest) for item, old in zip(items, batch, strict=True)]
+        return await self._post_entries(entries, dry_run)
+
+    async def _post_entries(self, batch: Sequence[Entry], dry_run: bool) -> list[Document]:
         if batch:
             self._shared = {name: value for name, value in batch[-1].item.items() if name not in ("config", "work_id")}
         size = self._size
@@ -178,7 +187,9 @@ class SweepSubmitter(Submitter):
         if record is None or record.kept:
             return False
         await change_many(self._request, "delete", None, sweep=self.name)
-        self._progress.warn(f"The sweep {self.name!r} was other work, of which nothing is left. It starts anew.")
+        self._progress.warn(
+            f"The sweep {self.name!r} had different work, but none of its items remain. Starting a new sweep."
+        )
         self.earlier = None
         return True
 
@@ -192,7 +203,7 @@ class SweepSubmitter(Submitter):
             if _number(item) > last:
                 break
             entry = self._entry(item, digest)
-            differs |= earlier is not None and self._differs(entry, earlier)
+            differs |= earlier is not None and digest.differs(earlier)
             if batch and (len(batch) == MAX_ITEMS or used + entry.size > MAX_BYTES):
                 tally.add(await self._post_sweep(batch, dry_run=True))
                 batch, used = [], 0
@@ -218,12 +229,6 @@ class SweepSubmitter(Submitter):
         self._announce(tally, WorkFilter(sweep=self.name), others=had - tally.old)
         if differs:
             self._warn_of_other_configs()
-
-    @staticmethod
-    def _differs(entry: Entry, earlier: SweepRecord) -> bool:
-        """Whether the digest shows a difference that the agent cannot see, because items are forgotten."""
-        digest = entry.digest or ""
-        return any(earlier.forgotten.values()) and is_comparable(digest, earlier) and digest != earlier.digest
 
     def _warn_of_other_configs(self) -> None:
         self._progress.warn(f"Forgotten items of {self.name} had other configs, and run with the new ones.")

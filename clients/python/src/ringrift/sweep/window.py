@@ -158,7 +158,7 @@ class Window:
         if self._resumable and (self._follower.open or self._receipts or is_unread):
             options = self.selection.options
             self._progress.warn(
-                f"The submitted items of {self.name} go on, and their results are held. Use this name again to continue, "
+                f"The submitted items of {self.name} keep running, and their results are held. Use this name again to continue, "
                 f"or: ringrift work cancel {options}"
                 + f"; ringrift work release {options}"
                 * self._submitter.has_record

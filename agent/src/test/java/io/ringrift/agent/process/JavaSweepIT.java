@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ringrift.client.ApiException;
 import io.ringrift.client.NewWork;
 import io.ringrift.client.RingRift;
@@ -13,6 +14,7 @@ import io.ringrift.client.SweepStatus;
 import io.ringrift.client.WorkItem;
 import io.ringrift.client.WorkQueue;
 import io.ringrift.client.Worker;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -123,6 +125,23 @@ class JavaSweepIT {
                 .isThrownBy(() -> sweep.map(configs).forEach(result -> {}))
                 .matches(refused -> refused.is("ALREADY_EXISTS"))
                 .withMessageContainingAll(difference, "--sweep");
+    }
+
+    @Test
+    void equalConfigsContinueASweep() throws IOException {
+        ObjectMapper json = new ObjectMapper();
+        JsonNode first = json.readTree("{\"n\": 1, \"lr\": 1e-5, \"layers\": [{\"width\": 8.0, \"act\": null}]}");
+        JsonNode equal = json.readTree("{\"layers\": [{\"act\": null, \"width\": 8}], \"lr\": 0.00001, \"n\": 1.0}");
+        List<Object> again = List.of(equal, json.convertValue(equal, Map.class));
+        Sweep sweep = queue.sweep("equal").name("equal");
+        try (Worker worker = echo(client, "equal")) {
+            assertThat(sweep.map(List.of(first, json.convertValue(first, Map.class))))
+                    .hasSize(2);
+            assertThat(sweep.map(again)).hasSize(2);
+            assertThat(sweep.map(lazy(again))).hasSize(2);
+        }
+        assertThat(ran).containsExactlyInAnyOrder("equal-1", "equal-2");
+        assertRefused(sweep, List.of(equal, Map.of("n", 2)), "equal-2");
     }
 
     @Test

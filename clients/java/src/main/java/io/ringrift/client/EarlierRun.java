@@ -60,7 +60,8 @@ final class EarlierRun {
     private boolean differs(Item item) {
         return item.number() == digested
                 && status.forgotten() > 0
-                && !item.digest().equals(digest);
+                && !item.digest().equals(digest)
+                && !item.bytesDigest().equals(digest);
     }
 
     private void compareAll(Api api, SweepSource source, Item first) {

@@ -23,7 +23,7 @@ final class SweepLog {
         if (earlier.forgotten() > 0) {
             warn(
                     "afresh",
-                    "The sweep '%s' starts anew, because its %,d earlier results are forgotten. All jobs run again.",
+                    "The sweep '%s' starts over, because its %,d earlier results are forgotten. All jobs run again.",
                     name,
                     earlier.forgotten());
         }
@@ -42,7 +42,7 @@ final class SweepLog {
     private void continues(String which, ReuseTally tally) {
         warn(
                 "reuse",
-                "The sweep '%s' exists, and is continued. %s: %s. To start anew, use another name, or: %s",
+                "The sweep '%s' exists, and is continued. %s: %s. To start over, use another name, or: %s",
                 name,
                 which,
                 tally.text(),
@@ -105,7 +105,7 @@ final class SweepLog {
         warn(
                 "leaves",
                 "The %s results of %s are held. Use this name again to continue, or: %s%s",
-                isRunning ? "submitted items go on, and the" : "unread",
+                isRunning ? "submitted items keep running, and the" : "unread",
                 name,
                 isRunning ? requests.command("cancel") + "; " : "",
                 requests.command("release"));
@@ -115,7 +115,7 @@ final class SweepLog {
         String cause = error.strip().lines().findFirst().orElse("").replaceAll("\\p{Cc}", "?");
         warn(
                 "failure",
-                "An attempt of %s has failed: %s. For the whole error: ringrift work get %s",
+                "An attempt of %s has failed: %s. For the full error: ringrift work get %s",
                 id,
                 cause.replaceFirst("\\.$", ""),
                 SweepRequests.quoted(id));

@@ -75,11 +75,13 @@ final class SweepRequests {
         if (!fits(first) || (alike.size() < batch.size() && !fits(batch.get(alike.size())))) {
             hasRecord = false;
         }
-        ObjectNode body = body(first.options(), alike)
+        ObjectNode fields = first.options()
+                .deepCopy()
                 .put("digest", alike.get(alike.size() - 1).digest())
                 .put("reading", true);
-        size.ifPresent(known -> body.put("size", known));
-        return post(api, body).orElseGet(() -> submitWithoutRecord(api, batch));
+        size.ifPresent(known -> fields.put("size", known));
+        return byValue(api, alike, items -> post(api, body(fields, items)))
+                .orElseGet(() -> byValue(api, batch, items -> submitWithoutRecord(api, items)));
     }
 
     /** Tells the size of a sweep whose items are all submitted. */
@@ -93,7 +95,8 @@ final class SweepRequests {
      * @throws ApiException {@code ALREADY_EXISTS}, with the difference
      */
     List<WorkItem> compare(Api api, ObjectNode options, List<Item> batch) {
-        return post(api, body(options, batch).put("dry_run", true)).orElse(List.of());
+        return byValue(api, batch, items -> post(api, body(options, items).put("dry_run", true)))
+                .orElse(List.of());
     }
 
     /** The next page of the sweep's ended items. */
@@ -101,6 +104,30 @@ final class SweepRequests {
         String target = "/work-ended?limit=1000&cursor=" + Api.segment(cursor) + "&wait_seconds=" + wait.toSeconds();
         return ifSupported(api, asking -> asking.get(target + "&sweep=" + Api.segment(name), wait))
                 .orElseGet(() -> api.get(target + "&prefix=" + Api.segment(name + "-"), wait));
+    }
+
+    /** If an item is refused as different, sends the request again with equal configs in their stored form. */
+    private static <T> T byValue(Api api, List<Item> batch, Function<List<Item>, T> request) {
+        try {
+            return request.apply(batch);
+        } catch (ApiException refused) {
+            String id = refused.details().path("work_id").asText();
+            // A real difference shows in the refused item, without a read of all others.
+            if (!refused.is("ALREADY_EXISTS")
+                    || batch.stream()
+                            .noneMatch(item ->
+                                    item.id().equals(id) && asStored(api, item).isPresent())) {
+                throw refused;
+            }
+            return request.apply(
+                    batch.stream().map(item -> asStored(api, item).orElse(item)).toList());
+        }
+    }
+
+    private static Optional<Item> asStored(Api api, Item item) {
+        return api.find("/work/" + Api.segment(item.id()))
+                .flatMap(stored -> EqualConfigs.asStored(item.config(), stored.path("config")))
+                .map(item::withConfig);
     }
 
     private boolean fits(Item item) {

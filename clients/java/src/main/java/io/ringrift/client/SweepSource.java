@@ -18,12 +18,17 @@ final class SweepSource implements Iterator<SweepSource.Item> {
 
     /**
      * @param options all fields except id and config
-     * @param digest of the configs up to this one
+     * @param digest of the configs up to this one, by value
+     * @param bytesDigest the same by their bytes, as version 0.4.0 recorded it
      */
-    record Item(String id, long number, JsonNode config, ObjectNode options, String digest) {
+    record Item(String id, long number, JsonNode config, ObjectNode options, String digest, String bytesDigest) {
         /** The item as {@code POST /work} takes it. */
         ObjectNode json() {
             return options.deepCopy().put("work_id", id).set("config", config);
+        }
+
+        Item withConfig(JsonNode equal) {
+            return new Item(id, number, equal, options, digest, bytesDigest);
         }
     }
 
@@ -32,6 +37,7 @@ final class SweepSource implements Iterator<SweepSource.Item> {
     private final Supplier<NewWork> template;
     private final Iterator<?> configs;
     private final ConfigDigest digest = new ConfigDigest();
+    private final ConfigDigest bytesDigest = new ConfigDigest();
     private long count;
     private boolean isExhausted;
     private volatile OptionalLong size;
@@ -67,7 +73,12 @@ final class SweepSource implements Iterator<SweepSource.Item> {
             size = OptionalLong.empty();
         }
         return new Item(
-                name + "-" + count, count, config, fields.put("hold_seconds", HOLD.toSeconds()), digest.add(config));
+                name + "-" + count,
+                count,
+                config,
+                fields.put("hold_seconds", HOLD.toSeconds()),
+                digest.add(EqualConfigs.canonical(config)),
+                bytesDigest.add(config));
     }
 
     /** Whether {@link #hasNext} has found the end. Unlike that method, this one never waits for the user's code. */
