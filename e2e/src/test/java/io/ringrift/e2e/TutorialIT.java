@@ -34,7 +34,7 @@ class TutorialIT {
                 .kubectl("wait", "--for=condition=Ready", "rrc/demo", "--timeout=2m")
                 .ok();
 
-        Tutorial.follow(kubernetes.kubeconfig(), scratch);
+        Tutorial.follow("docs/start/tutorial.md", kubernetes.kubeconfig(), scratch);
 
         JsonNode interrupted = kubernetes.forwarded("default", "worker-0", 8770, "/work/first");
         assertThat(interrupted.path("status").asText()).isEqualTo("completed");

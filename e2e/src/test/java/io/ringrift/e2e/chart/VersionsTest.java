@@ -19,6 +19,8 @@ class VersionsTest {
         "clients/python/pyproject.toml, '^version = \\\"(.*)\\\"$'",
         "clients/python/src/ringrift/__init__.py, '^__version__ = \\\"(.*)\\\"$'",
         "clients/python/Dockerfile, '/worker:(\\S+)'",
+        "docs/start/adopt.md, '/worker:(\\S+)'",
+        "samples/adopt/scheduler.yaml, '/worker:(\\S+)'",
         "samples/pools.yaml, '/worker:(\\S+)'",
         "samples/worker.yaml, '/worker:(\\S+)'",
         "agent/src/main/resources/io/ringrift/agent/api/openapi.json, '^  \\\"version\\\": \\\"(.*)\\\"'"

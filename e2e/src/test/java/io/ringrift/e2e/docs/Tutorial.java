@@ -15,9 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Runs the tutorial's {@code sh} blocks in one shell, and compares what they print with its {@code text} blocks. */
+/** Runs a page's {@code sh} blocks in one shell, and compares what they print with its {@code text} blocks. */
 public final class Tutorial {
-    private static final Path PAGE = Tools.project("docs/start/tutorial.md");
     private static final Pattern STEP =
             Pattern.compile("(?s)(```sh\n(.*?)```\n)(```text\n(.*?)```\n|<!-- output -->\n)?");
     private static final int TIMEOUT_MINUTES = 20;
@@ -37,12 +36,12 @@ public final class Tutorial {
     }
 
     /** With {@code -Dringrift.docs.update=true}, the page gets the output of this run. */
-    public static void follow(Path kubeconfig, Path scratch) throws IOException, InterruptedException {
-        String page = Files.readString(PAGE);
+    public static void follow(String file, Path kubeconfig, Path scratch) throws IOException, InterruptedException {
+        String page = Files.readString(Tools.project(file));
         List<Step> steps = steps(page);
         List<String> printed = run(steps, kubeconfig, scratch);
         if (Boolean.getBoolean("ringrift.docs.update")) {
-            Files.writeString(PAGE, withOutput(page, printed));
+            Files.writeString(Tools.project(file), withOutput(page, printed));
             return;
         }
         for (int i = 0; i < steps.size(); i++) {

@@ -3,9 +3,12 @@ package io.ringrift.e2e.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringrift.e2e.Tools;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +43,17 @@ class TutorialTest {
 
         assertThat(Tutorial.withOutput(page.formatted("<!-- output -->\n", "old"), List.of("1\n", "$2\n", "3\n")))
                 .isEqualTo(page.formatted("```text\n$2\n```\n", "3"));
+    }
+
+    @Test
+    void theAdoptionPageQuotesTheCodeThatItRuns() throws IOException {
+        List<String> quoted = Pattern.compile("(?s)```python\n(.*?)```")
+                .matcher(Files.readString(Tools.project("docs/start/adopt.md")))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+
+        assertThat(Tools.project("samples/adopt/scheduler.py")).content().contains(quoted);
     }
 
     private List<String> run(String page) throws IOException, InterruptedException {
