@@ -29,7 +29,7 @@ client = ringrift.Client()
 
 def mark(name):
     pathlib.Path(f"{name}.new").write_text(str(os.getpid()))
-    os.replace(f"{name}.new", name)
+    os.replace(f"{name}.new", str(name))
 """
 
 # The shell's counterpart of `mark`, which takes a pid other than the shell's own as well.
@@ -77,8 +77,12 @@ class Programs:
         """Runs a file whose function `job` does the test's type of work. `options` are arguments of `run`."""
         register = f"client.worker({self._work_type!r}, isolate={isolate})(job)"
         run = ('if __name__ == "__main__":\n    ' if guard else "") + f"client.run({options})"
+        return self.python("\n".join([textwrap.dedent(source), register, run]), **environment)
+
+    def python(self, source: str, **environment: str) -> Program:
+        """Runs a file that has the usual imports, `client` and `mark`."""
         file = self.directory / f"worker{len(self._started)}.py"
-        file.write_text("\n".join([_HEADER, textwrap.dedent(source), register, run]))
+        file.write_text(f"{_HEADER}\n{source}")
         return self.start(sys.executable, str(file), **environment)
 
     def run(self, script: str, *options: str) -> Program:

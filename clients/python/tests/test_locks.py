@@ -10,6 +10,13 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 import ringrift
+from ringrift.locks import AsyncLock
+from ringrift.running import Interruptible
+
+from .manual import blocks
+from .programs import MARK, Programs, all_end
+from .test_client import take_away
+from .test_guard import is_free
 
 
 def assert_turns(tokens: list[int], turns: int) -> None:
@@ -78,3 +85,56 @@ def test_a_forked_process_waits_for_the_lock_of_its_parent(client: ringrift.Clie
     child.join(20)
 
     assert client.kv.get("forked") > lock.token
+
+
+@pytest.mark.parametrize(
+    ("handler", "source"),
+    [
+        ("signal.signal", "{}with client.lock('term', ttl=600): mark('held'); time.sleep(600)"),
+        (
+            "add_signal_handler",
+            "async def main():\n {} async with ringrift.AsyncClient() as c, c.lock('term', ttl=600):\n"
+            "  mark('held'); await asyncio.sleep(600)\nasyncio.run(main())",
+        ),
+    ],
+    ids=["sync", "async"],
+)
+def test_the_manuals_handlers_release_a_lock_at_sigterm(
+    client: ringrift.Client, programs: Programs, handler: str, source: str
+) -> None:
+    line = next(block for block in blocks("locks-and-leaders.md", "python") if handler in block)
+    program = programs.python(source.format(line))
+    programs.marked("held")
+
+    program.terminate()
+
+    program.wait(30)
+    assert is_free(client, "term")
+
+
+def test_a_lost_lock_ends_the_process_that_its_block_waits_for(client: ringrift.Client, programs: Programs) -> None:
+    program = programs.python(
+        f"with client.lock('child', ttl=3): subprocess.run({MARK + 'mark child; sleep 60'!r}, shell=True)"
+    )
+    child = programs.marked("child")
+
+    take_away(client, "child")
+
+    all_end(child)
+    program.logged("LockLost")
+
+
+def test_an_interruption_that_arrives_with_the_lock_releases_it(
+    client: ringrift.Client, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    waiting, enter = Interruptible(), AsyncLock._enter
+
+    async def enter_and_interrupt(lock: AsyncLock, holder: object) -> None:
+        await enter(lock, holder)
+        waiting.interrupt()
+
+    monkeypatch.setattr(AsyncLock, "_enter", enter_and_interrupt)
+    with pytest.raises(ringrift.Interrupted), waiting, client.lock("interrupted"):
+        pass
+
+    assert is_free(client, "interrupted")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import math
 import ssl
 from collections.abc import AsyncIterator, Callable, Mapping
@@ -11,6 +12,7 @@ from typing import Any, TypeVar
 from . import changes
 from .durations import to_seconds
 from .keys import AsyncKeys
+from .lead_call import StopState
 from .leadership import Lead
 from .locks import AsyncLock
 from .model import Leader, Member, read
@@ -37,7 +39,7 @@ GRACE_SECONDS = 25.0
 class AsyncClient:
     """A cluster, by way of its agents. Of one event loop; to be closed, or used in an `async with`.
 
-    :ivar epoch: under which it acts for the cluster; None: it does not
+    :ivar epoch: the leader's epoch that its requests carry, or None
     """
 
     def __init__(
@@ -63,6 +65,7 @@ class AsyncClient:
 
     def _bind(self) -> None:
         self._runs = Runs()
+        self._stop_state = StopState()
         self.kv = AsyncKeys(self.request)
         self.work = AsyncWork(self.request)
 
@@ -158,17 +161,35 @@ class AsyncClient:
         grace: Seconds = 5.0,
         fenced: bool = False,
         release_on_return: bool = False,
+        name: str | None = None,
     ) -> None:
-        """Calls `on_start` when this node begins to lead and `on_stop` when it ends, over and over, until it is cancelled.
+        """Calls `on_start` whenever this node becomes the leader, and `on_stop` when that ends. Runs until it is cancelled.
 
-        :param on_start: is given a client whose requests are refused once another leads; what still runs of it when the lead is lost is interrupted
-        :param grace: seconds that ending takes at most; the next leader may have to wait that long, so let it be the same everywhere
-        :param fenced: the receivers of its writes check the epoch, so it starts at once and may overlap the former leader
+        :param on_start: gets a client with the leader's `epoch`. It is cancelled when leadership ends, and restarted if it raises
+        :param grace: the longest time that stopping takes. The next leader waits for it, so use one value everywhere
+        :param fenced: the receivers of its writes check `epoch`, so it starts at once and may overlap the former leader
         :param release_on_return: no work goes on once both functions have returned, so the next leader may start then
+        :param name: of the processes in one pod that use this name, only one runs the function
         """
-        await Lead(
-            self.transport, self.with_epoch, on_start, on_stop, to_seconds("grace", grace), fenced, release_on_return
-        ).run()
+        seconds = to_seconds("grace", grace)
+        await Lead(self.transport, self._for_leader, on_start, on_stop, seconds, fenced, release_on_return, name).run()
+
+    def _for_leader(self, epoch: int, state: StopState) -> AsyncClient:
+        client = self.with_epoch(epoch)
+        client._stop_state = state
+        return client
+
+    @property
+    def stopping(self) -> bool:
+        """Whether the leader function that got this client has to stop. Its threads and tasks should check this."""
+        return self._stop_state.requested
+
+    async def sleep(self, seconds: Seconds) -> None:
+        """Like `asyncio.sleep`, but raises `CancelledError`, in any task, when the leader function is interrupted."""
+        for nap in self._stop_state.naps(to_seconds("seconds", seconds)):
+            await asyncio.sleep(nap)
+        if self._stop_state.interrupted:
+            raise asyncio.CancelledError
 
     async def cordon(
         self, node_id: str, *, reason: str | None = None, ttl: Seconds | None = None, if_idle: bool = False

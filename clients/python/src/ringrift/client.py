@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 import asyncio
+import inspect
 import ssl
 import threading
-from collections.abc import Callable, Iterator, Mapping
+import time
+from collections.abc import Awaitable, Callable, Iterator, Mapping
 from datetime import timedelta
 from functools import partial
 from types import TracebackType
 from typing import Any, TypeVar
 
 from .aio import GRACE_SECONDS, AsyncClient, registering
+from .durations import to_seconds
 from .errors import Interrupted, LockLost
 from .keys import Keys
+from .lead_call import StopState
 from .model import Leader, Member
 from .portal import Blocking, Portal
 from .running import Interruptible
@@ -67,7 +71,7 @@ class Client:
             the system's CAs or those in SSL_CERT_FILE
         :raises ConfigurationError: an argument or a variable cannot be used
         """
-        Settings.of(url, token, node_id)
+        self._epoch = Settings.of(url, token, node_id).epoch
         self._functions: dict[str, Handler] = {}
         self._reach(Portal(partial(AsyncClient, url, token=token, node_id=node_id, tls=tls), AsyncClient.close))
 
@@ -75,6 +79,7 @@ class Client:
         self._portal = portal
         self._choose = choose
         self._runs = Runs()
+        self._stop_state = StopState()
         self.kv = Keys(Blocking(portal, partial(_part, choose, "kv")))
         self.work = WorkQueue(Blocking(portal, partial(_part, choose, "work")))
 
@@ -122,6 +127,7 @@ class Client:
         """The same client for whoever acts for the cluster: its requests are refused (`StaleEpoch`) once another leads."""
         fenced = Client.__new__(Client)
         fenced._functions = {}
+        fenced._epoch = epoch
         fenced._reach(self._portal, partial(AsyncClient.with_epoch, epoch=epoch))
         return fenced
 
@@ -155,28 +161,34 @@ class Client:
 
     def lead(
         self,
-        on_start: Callable[[Client], Any],
+        on_start: Callable[[Client], Any] | Callable[[AsyncClient], Awaitable[Any]],
         on_stop: Callable[[], Any] | None = None,
         *,
         grace: Seconds = 5.0,
         fenced: bool = False,
         release_on_return: bool = False,
+        name: str | None = None,
     ) -> None:
-        """Calls `on_start`, in a thread, when this node begins to lead, and `on_stop` when it ends, until SIGTERM or SIGINT comes.
+        """Calls `on_start` whenever this node becomes the leader, and `on_stop` when that ends. Runs until SIGTERM or SIGINT.
 
-        :param on_start: gets a client whose requests are refused once another node leads; it is interrupted then
-        :param grace: the time that ending takes at most. The next leader may wait that long, so use one value everywhere
-        :param fenced: the receivers of its writes check the epoch, so it starts at once and may overlap the former leader
+        :param on_start: runs in a thread, and gets a client with the leader's `epoch`; an `async def` gets an
+            `AsyncClient`. It is interrupted when leadership ends, and restarted if it raises
+        :param grace: the longest time that stopping takes. The next leader waits for it, so use one value everywhere
+        :param fenced: the receivers of its writes check `epoch`, so it starts at once and may overlap the former leader
         :param release_on_return: no work goes on once both functions have returned, so the next leader may start then
+        :param name: of the processes in one pod that use this name, only one runs the function
         """
 
         def start(leader: AsyncClient) -> Any:
             assert leader.epoch is not None
-            return on_start(self.with_epoch(leader.epoch))
+            client = self.with_epoch(leader.epoch)
+            client._stop_state = leader._stop_state
+            is_async = any(map(inspect.iscoroutinefunction, (on_start, type(on_start).__call__)))
+            return on_start(leader if is_async else client)  # type: ignore[arg-type]
 
         async def begin(client: AsyncClient) -> asyncio.Task[None]:
             return asyncio.create_task(
-                client.lead(start, on_stop, grace=grace, fenced=fenced, release_on_return=release_on_return)
+                client.lead(start, on_stop, grace=grace, fenced=fenced, release_on_return=release_on_return, name=name)
             )
 
         async def ended(client: AsyncClient) -> None:
@@ -187,6 +199,26 @@ class Client:
         leading = self._portal.call(begin)
         with on_signals(lambda _: self._portal.soon(leading.cancel)):
             self._portal.call(ended)
+
+    @property
+    def epoch(self) -> int | None:
+        """The epoch under which the leader function was started, for fencing. It never changes. None outside `lead`."""
+        return self._epoch
+
+    @property
+    def stopping(self) -> bool:
+        """Whether the leader function that got this client has to stop. Its threads and tasks should check this."""
+        return self._stop_state.requested
+
+    def sleep(self, seconds: Seconds) -> None:
+        """Like `time.sleep`, but raises `Interrupted`, in any thread, when the leader function is interrupted.
+
+        It also ends if the lock of the surrounding `with` is lost.
+        """
+        for nap in self._stop_state.naps(to_seconds("seconds", seconds)):
+            time.sleep(nap)
+        if self._stop_state.interrupted:
+            raise Interrupted
 
     def cordon(
         self, node_id: str, *, reason: str | None = None, ttl: Seconds | None = None, if_idle: bool = False

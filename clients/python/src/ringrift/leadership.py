@@ -1,19 +1,20 @@
-"""Something that is done on the leader alone, and has ended there before another leader begins it."""
+"""Runs a function only on the leader. docs/internals/succession.md has the safety argument."""
 
 from __future__ import annotations
 
 import asyncio
 import logging
 import math
+import re
 import uuid
 from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import Any, Generic, TypeVar
 
-from .errors import ConfigurationError, Forbidden, LimitExceeded, NotFound, RingRiftError, Unauthorized
+from .errors import ConfigurationError, Forbidden, InvalidRequest, LimitExceeded, NotFound, RingRiftError, Unauthorized
+from .lead_call import LeadCall, StopState
 from .model import Leader, read
-from .running import Running
 from .transport import Transport
 
 log = logging.getLogger("ringrift")
@@ -26,6 +27,10 @@ _LOOK_EVERY = 0.1
 LOST_AFTER = 2.0
 _MARGIN = 1.0
 _LONGEST_GRACE = 1e9
+_FIRST_PAUSE = 1.0
+_LONGEST_PAUSE = 30.0
+_STABLE_AFTER = 60.0
+_NAME = re.compile(r"[A-Za-z0-9._-]{1,64}")
 
 
 class Tenure:
@@ -70,15 +75,19 @@ class Watch:
 
     :param grace: see `Tenure`
     :param fenced: see `Tenure`
+    :param name: the agent lets only one of its tasks with this name lead
     """
 
-    def __init__(self, transport: Transport, grace: float, fenced: bool = False) -> None:
+    def __init__(self, transport: Transport, grace: float, fenced: bool = False, name: str | None = None) -> None:
+        if name is not None and not _NAME.fullmatch(name):
+            raise ValueError(f"name={name!r}: must be 1 to 64 letters, digits, dots, dashes or underscores")
         # The first of the agents alone: whether this node leads is known there.
         settings = transport.settings
         if settings.kube is not None:
             raise ConfigurationError(f"RINGRIFT_URL={settings.kube}: only a member can lead; run this in its pod")
         self._own = Transport(replace(settings, urls=settings.urls[:1]), transport.tls)
         self._grace = grace
+        self._name = name
         self._tenure = Tenure(grace, fenced)
         self._task: str | None = f"/leader/tasks/{uuid.uuid4().hex}"
         self._answered = asyncio.Event()
@@ -99,20 +108,24 @@ class Watch:
 
     async def begin(self) -> int | None:
         """Waits until the function may start, and returns its epoch. None: the leadership moved on before that."""
-        await self._until(lambda: self._tenure.superseded or self._epoch() is not None)
-        epoch = None if self._tenure.superseded else self._epoch()
+        await self._until(lambda: self._tenure.superseded or self.epoch() is not None)
+        epoch = None if self._tenure.superseded else self.epoch()
         self._may_be_running = epoch is not None
+        if epoch is not None:
+            log.info("Acquired leadership (epoch %d).", epoch)
         return epoch
 
     async def lost(self, epoch: int) -> None:
         """Waits until the function has to stop."""
-        await self._until(lambda: self._epoch() != epoch)
+        await self._until(lambda: self.epoch() != epoch)
+        log.warning("Lost leadership (epoch %d).", epoch)
 
     def ended(self) -> None:
         """Notes that the function has ended, so that the successor may start when this block is left."""
         self._may_be_running = False
 
-    def _epoch(self) -> int | None:
+    def epoch(self) -> int | None:
+        """The epoch under which the function may run now, if any."""
         return self._tenure.epoch(asyncio.get_running_loop().time())
 
     async def _until(self, holds: Callable[[], bool]) -> None:
@@ -127,108 +140,119 @@ class Watch:
 
     async def _ask(self) -> None:
         clock = asyncio.get_running_loop().time
-        told = False
+        last_error: type | None = None
+        told_of_duplicates = False
         while True:
             asked = clock()
             try:
                 answer = await self._request()
             except RingRiftError as error:
-                if not told and clock() >= asked + _ASK_EVERY:
-                    log.warning("Who leads is not known: %s", error)
-                    told = True
+                if type(error) is not last_error:
+                    log.warning("Cannot determine the leader: %s", error)
+                    last_error = type(error)
             else:
                 # The agent made the answer no earlier than this.
                 made = asked + answer.get("held_ms", 0) / 1000
                 self._tenure.heard(read(Leader, answer), made, clock(), answer.get("may_start", False))
                 self._answered.set()
-                told = False
+                last_error = None
+                if answer.get("duplicates") and not told_of_duplicates:
+                    told_of_duplicates = True
+                    log.warning(
+                        "Another process or thread also calls lead at this agent, so both run while it leads. "
+                        "Give them the same name to run only one, or different names if both should run."
+                    )
                 if self._task is not None:
                     continue
             await asyncio.sleep(_ASK_EVERY)
 
     async def _request(self) -> Any:
         if self._task is not None:
-            body = {"grace_ms": math.ceil(min(max(0.0, self._grace), _LONGEST_GRACE) * 1000)}
+            body: dict[str, object] = {"grace_ms": math.ceil(min(max(0.0, self._grace), _LONGEST_GRACE) * 1000)}
+            if self._name is not None:
+                body["name"] = self._name
             try:
                 return await self._own.request("POST", f"{self._task}/renew", body=body, key="", timeout=_ASK_EVERY * 3)
-            except (NotFound, Unauthorized, Forbidden, LimitExceeded, ConfigurationError) as error:
-                log.info("The agent registers no task (%s), so a new leader waits its full time.", error)
+            except (NotFound, Unauthorized, Forbidden, LimitExceeded, InvalidRequest, ConfigurationError) as error:
+                if self._name is not None:
+                    raise ConfigurationError(
+                        f"lead with a name needs the cluster's token and an agent of 0.5.0 or later: {error}"
+                    ) from error
+                log.info("Cannot register with the agent, so each handover takes the full wait: %s", error)
                 self._task = None
         return await self._own.request("GET", "/leader", query={"lead": "true"}, timeout=_ASK_EVERY * 2)
 
 
+@dataclass
 class Lead(Generic[C]):
-    """Calls a function when this node begins to lead, and another one when it ends.
+    """Calls `on_start` whenever this node leads, and again if it raises an exception. `Client.lead` has the options.
 
-    :param with_epoch: makes the client that the first one is given, whose requests carry an epoch
+    :param make_client: makes the argument of `on_start` for an epoch
     """
 
-    def __init__(
-        self,
-        transport: Transport,
-        with_epoch: Callable[[int], C],
-        on_start: Callable[[C], Any],
-        on_stop: Callable[[], Any] | None,
-        grace: float,
-        fenced: bool,
-        release_on_return: bool,
-    ) -> None:
-        self._release_on_return = release_on_return
-        self._transport = transport
-        self._with_epoch = with_epoch
-        self._fenced = fenced
-        self._on_start = on_start
-        self._on_stop = on_stop
-        self._grace = grace
+    transport: Transport
+    make_client: Callable[[int, StopState], C]
+    on_start: Callable[[C], Any]
+    on_stop: Callable[[], Any] | None
+    grace: float
+    fenced: bool
+    release_on_return: bool
+    name: str | None
 
     async def run(self) -> None:
-        """Until it is cancelled."""
+        """Runs until it is cancelled."""
+        warn_of_several_agents(self.transport)
         while True:
-            async with Watch(self._transport, self._grace, self._fenced) as watch:
+            async with Watch(self.transport, self.grace, self.fenced, self.name) as watch:
                 if (epoch := await watch.begin()) is not None:
                     await self._lead(watch, epoch)
 
     async def _lead(self, watch: Watch, epoch: int) -> None:
-        log.info("This node leads under epoch %d.", epoch)
-        running = Running(self._on_start, self._with_epoch(epoch), name="ringrift-lead")
-        running.result.add_done_callback(_complain)
+        clock = asyncio.get_running_loop().time
+        lost = asyncio.create_task(watch.lost(epoch))
+        pause = _FIRST_PAUSE
+        release = self.release_on_return
         try:
-            await watch.lost(epoch)
-        except BaseException:
-            await self._stop(running, watch)
-            raise
-        log.warning("This node leads no more under epoch %d.", epoch)
-        stopping = asyncio.create_task(self._stop(running, watch))
-        try:
-            await asyncio.shield(stopping)
-        except asyncio.CancelledError:
-            # A pod that is deleted loses its leadership and gets SIGTERM at about the same time.
-            await asyncio.wait([stopping], timeout=self._grace)
-            raise
+            # The watch is asked too, because `lost` may not have run since a pause of the process.
+            while not lost.done() and watch.epoch() == epoch:
+                began, state = clock(), StopState()
+                call = LeadCall(self.on_start, self.make_client(epoch, state), state)
+                try:
+                    await asyncio.wait([lost, call.failed], return_when=asyncio.FIRST_COMPLETED)
+                finally:
+                    stop = asyncio.create_task(call.stop(self.on_stop, self.grace, self.fenced))
+                    try:
+                        await _outlast_cancellation(stop)
+                    finally:
+                        release = release and not stop.cancelled() and stop.exception() is None and stop.result()
+                if not lost.done():
+                    pause = _FIRST_PAUSE if clock() - began > _STABLE_AFTER else pause
+                    log.warning("Restarting the leader function in %g s.", pause)
+                    await asyncio.wait([lost], timeout=pause)
+                    pause = min(pause * 2, _LONGEST_PAUSE)
         finally:
-            stopping.cancel()
-
-    async def _stop(self, running: Running, watch: Watch) -> None:
-        """Tells the user's code, and ends what has not ended by itself after half of the time."""
-        results = [running.result]
-        if self._on_stop is not None:
-            told = Running(self._on_stop, name="ringrift-lead-stop")
-            told.result.add_done_callback(_complain)
-            results.append(told.result)
-            await asyncio.wait([told.result], timeout=self._grace / 2)
-        if not running.result.done():
-            running.interrupt()
-        await asyncio.wait(results, timeout=max(self._grace / 2, _LOOK_EVERY))
-        if not running.result.done():
-            log.error("What was begun as the leader does not end. It is not begun again before it has.")
-            await asyncio.wait([running.result])
-        if self._release_on_return and all(result.done() for result in results):
-            watch.ended()
+            lost.cancel()
+            if release:
+                watch.ended()
 
 
-def _complain(result: asyncio.Future[Any]) -> None:
-    if result.cancelled():
-        return
-    error = result.exception()
-    if isinstance(error, Exception):
-        log.error("What was begun as the leader failed.", exc_info=error)
+async def _outlast_cancellation(task: asyncio.Task[Any]) -> None:
+    """A deleted pod loses its leadership and gets SIGTERM at about the same time, which must not cut the stop short."""
+    cancelled = None
+    while not task.done():
+        try:
+            await asyncio.wait([task])
+        except asyncio.CancelledError as error:
+            cancelled = error
+    if cancelled is not None:
+        raise cancelled
+
+
+def warn_of_several_agents(transport: Transport) -> None:
+    if len(urls := transport.settings.urls) > 1:
+        log.warning(
+            "lead uses only the first of %d agent addresses: this program runs only while %s leads. "
+            "For failover, start one program for each agent, with only that agent's address in RINGRIFT_URL.",
+            len(urls),
+            urls[0],
+        )

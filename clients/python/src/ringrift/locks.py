@@ -7,7 +7,10 @@ import logging
 import math
 import os
 import secrets
-from collections.abc import Callable
+import signal
+import threading
+import time
+from collections.abc import Callable, Container
 from contextlib import suppress
 from datetime import timedelta
 from types import TracebackType
@@ -15,6 +18,8 @@ from typing import Any
 
 from .durations import to_seconds
 from .errors import Locked, LockLost, NotFound, NotOwner, RingRiftError
+from .process.delegates import existing_delegates, processes_with_delegates
+from .process.owned import Processes
 from .settings import host_name
 from .transport import Transport, segment
 
@@ -64,6 +69,7 @@ class AsyncLock:
         self._since = 0.0
         self._keeper: asyncio.Task[None] | None = None
         self._holder: asyncio.Task[Any] | None = None
+        self._thread: threading.Thread | None = None
         self._entry: tuple[object, ...] = ()
         # The fields above describe one holder, so the next task waits here until that one has left.
         self._turn = asyncio.Lock()
@@ -119,7 +125,7 @@ class AsyncLock:
         except asyncio.CancelledError:
             await asyncio.shield(self._give_up(self._owner))
             raise
-        self._keeper = asyncio.create_task(self._keep())
+        self._keeper = asyncio.create_task(self._keep(time.monotonic(), existing_delegates()))
 
     async def release(self) -> None:
         """Releases the lock. If the request fails, the lock expires after its `ttl`."""
@@ -162,6 +168,7 @@ class AsyncLock:
             )
         await self.acquire()
         self._entry = entry
+        self._thread = holder if isinstance(holder, threading.Thread) else None
         _entered[entry] = self
 
     async def __aexit__(
@@ -200,7 +207,7 @@ class AsyncLock:
             if held.get("owner") == owner:
                 await self._ask("release", {"owner": owner, "token": held["token"]}, timeout=2.0)
 
-    async def _keep(self) -> None:
+    async def _keep(self, began: float, earlier: Container[object]) -> None:
         clock = asyncio.get_running_loop().time
         while clock() < self._end():
             await asyncio.sleep(max(0.0, min(self._since + self._ttl / 3, self._end()) - clock()))
@@ -213,10 +220,14 @@ class AsyncLock:
                 log.warning("The lock %s could not be renewed: %s", self.name, error)
                 await asyncio.sleep(max(0.0, min(1.0, self._end() - clock())))
         self.lost = True
+        task = self._holder if self.on_lost is None else None
+        processes = Processes(processes_with_delegates(self._thread, task, began, earlier))
         if self.on_lost is not None:
             self.on_lost()
-        elif self._holder is not None:
-            self._holder.cancel()
+        elif task is not None:
+            task.cancel()
+        processes.send(signal.SIGTERM)
+        asyncio.get_running_loop().call_later(self._margin / 2, processes.kill)
 
     async def _renew(self, within: float) -> None:
         sent = asyncio.get_running_loop().time()

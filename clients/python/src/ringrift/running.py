@@ -40,11 +40,11 @@ class Interruptible:
         if thread is not None and self.interrupted:
             _discard_pending_exception()  # It may have come too late to be raised inside.
 
-    def interrupt(self) -> None:
+    def interrupt(self, kind: type[Interrupted] = Interrupted) -> None:
         with self._mutex:
             if self._thread is not None:
                 self.interrupted = True
-                _raise_in(self._thread, Interrupted)
+                _raise_in(self._thread, kind)
 
 
 async def _contained(function: Callable[..., Any], arguments: tuple[Any, ...]) -> Any:
@@ -82,34 +82,34 @@ class Running:
     def __init__(self, function: Callable[..., Any], *arguments: Any, name: str = "ringrift") -> None:
         self._loop = asyncio.get_running_loop()
         self._inside = Interruptible()
-        self._task: asyncio.Task[Any] | None = None
-        self._thread: threading.Thread | None = None
+        self.task: asyncio.Task[Any] | None = None
+        self.thread: threading.Thread | None = None
         self._interrupted = False
         self.result: asyncio.Future[Any]
         if inspect.iscoroutinefunction(function):
-            self._task = self._loop.create_task(_contained(function, arguments))
-            self.result = self._task
+            self.task = self._loop.create_task(_contained(function, arguments))
+            self.result = self.task
         else:
             self.result = self._loop.create_future()
             context = contextvars.copy_context()
-            self._thread = threading.Thread(
+            self.thread = threading.Thread(
                 target=context.run, args=(self._run, function, arguments), name=name, daemon=True
             )
-            self._thread.start()
+            self.thread.start()
 
-    def interrupt(self) -> None:
+    def interrupt(self, kind: type[Interrupted] = Interrupted) -> None:
         """Ends it as soon as its Python code runs."""
-        if self._task is not None:
-            self._task.cancel()
+        if self.task is not None:
+            self.task.cancel()
         else:
             self._interrupted = True
-            self._inside.interrupt()
+            self._inside.interrupt(kind)
 
     def frame(self) -> FrameType | None:
         """Where its thread is at the moment. None for a coroutine, and after its end."""
-        if self._thread is None or self._thread.ident is None or self.result.done():
+        if self.thread is None or self.thread.ident is None or self.result.done():
             return None
-        return sys._current_frames().get(self._thread.ident)
+        return sys._current_frames().get(self.thread.ident)
 
     def _run(self, function: Callable[..., Any], arguments: tuple[Any, ...]) -> None:
         value: Any = None
@@ -124,10 +124,19 @@ class Running:
         with suppress(RuntimeError):  # The loop may be closed: then nobody waits any more.
             self._loop.call_soon_threadsafe(self._end, value, error)
 
+    def _end_task(self, task: asyncio.Task[Any]) -> None:
+        error = Interrupted() if task.cancelled() else task.exception()
+        self._end(task.result() if error is None else None, error)
+
     def _end(self, value: Any, error: BaseException | None) -> None:
         if self.result.done():
             return
-        if error is None:
+        if inspect.iscoroutine(value):  # A lambda or a decorator has hidden that the function is an `async def`.
+            self.task = self._loop.create_task(_contained(lambda: value, ()))
+            self.task.add_done_callback(self._end_task)
+            if self._interrupted:
+                self._loop.call_soon(self.task.cancel)
+        elif error is None:
             self.result.set_result(value)
         elif isinstance(error, StopIteration):
             self.result.set_exception(RuntimeError(f"the function raised {error!r}"))

@@ -6,15 +6,19 @@ import asyncio
 import logging
 import signal
 from collections.abc import Awaitable, Callable, Mapping, Sequence
+from functools import partial
 from typing import Any
 
 from ..aio import AsyncClient
 from ..errors import LockLost
-from ..leadership import Watch
+from ..leadership import Watch, warn_of_several_agents
 from ..process.tree import ProcessTree
 from ..signals import on_signals
 
 log = logging.getLogger("ringrift")
+
+# The supervisor needs a moment to exit after the last process.
+_EXIT_SECONDS = 1.0
 
 
 class EndedByCtrlC(Exception):
@@ -46,34 +50,32 @@ async def under_lock(
     return status
 
 
-async def as_leader(client: AsyncClient, command: Sequence[str], *, grace: float, fenced: bool = False) -> int:
+async def as_leader(
+    client: AsyncClient, command: Sequence[str], *, grace: float, fenced: bool, name: str | None
+) -> int:
     """Runs a command whenever this node leads, until it ends by itself, and returns its status."""
+    warn_of_several_agents(client.transport)
     while True:
-        async with Watch(client.transport, grace, fenced) as watch:
-            epoch = await watch.begin()
-            if epoch is not None and (status := await _lead(watch, epoch, command, grace)) is not None:
-                return status
-
-
-async def _lead(watch: Watch, epoch: int, command: Sequence[str], grace: float) -> int | None:
-    async def deposed() -> None:
-        await watch.lost(epoch)
-        log.warning("This node leads no more under epoch %s; the command is stopped.", epoch)
-
-    log.info("This node leads under epoch %s.", epoch)
-    try:
-        status = await _guard(command, {"RINGRIFT_EPOCH": str(epoch)}, deposed, grace)
-    except EndedByCtrlC:
-        watch.ended()
-        raise
-    watch.ended()
-    return status
+        async with Watch(client.transport, grace, fenced, name) as watch:
+            if (epoch := await watch.begin()) is not None:
+                status = await _guard(
+                    command, {"RINGRIFT_EPOCH": str(epoch)}, partial(watch.lost, epoch), grace, watch.ended
+                )
+                if status is not None:
+                    return status
 
 
 async def _guard(
-    command: Sequence[str], environment: Mapping[str, str], lost: Callable[[], Awaitable[Any]], grace: float
+    command: Sequence[str],
+    environment: Mapping[str, str],
+    lost: Callable[[], Awaitable[Any]],
+    grace: float,
+    on_gone: Callable[[], None] | None = None,
 ) -> int | None:
-    """Returns the command's status as a shell has it, or None if it had to be stopped because `lost` returned."""
+    """Returns the command's status as a shell has it, or None if it had to be stopped because `lost` returned.
+
+    :param on_gone: is called if none of the command's processes is left
+    """
     loop = asyncio.get_running_loop()
     signals: list[int] = []
     tree = await ProcessTree.start(command, environment, inline=True)
@@ -89,12 +91,19 @@ async def _guard(
             # A wrapper script ends at once, while the program below it may still be cleaning up.
             tree.terminate()
             await asyncio.wait([tree.gone, losing], return_when=asyncio.FIRST_COMPLETED)
-        if not losing.cancel() and not tree.gone.done():
+        stopped = not losing.cancel() and not tree.gone.done()
+        if stopped:
             await tree.stop(grace)
-            if not signals:
-                return None
+        if on_gone is not None:
+            await asyncio.wait([tree.gone], timeout=_EXIT_SECONDS)
+            if tree.gone.done():
+                on_gone()
+            else:
+                log.warning("The command left background processes, which will not be stopped when leadership moves.")
         tree.detach()
         await tree.gone
+    if stopped and not signals:
+        return None
     status = tree.exited.result()
     if status == -signal.SIGINT and signal.SIGINT in signals:
         raise EndedByCtrlC

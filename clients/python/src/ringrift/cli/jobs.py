@@ -43,6 +43,7 @@ def add_to(commands: Any) -> None:
     lock.add_argument("--wait", type=float, help="seconds to wait for the lock; by default without limit")
     lead = add_command(commands, "lead", "runs a command on the leader alone, again and again as it moves", _lead)
     lead.add_argument("--fenced", action="store_true", help="start at once: receivers check $RINGRIFT_EPOCH")
+    lead.add_argument("--name", help="run only one of this pod's commands that use this name")
     for parser, grace in ((run, GRACE_SECONDS), (lock, 5.0), (lead, 5.0)):
         parser.add_argument(
             "--grace", type=float, default=grace, help="seconds from SIGTERM to SIGKILL if it has to stop (%(default)g)"
@@ -68,4 +69,4 @@ async def _lock(client: AsyncClient, parsed: Arguments) -> int:
 
 async def _lead(client: AsyncClient, parsed: Arguments) -> int:
     refuse_on_windows("`ringrift lead`")
-    return await as_leader(client, parsed.command, grace=parsed.grace, fenced=parsed.fenced)
+    return await as_leader(client, parsed.command, grace=parsed.grace, fenced=parsed.fenced, name=parsed.name)

@@ -6,17 +6,21 @@ Processes that are shared, such as a server or a pool in a global variable, must
 from __future__ import annotations
 
 import asyncio
+import signal
 import subprocess
 import sys
 import threading
 import time
+import traceback
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from itertools import islice
 from multiprocessing.process import BaseProcess
 from pathlib import Path
 from types import FrameType, ModuleType
+from typing import Any
 
+from .awaited import awaited_process
 from .supervisor import descendants, send
 
 # This reaches the processes of an executor, which keeps them in a dict in an attribute.
@@ -42,9 +46,44 @@ class Processes:
             if _start_tick(pid) == tick:
                 send(pid, number)
 
+    def kill(self) -> None:
+        self.send(getattr(signal, "SIGKILL", signal.SIGTERM))  # Windows has no SIGKILL.
+
     def any_running(self) -> bool:
         """It is always false on systems without /proc."""
         return any(tick is not None and _start_tick(pid) == tick for pid, tick in self._started.items())
+
+
+def stack_of(thread: threading.Thread | None, task: asyncio.Task[Any] | None) -> list[FrameType]:
+    """The frames of a thread, the innermost first, and then those of a task."""
+    innermost = sys._current_frames().get(thread.ident or 0) if thread is not None and thread.is_alive() else None
+    frames = [frame for frame, _ in traceback.walk_stack(innermost)] if innermost is not None else []
+    coroutine: Any = task.get_coro() if task is not None else None
+    while getattr(coroutine, "cr_frame", None) is not None:
+        frames.append(coroutine.cr_frame)
+        coroutine = coroutine.cr_await
+    return frames
+
+
+def processes_of(thread: threading.Thread | None, task: asyncio.Task[Any] | None, began: float) -> set[int]:
+    """The pids of the processes that have to end with the call that runs in this thread or task."""
+    frames = stack_of(thread, task)
+    pids = owned_processes(frames, thread, began)
+    # No exception reaches a thread that waits for a process, so that process has to end even if it is shared.
+    if thread is not None and frames and (awaited := awaited_process(frames[0])) is not None:
+        pids.add(awaited)
+    return pids
+
+
+def local_objects(frames: Sequence[FrameType], kinds: tuple[type, ...]) -> list[object]:
+    """The objects of these kinds that the user's frames refer to in local variables, and not in global ones."""
+    users = [frame for frame in frames if not _is_standard_or_ours(frame)]
+    found = _reachable([value for frame in users for value in list(frame.f_locals.values())], kinds)
+    if not found:
+        return []
+    modules = {id(frame.f_globals): frame.f_globals for frame in users}
+    shared = _reachable([value for names in modules.values() for value in list(names.values())], kinds)
+    return [value for key, value in found.items() if key not in shared]
 
 
 def owned_processes(frames: Sequence[FrameType], thread: threading.Thread | None, began: float) -> set[int]:
@@ -56,11 +95,8 @@ def owned_processes(frames: Sequence[FrameType], thread: threading.Thread | None
     """
     if sys.platform != "linux":
         return set()
-    users = [frame for frame in frames if not _is_standard_or_ours(frame)]
-    pids = _reachable([value for frame in users for value in list(frame.f_locals.values())])
-    if pids:
-        modules = {id(frame.f_globals): frame.f_globals for frame in users}
-        pids -= _reachable([value for names in modules.values() for value in list(names.values())])
+    processes = local_objects(frames, (subprocess.Popen, asyncio.subprocess.Process, BaseProcess))
+    pids = {pid for process in processes if (pid := _pid(process)) is not None}
     if thread is not None:
         pids |= _awaited_in_c(thread)
     first_tick = int((time.clock_gettime(time.CLOCK_BOOTTIME) - (time.monotonic() - began)) * _TICKS_PER_SECOND)
@@ -81,29 +117,28 @@ def _is_standard_or_ours(frame: FrameType) -> bool:
     return package == "ringrift" or package in sys.stdlib_module_names
 
 
-def _reachable(values: list[object]) -> set[int]:
-    """The pids of the process objects among these values, or close below them."""
-    pids: set[int] = set()
+def _reachable(values: list[object], kinds: tuple[type, ...]) -> dict[int, object]:
+    """The objects of these kinds among the values, or close below them, by their ids."""
+    found: dict[int, object] = {}
     for _ in range(_DEPTH + 1):
         below: list[object] = []
         for value in values:
             # A user's object may raise anything, and its thread may change it meanwhile.
             with suppress(Exception):
-                if (pid := _pid(value)) is not None:
-                    pids.add(pid)
+                # `isinstance` would run the code of lazy proxies, so only their types are asked.
+                if issubclass(type(value), kinds):
+                    found[id(value)] = value
                 elif len(below) < _MAX_OBJECTS:
                     below.extend(islice(_parts(value), _MAX_ENTRIES))
         values = below
-    return pids
+    return found
 
 
-def _pid(value: object) -> int | None:
-    # `isinstance` would run the code of lazy proxies, so only their types are asked.
-    if issubclass(type(value), (subprocess.Popen, asyncio.subprocess.Process)):
-        return value.pid if value.returncode is None else None  # type: ignore[attr-defined]
-    # Daemons are the workers of a Pool or a DataLoader, which ends them itself and may hang if one is missing.
-    if issubclass(type(value), BaseProcess) and not value.daemon:  # type: ignore[attr-defined]
-        return value.pid  # type: ignore[attr-defined, no-any-return]
+def _pid(process: Any) -> int | None:
+    with suppress(AttributeError, ValueError):  # The object is not yet initialized, or closed.
+        # Daemons are the workers of a Pool or a DataLoader, which ends them itself and may hang if one is missing.
+        spared = process.daemon if isinstance(process, BaseProcess) else process.returncode is not None
+        return None if spared else process.pid
     return None
 
 

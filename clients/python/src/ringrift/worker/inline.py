@@ -8,16 +8,13 @@ import inspect
 import signal
 import threading
 import time
-import traceback
 from collections.abc import Awaitable, Callable
-from types import FrameType
 from typing import Any
 
 from ..errors import Interrupted
 from ..output.pipes import Sink
 from ..output.streams import copy_streams_to
-from ..process.awaited import awaited_process
-from ..process.owned import Processes, owned_processes
+from ..process.owned import Processes, processes_of
 from ..running import Running
 from ..signals import pass_on_sigterm
 from .execution import COLLECT_AFTER_SECONDS, function_name
@@ -29,7 +26,6 @@ from .stacks import format_stack
 from .startup import marking_children
 
 _PROCESS_POLL_SECONDS = 0.05
-_SIGKILL = getattr(signal, "SIGKILL", signal.SIGTERM)  # Windows has none.
 
 
 class InlineHandler:
@@ -92,30 +88,17 @@ class InlineExecution:
         if self._running is None:
             return
         self._interrupted = True
-        frame = self._running.frame()
-        pids = owned_processes(self._frames(frame), self._thread, self._began)
-        # No exception reaches a thread that waits for a process, so that process has to end even if it is shared.
-        if (awaited := awaited_process(frame)) is not None:
-            pids.add(awaited)
-        self._processes = Processes(pids)
+        self._processes = Processes(processes_of(self._thread, self._task, self._began))
         self._running.interrupt()
         if self._thread is not None and self._task is not None:  # The thread waits for a coroutine.
             self._task.cancel()
         self._processes.send(signal.SIGTERM)
 
     def kill(self) -> None:
-        self._processes.send(_SIGKILL)
+        self._processes.kill()
 
     def stack(self) -> str:
         return format_stack(self._running.frame() if self._running is not None else None)
-
-    def _frames(self, innermost: FrameType | None) -> list[FrameType]:
-        frames = [frame for frame, _ in traceback.walk_stack(innermost)] if innermost is not None else []
-        coroutine: Any = self._task.get_coro() if self._task is not None else None
-        while getattr(coroutine, "cr_frame", None) is not None:
-            frames.append(coroutine.cr_frame)
-            coroutine = coroutine.cr_await
-        return frames
 
     def _in_thread(self) -> Outcome:
         self._thread = threading.current_thread()

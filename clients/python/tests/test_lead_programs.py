@@ -1,0 +1,228 @@
+"""Leader functions as people write them: with threads, tasks, child processes, exceptions and long sleeps."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import re
+import signal
+import sys
+import textwrap
+import threading
+import time
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+import ringrift
+
+from .agents import Cluster, until
+from .manual import blocks
+from .programs import MARK, RINGRIFT, Program, Programs, alive, all_end
+from .test_leadership import pretend_to_have_led_for_a_day
+
+pytestmark = pytest.mark.usefixtures("environment")
+
+CHILD = ["sh", "-c", MARK + "trap '' TERM; sleep 600 & mark child $!; wait"]
+
+
+def lead(programs: Programs, source: str, options: str = "grace=0.5, fenced=True", **environment: str) -> Program:
+    """Most tests are fenced only so that the function starts without a wait."""
+    return programs.python(f"CHILD = {CHILD}\n{textwrap.dedent(source)}\nclient.lead(start, {options})", **environment)
+
+
+@pytest.fixture
+def own_agent(tmp_path: Path) -> Iterator[str]:
+    """The address of an agent at which no earlier function delays a start."""
+    with Cluster(tmp_path, 1, profile="throttled").running() as one:
+        pretend_to_have_led_for_a_day(one.urls)
+        yield one.urls
+
+
+def test_the_successor_waits_for_a_thread_that_outlives_the_function(own_agent: str) -> None:
+    began, succeeded = threading.Event(), threading.Event()
+    overlapped: list[bool] = []
+
+    def batch() -> None:
+        began.set()
+        overlapped.append(succeeded.wait(1))
+
+    async def start(cluster: ringrift.AsyncClient) -> None:
+        await asyncio.to_thread(batch)
+
+    async def main() -> None:
+        async with ringrift.AsyncClient(own_agent) as client:
+            for function, started in ((start, began), (lambda _: succeeded.set(), succeeded)):
+                leading = asyncio.create_task(client.lead(function, grace=1))
+                assert await asyncio.to_thread(started.wait, 60)
+                leading.cancel()
+                await asyncio.wait([leading])
+
+    asyncio.run(main())
+    assert overlapped == [False]
+
+
+WITH_A_CHILD = {
+    "run": "def start(c): subprocess.run(CHILD)",
+    "popen": "def start(c): child = subprocess.Popen(CHILD); c.sleep(600)",
+    "executor": """
+        from concurrent.futures import ThreadPoolExecutor
+        def start(c):
+            with ThreadPoolExecutor() as pool:
+                pool.submit(subprocess.run, CHILD).result()""",
+    "asyncio": "async def start(c): child = await asyncio.create_subprocess_exec(*CHILD); await child.wait()",
+    "to_thread": "async def start(c): await asyncio.gather(asyncio.to_thread(subprocess.run, CHILD))",
+}
+
+
+@pytest.mark.parametrize("shape", WITH_A_CHILD)
+def test_child_processes_end_with_the_function(programs: Programs, shape: str) -> None:
+    program = lead(programs, WITH_A_CHILD[shape])
+    child = programs.marked("child")
+
+    program.terminate()
+
+    all_end(child)
+    assert program.wait(30) == 0
+
+
+def test_a_function_that_raises_is_cleaned_up_and_restarted_after_a_growing_pause(programs: Programs) -> None:
+    source = """
+        errors = [SystemExit(3), ConnectionError("database down")]
+        def start(c):
+            global shared
+            if not errors:
+                shared = subprocess.Popen(["sleep", "60"])
+                pathlib.Path("shared").write_text(str(shared.pid))
+                mark("recovered")
+                c.sleep(600)
+            child = subprocess.Popen(["sleep", "60"])
+            pathlib.Path("child").write_text(str(child.pid))
+            raise errors.pop()"""
+    program = lead(programs, source, "lambda: print('on_stop', flush=True), fenced=True")
+
+    programs.marked("recovered")
+    assert not alive(programs.marked("child"))
+    events = re.findall(r"(?m)^ConnectionError|^SystemExit|^on_stop|in \d s", program.output())
+    assert events == ["ConnectionError", "on_stop", "in 1 s", "SystemExit", "on_stop", "in 2 s"]
+    program.terminate()
+    assert program.wait(30) == 0
+    assert alive(programs.marked("shared"))
+    os.kill(programs.marked("shared"), signal.SIGKILL)
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        "async def start(c): await c.leader(); mark(c.epoch); await c.sleep(600)",
+        "async def hidden(c): mark(c.epoch); await asyncio.sleep(600)\nstart = lambda c: hidden(c)",
+        "def start(c): threading.Thread(target=c.sleep, args=[600], daemon=False).start(); mark(c.epoch)",
+    ],
+    ids=["async", "lambda", "thread"],
+)
+def test_a_function_gets_its_epoch_and_is_woken(client: ringrift.Client, programs: Programs, source: str) -> None:
+    program = lead(programs, source, "grace=600, fenced=True")
+    programs.marked(str(client.leader().epoch))
+
+    program.terminate()
+
+    assert program.wait(30) == 0
+
+
+def lose_leadership(program: Program) -> None:
+    """A client gives up its leadership after 2 s without an answer."""
+    program.send_signal(signal.SIGSTOP)
+    time.sleep(2.6)
+    program.send_signal(signal.SIGCONT)
+    program.logged("Lost leadership")
+
+
+def test_a_blocked_function_prevents_neither_the_next_start_nor_the_exit(programs: Programs) -> None:
+    source = """
+        calls = []
+        def start(c):
+            calls.append(c)
+            mark("-".join(str(call.stopping) for call in calls))
+            time.sleep(3600)"""
+    program = lead(programs, source)
+    programs.marked("False")
+
+    lose_leadership(program)
+
+    programs.marked("True-False")
+    assert "time.sleep(3600)" in program.output()
+    program.terminate()
+    assert program.wait(30) == 0
+
+
+@pytest.mark.long
+def test_a_function_that_ignores_interruptions_ends_its_process(programs: Programs) -> None:
+    source = """
+        def start(c):
+            mark("began")
+            while True:
+                try:
+                    time.sleep(0.2)
+                except:
+                    pass"""
+    program = lead(programs, source, "grace=0")
+    programs.marked("began")
+
+    lose_leadership(program)
+
+    assert program.wait(30) == 1
+    assert "ignored three interruptions" in program.output()
+
+
+def test_programs_that_share_an_agent_are_warned(programs: Programs, cluster: Cluster) -> None:
+    urls = f"{cluster.urls},{cluster.urls.replace('127.0.0.1', 'localhost')}"
+    for program in (
+        lead(programs, "def start(c): pass", RINGRIFT_URL=urls),
+        programs.start(*RINGRIFT, "lead", "--", "sleep", "600", RINGRIFT_URL=urls),
+    ):
+        program.logged("only the first of 2 agent addresses")
+        program.logged("also calls lead")
+
+
+def test_one_process_runs_under_a_name_and_another_takes_over(programs: Programs) -> None:
+    options = "grace=3600, fenced=True, release_on_return=True, name="
+    first = lead(programs, "def start(c): mark('first')", options + "'one'")
+    programs.marked("first")
+    programs.start(*RINGRIFT, "lead", "--fenced", "--name=one", "--", "sh", "-c", MARK + "mark second")
+    lead(programs, "def start(c): c.sleep(1); mark('other')", options + "'other'")
+    programs.marked("other")
+    assert not (programs.directory / "second").exists()
+
+    first.terminate()
+
+    programs.marked("second")
+
+
+@pytest.mark.long
+def test_a_command_that_leaves_a_process_behind_does_not_release_its_successor(
+    programs: Programs, own_agent: str
+) -> None:
+    def run(script: str) -> Program:
+        return programs.start(*RINGRIFT, "lead", "--", "sh", "-c", script, RINGRIFT_URL=own_agent)
+
+    first = run("(sleep 4; touch ended) &")
+
+    assert first.wait(60) == 0
+    assert run("test -e ended").wait(60) == 0
+    assert "left background processes" in first.output()
+
+
+@pytest.mark.long
+def test_the_manuals_recipe_shows_a_failover(programs: Programs, tmp_path: Path) -> None:
+    (tmp_path / "leader.py").write_text(blocks("locks-and-leaders.md", "python")[0])
+    recipe = blocks("locks-and-leaders.md", "sh")[0].replace("python3", sys.executable)
+    with Cluster(tmp_path, 3, profile="throttled").running() as three:
+        shell = programs.start("sh", "-c", recipe + "wait", RINGRIFT_URL=three.urls)
+        try:
+            shell.logged("leading in epoch")
+            three.leader().kill()
+            shell.logged("Lost leadership")
+            until("a second epoch", lambda: len(set(re.findall(r"leading in epoch \d+", shell.output()))) > 1)
+        finally:
+            os.killpg(shell.pid, signal.SIGKILL)
