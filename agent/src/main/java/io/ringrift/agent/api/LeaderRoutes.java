@@ -1,5 +1,6 @@
 package io.ringrift.agent.api;
 
+import static io.ringrift.agent.http.validation.Shape.optional;
 import static io.ringrift.agent.http.validation.Shape.required;
 
 import io.ringrift.agent.api.status.Documents;
@@ -58,7 +59,7 @@ final class LeaderRoutes {
                 Route.read("/leader", this::leader),
                 Route.read("/health/leader", request -> health()),
                 change("/leader/transfer", json(Shape.of(required("to", Check.nodeId()))), this::transfer),
-                change("/leader/tasks/{id}/renew", json(Shape.of(required("grace_ms", millis))), this::renew),
+                change("/leader/tasks/{id}/renew", json(Shape.of(required("grace_ms", millis), optional("name", TASK_ID))), this::renew),
                 change("/leader/tasks/{id}/release", Body.NONE, this::release),
                 new Route("POST", NoticeSender.PATH, Route.Access.PEER, json(notice), Query.ANY, this::inherit));
     }
@@ -136,9 +137,10 @@ final class LeaderRoutes {
     }
 
     private Future<Reply> renew(Request request) {
-        Duration grace = Duration.ofMillis(((JsonObject) request.body()).getLong("grace_ms"));
+        JsonObject task = (JsonObject) request.body();
+        Duration grace = Duration.ofMillis(task.getLong("grace_ms"));
         return succession
-                .renew(taskId(request), grace)
+                .renew(taskId(request), Optional.ofNullable(task.getString("name")), grace)
                 .orElseThrow(() -> new ApiException(
                         ErrorCode.LIMIT_EXCEEDED,
                         "This agent already has " + Succession.TASK_LIMIT + " lead tasks. Use GET /leader?lead=true."))
@@ -147,7 +149,8 @@ final class LeaderRoutes {
                         .put("epoch", held.answer().epoch())
                         .put("is_self", held.answer().leads())
                         .put("may_start", held.answer().mayStart())
-                        .put("held_ms", held.held().toMillis())));
+                        .put("duplicates", held.duplicates())
+.put("held_ms", held.held().toMillis())));
     }
 
     private Future<Reply> release(Request request) {

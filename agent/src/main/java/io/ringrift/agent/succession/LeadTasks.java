@@ -29,6 +29,11 @@ final class LeadTasks {
         final Duration firstHeard;
         Duration lastHeard;
         Duration grace = Duration.ZERO;
+        Optional<String> name = Optional.empty();
+
+        /** Until then its function may be running, so no other task with its name may lead. */
+        Duration holdsNameUntil = Duration.ZERO;
+
         Optional<Grant> grant = Optional.empty();
         Optional<Succession.Answer> lastAnswer = Optional.empty();
 
@@ -39,13 +44,18 @@ final class LeadTasks {
             firstHeard = now;
             lastHeard = now;
         }
+
+        boolean holdsName(Duration now) {
+            return name.isPresent() && !released && now.compareTo(holdsNameUntil) < 0;
+        }
     }
 
     /** Returns false if the table is full. */
-    boolean renew(String id, Duration grace, Duration now) {
+    boolean renew(String id, Optional<String> name, Duration grace, Duration now) {
         Optional<Task> renewed = admit(id, now);
         renewed.ifPresent(task -> {
             task.lastHeard = now;
+            task.name = name;
             task.grace = grace;
             shortestGrace = Optional.of(Durations.min(grace, shortestGrace.orElse(grace)));
         });
@@ -63,6 +73,11 @@ final class LeadTasks {
     /** Empty if the task is unknown or released. */
     Optional<Task> find(String id) {
         return Optional.ofNullable(tasks.get(id)).filter(task -> !task.released);
+    }
+
+    /** The other unreleased tasks with the same name, or without one if this task has none. */
+    Stream<Task> withSameName(Task task) {
+        return tasks.values().stream().filter(other -> !other.equals(task) && !other.released && other.name.equals(task.name));
     }
 
     /** Zero if no client has named one. */
@@ -97,7 +112,7 @@ final class LeadTasks {
     private void forgetSilent(Duration now) {
         for (var iterator = tasks.values().iterator(); iterator.hasNext(); ) {
             Task task = iterator.next();
-            if (now.minus(task.lastHeard).compareTo(FORGET_AFTER) >= 0) {
+            if (now.minus(task.lastHeard).compareTo(FORGET_AFTER) >= 0 && !task.holdsName(now)) {
                 iterator.remove();
                 if (!task.released && task.grant.isPresent()) {
                     heardUntracked(task.lastHeard);

@@ -35,7 +35,7 @@ public final class Succession {
     /**
      * What a task is told.
      *
-     * @param leads this agent leads, and its lease is valid
+     * @param leads this agent leads, its lease is valid, and no other task holds this task's name
      * @param mayStart every function of an earlier leader has ended
      */
     public record Answer(Optional<String> leader, long epoch, boolean leads, boolean mayStart) {}
@@ -93,7 +93,22 @@ public final class Succession {
 
     /** Registers a task, or notes that it is alive. Returns false if there are too many. */
     public boolean renew(String id, Duration grace, Duration now) {
-        return tasks.renew(id, grace, now);
+        return renew(id, Optional.empty(), grace, now);
+    }
+
+    /** Of the tasks with one name, only one at a time is told that it leads. */
+    public boolean renew(String id, Optional<String> name, Duration grace, Duration now) {
+        return tasks.renew(id, name, grace, now);
+    }
+
+    /** For a task without a name, the number of other live ones. The client's own former task falls silent too soon to count. */
+    public long duplicates(String id, Duration now) {
+        return tasks.find(id).filter(task -> task.name.isEmpty()).stream()
+                .flatMap(task -> {
+                    Duration since = max(task.firstHeard.plus(LOST_AFTER), now.minus(LOST_AFTER));
+                    return tasks.withSameName(task).filter(other -> other.lastHeard.compareTo(since) > 0);
+                })
+                .count();
     }
 
     /** The task's function has ended, or will never start. */
@@ -123,6 +138,9 @@ public final class Succession {
         Answer answer = answerFor(task, now);
         task.lastAnswer = Optional.of(answer);
         task.lastHeard = now;
+        if (answer.leads()) {
+            task.holdsNameUntil = now.plus(SETTLE).plus(task.grace);
+        }
         if (answer.leads() && task.grant.isEmpty()) {
             task.grant = Optional.of(new LeadTasks.Grant(answer.epoch(), now));
         }
@@ -131,11 +149,12 @@ public final class Succession {
 
     /** A process that restarts in the leader's pod also waits for the one that led there before it came. */
     private Answer answerFor(LeadTasks.Task task, Duration now) {
-        boolean mayStart = mayAct
+        boolean leads = mayAct && tasks.withSameName(task).noneMatch(other -> other.holdsName(now));
+        boolean mayStart = leads
                 && current.map(term -> quietSince(term, grant -> grant.at().compareTo(task.firstHeard) < 0))
                         .filter(since -> now.minus(since).compareTo(SETTLE.plus(task.grace)) >= 0)
                         .isPresent();
-        return new Answer(leadership.leader(), leadership.epoch(), mayAct, mayStart);
+        return new Answer(leadership.leader(), leadership.epoch(), leads, mayStart);
     }
 
     /** Takes a former leader's notice. Returns false if this agent has not led under that epoch, or not yet. */

@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -57,8 +59,8 @@ class LeadIT {
         AgentProcess first = start(agents);
         AgentProcess second = cluster.agent(first.nodeId().equals("n-0") ? "n-1" : "n-0");
         pretendToHaveLedForADay(first);
-        lead(first, options -> options.grace(HOUR));
-        Leadership standby = lead(second, options -> options.grace(HOUR));
+        lead(first, options -> options.grace(HOUR).releaseOnReturn());
+        Leadership standby = lead(second, options -> options.grace(HOUR).releaseOnReturn());
         expect("start " + first.nodeId());
         assertThat(standby.runIfLeader(client -> events.add("job"))).isFalse();
         assertThat(first.code("GET", "/health/leader", "")).isEqualTo(200);
@@ -103,6 +105,72 @@ class LeadIT {
         assertThat(List.of(next(), next())).contains("end " + first.nodeId()).anyMatch(it -> it.startsWith("start "));
     }
 
+    @Test
+    void theSuccessorWaitsForAnExecutorThatOutlivesTheTask() throws Exception {
+        AgentProcess agent = start(new AgentCluster(root, 1, Map.of()));
+        pretendToHaveLedForADay(agent);
+        Leadership.Builder options = options(agent).grace(Duration.ofSeconds(1));
+        Leadership first = lead(options, client -> {
+            var batch = CompletableFuture.runAsync(() -> events.add("batch"), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+            events.add("first");
+            batch.get();
+        });
+        expect("first");
+
+        first.close();
+        lead(options, client -> events.add("second"));
+
+        expect("batch", "second");
+    }
+
+    @Test
+    void aTaskThatThrowsIsRestartedWithoutItsProcessesAndKeepsItsName() throws Exception {
+        AgentProcess agent = start(new AgentCluster(root, 1, Map.of()));
+        Leadership.Builder options = options(agent).grace(Duration.ofSeconds(1)).fenced().releaseOnReturn().name("one");
+        List<Process> children = new CopyOnWriteArrayList<>();
+        Leadership first = lead(options.onStop(() -> events.add("stop")), client -> {
+            children.add(client.start(new ProcessBuilder("sh", "-c", "trap '' TERM; echo $RINGRIFT_EPOCH; exec sleep 600")));
+            events.add(client.epoch() + " " + children.getLast().inputReader().readLine());
+            if (children.size() == 1) {
+                throw new LinkageError("the first call fails");
+            }
+            children.getLast().waitFor();
+        });
+        String started = next();
+        long epoch = agent.get("/leader").orElseThrow().getLong("epoch");
+        assertThat(started).isEqualTo(epoch + " " + epoch);
+        lead(options, client -> events.add("twin"));
+
+        expect("stop", started);
+        assertThat(children).extracting(Process::isAlive).containsExactly(false, true);
+
+        first.close();
+        expect("stop", "twin");
+        assertThat(children).noneMatch(Process::isAlive);
+    }
+
+    @Test
+    @Tag("long")
+    void aBlockedTaskDoesNotPreventTheNextStart() throws Exception {
+        AgentProcess agent = start(new AgentCluster(root, 1, Map.of()));
+        CompletableFuture<Void> unblocked = new CompletableFuture<>();
+        List<RingRift> calls = new CopyOnWriteArrayList<>();
+        lead(options(agent).grace(Duration.ZERO).onStop(() -> events.add("stop")), client -> {
+            calls.add(client);
+            events.add("start");
+            unblocked.join();
+        });
+        expect("start");
+
+        agent.signal("STOP");
+        expect("stop");
+        agent.signal("CONT");
+
+        expect("start");
+        assertThat(calls).extracting(RingRift::isStopping).containsExactly(true, false);
+        unblocked.complete(null);
+    }
+
     private AgentProcess start(AgentCluster agents) {
         cluster = agents.start();
         return cluster.agent(cluster.awaitLeader().getString("leader"));
@@ -135,9 +203,15 @@ class LeadIT {
                 events.add("end " + agent.nodeId());
             }
         };
-        RingRift client =
-                RingRift.builder().url("http://127.0.0.1:" + agent.port()).build();
-        leaderships.add(options.apply(client.leadership()).start(task));
+        return lead(options.apply(options(agent)), task);
+    }
+
+    private static Leadership.Builder options(AgentProcess agent) {
+        return RingRift.builder().url("http://127.0.0.1:" + agent.port()).build().leadership();
+    }
+
+    private Leadership lead(Leadership.Builder options, LeadTask task) {
+        leaderships.add(options.start(task));
         return leaderships.getLast();
     }
 

@@ -20,6 +20,7 @@ class SuccessionTest {
     private final Map<String, Succession> agents =
             new TreeMap<>(Map.of("a", new Succession(), "b", new Succession(), "c", new Succession()));
     private final Map<String, String> tasks = new TreeMap<>();
+    private final Map<String, String> names = new TreeMap<>();
     private Duration now = Duration.ZERO;
     private String leader;
     private long epoch;
@@ -46,6 +47,49 @@ class SuccessionTest {
 
         release("other");
         assertThat(secondsUntilStartOf("next")).isZero();
+    }
+
+    @Test
+    void aNamePassesOnAfterTheFullWaitAndDoesNotReturnToItsSilentHolder() {
+        names.putAll(Map.of("old", "scheduler", "twin", "scheduler", "other", "reports"));
+        tasks.putAll(Map.of("twin", "a", "other", "a"));
+        pass(20);
+        assertThat(leadingAtA()).containsExactly("old", "other");
+
+        release("other");
+        tasks.remove("old");
+        assertThat(secondsUntilStartOf("twin")).isEqualTo(8);
+        tasks.put("old", "a");
+        pass(20);
+        assertThat(leadingAtA()).containsExactly("twin");
+
+        release("twin");
+        assertThat(secondsUntilStartOf("old")).isZero();
+    }
+
+    @Test
+    void aSilentTaskKeepsItsNameForALongGrace() {
+        agents.get("a").renew("slow", Optional.of("scheduler"), Duration.ofMinutes(1), now);
+        agents.get("a").answer("slow", now);
+        pass(30);
+        names.put("twin", "scheduler");
+        tasks.put("twin", "a");
+        pass(30);
+        assertThat(leadingAtA()).doesNotContain("twin");
+        pass(3);
+        assertThat(leadingAtA()).contains("twin");
+    }
+
+    @Test
+    void onlyLiveTasksAreDuplicates() {
+        tasks.remove("old");
+        tasks.put("restarted", "a");
+        pass(1);
+        assertThat(agents.get("a").duplicates("restarted", now)).isZero();
+
+        tasks.put("twin", "a");
+        pass(3);
+        assertThat(agents.get("a").duplicates("restarted", now)).isOne();
     }
 
     @Test
@@ -163,6 +207,10 @@ class SuccessionTest {
         agents.get(tasks.remove(task)).release(task, now);
     }
 
+    private List<String> leadingAtA() {
+        return tasks.keySet().stream().filter(task -> agents.get("a").answer(task, now).leads()).toList();
+    }
+
     private boolean mayStart(String task) {
         return agents.get(tasks.get(task)).answer(task, now).mayStart();
     }
@@ -192,7 +240,7 @@ class SuccessionTest {
             agent.observe(seen, knows && name.equals(leader), now);
         });
         tasks.forEach((task, name) -> {
-            agents.get(name).renew(task, GRACE, now);
+            agents.get(name).renew(task, Optional.ofNullable(names.get(task)), GRACE, now);
             agents.get(name).answer(task, now);
         });
         if (oldClientAtA) {

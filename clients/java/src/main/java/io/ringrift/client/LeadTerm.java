@@ -1,22 +1,28 @@
 package io.ringrift.client;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
-/** The threads that run users' code under one epoch. Thread-safe. */
+/** Threads and processes that run users' code under one epoch, and are stopped together. Thread-safe. */
 final class LeadTerm {
-    private final RingRift cluster;
+    private final long epoch;
     private final Set<Thread> threads = new HashSet<>();
+    private final Subprocesses processes = new Subprocesses();
     private boolean over;
 
-    LeadTerm(RingRift cluster) {
-        this.cluster = cluster;
+    LeadTerm(long epoch) {
+        this.epoch = epoch;
     }
 
-    RingRift cluster() {
-        return cluster;
+    long epoch() {
+        return epoch;
+    }
+
+    Process start(ProcessBuilder command) throws IOException {
+        command.environment().put("RINGRIFT_EPOCH", Long.toString(epoch));
+        return processes.start(command);
     }
 
     /** Counts a thread as running until it calls {@link #leave}. Returns false if the term is over. */
@@ -34,7 +40,6 @@ final class LeadTerm {
         if (over) {
             Thread.interrupted();
         }
-        notifyAll();
     }
 
     /** Admits no more threads. */
@@ -42,16 +47,16 @@ final class LeadTerm {
         over = true;
     }
 
-    synchronized void interrupt() {
-        threads.forEach(Thread::interrupt);
+    synchronized boolean isOver() {
+        return over;
     }
 
-    /** Returns whether all threads have left. */
-    synchronized boolean awaitIdle(Duration limit) throws InterruptedException {
-        long end = System.nanoTime() + limit.toNanos();
-        while (!threads.isEmpty() && end - System.nanoTime() > 0) {
-            TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
-        }
-        return threads.isEmpty();
+    synchronized void interrupt(Duration killAfter) {
+        threads.forEach(Thread::interrupt);
+        processes.terminate(killAfter);
+    }
+
+    synchronized boolean isIdle() {
+        return threads.isEmpty() && !processes.anyAlive();
     }
 }

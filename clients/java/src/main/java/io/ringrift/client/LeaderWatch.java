@@ -3,12 +3,14 @@ package io.ringrift.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Follows one start of a task: asks the agent of this node whether it leads, and tells it of the end. */
 final class LeaderWatch {
@@ -20,19 +22,22 @@ final class LeaderWatch {
 
     private final Api agent;
     private final Duration grace;
+    private final Optional<String> name;
     private final Tenure tenure;
     private final String task = "/leader/tasks/" + UUID.randomUUID();
     private final Thread asking = new Thread(this::ask, "ringrift-lead-watch");
     private volatile boolean registers = true;
+    private boolean warnedOfDuplicates;
 
-    private LeaderWatch(Transport transport, Duration grace, boolean fenced) {
+    private LeaderWatch(Transport transport, Duration grace, boolean fenced, Optional<String> name) {
         this.agent = new Api(transport, Optional.empty(), PATIENCE);
         this.grace = grace;
+        this.name = name;
         this.tenure = new Tenure(grace, fenced);
     }
 
-    static LeaderWatch start(Transport transport, Duration grace, boolean fenced) {
-        LeaderWatch watch = new LeaderWatch(transport, grace, fenced);
+    static LeaderWatch start(Transport transport, Duration grace, boolean fenced, Optional<String> name) {
+        LeaderWatch watch = new LeaderWatch(transport, grace, fenced, name);
         watch.asking.setDaemon(true);
         watch.asking.start();
         return watch;
@@ -48,10 +53,15 @@ final class LeaderWatch {
         return epoch;
     }
 
-    synchronized void awaitLoss() throws InterruptedException {
+    /** Waits for the condition. Returns false if the leadership was lost first. */
+    synchronized boolean leadsUntil(BooleanSupplier condition) throws InterruptedException {
         while (epoch().isPresent()) {
+            if (condition.getAsBoolean()) {
+                return true;
+            }
             wait(CHECK_MILLIS);
         }
+        return false;
     }
 
     synchronized OptionalLong epoch() {
@@ -70,25 +80,25 @@ final class LeaderWatch {
         try {
             agent.change("POST", task + "/release", null);
         } catch (RingRiftException | CancellationException failed) {
-            Log.write(Level.DEBUG, "The next leader waits its full time: " + failed.getMessage());
+            Log.write(Level.DEBUG, "Cannot report the end of the task, so the handover takes the full wait: " + failed.getMessage());
         }
     }
 
     private void ask() {
-        boolean warned = false;
+        Class<?> lastError = null;
         try {
             while (!Thread.currentThread().isInterrupted()) {
                 long asked = System.nanoTime();
                 try {
                     heard(request(), asked);
-                    warned = false;
+                    lastError = null;
                 } catch (RingRiftException failed) {
-                    if (!warned) {
-                        Log.write(Level.WARNING, "The leader is not known: " + failed.getMessage());
+                    if (failed.getClass() != lastError) {
+                        Log.write(Level.WARNING, "Cannot determine the leader: " + failed.getMessage());
                     }
-                    warned = true;
+                    lastError = failed.getClass();
                 }
-                if (warned || !registers) {
+                if (lastError != null || !registers) {
                     Transport.sleep(ASK_EVERY, "the wait for leadership");
                 }
             }
@@ -101,14 +111,21 @@ final class LeaderWatch {
         long made = asked + TimeUnit.MILLISECONDS.toNanos(answer.path("held_ms").asLong());
         tenure.heard(Leader.of(answer), answer.path("may_start").asBoolean(), made, System.nanoTime());
         notifyAll();
+        if (answer.path("duplicates").asInt() > 0 && !warnedOfDuplicates) {
+            warnedOfDuplicates = true;
+            Log.write(Level.WARNING, "Another process or thread also calls lead at this agent, so both run while it leads."
+                + " Give them the same name to run only one, or different names if both should run.");
+        }
     }
 
     private JsonNode request() {
         if (registers) {
+Map<String, Object> body = new HashMap<>(Map.of("grace_ms", grace.toMillis()));
+name.ifPresent(value -> body.put("name", value));
             try {
-                return agent.repeat(task + "/renew", Map.of("grace_ms", grace.toMillis()), ASK_EVERY);
+                return agent.repeat(task + "/renew", body, ASK_EVERY);
             } catch (ApiException refused) {
-                if (!refused.is("NOT_FOUND", "UNAUTHORIZED", "FORBIDDEN", "LIMIT_EXCEEDED")) {
+                if (!refused.is("NOT_FOUND", "UNAUTHORIZED", "FORBIDDEN", "LIMIT_EXCEEDED", "INVALID_REQUEST")) {
                     throw refused;
                 }
                 fallBack(refused);
@@ -120,7 +137,10 @@ final class LeaderWatch {
     }
 
     private void fallBack(RingRiftException why) {
+        if (name.isPresent()) {
+            throw new ConfigurationException("lead with a name needs the cluster's token and an agent of 0.5.0 or later: " + why.getMessage());
+        }
         registers = false;
-        Log.write(Level.INFO, "The agent registers no task, so a new leader waits its full time: " + why.getMessage());
+        Log.write(Level.INFO, "Cannot register with the agent, so each handover takes the full wait: " + why.getMessage());
     }
 }

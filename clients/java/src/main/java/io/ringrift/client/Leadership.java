@@ -4,10 +4,8 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
+import java.util.function.Function;
 
 /**
  * Runs code while this node leads, at any stage. By default, the code has ended here before the next leader starts it,
@@ -15,27 +13,32 @@ import java.util.function.LongFunction;
  */
 public final class Leadership implements AutoCloseable {
     private static final Duration LONGEST_GRACE = Duration.ofDays(1);
-
-    /** Even without a grace, an interrupted thread needs a moment. */
-    private static final Duration SHORTEST_WAIT = Duration.ofMillis(100);
+    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+    private static final Duration STABLE_AFTER = Duration.ofMinutes(1);
 
     private final Transport agent;
-    private final LongFunction<RingRift> withEpoch;
+    private final Function<LeadTerm, RingRift> clientOf;
     private final Duration grace;
     private final boolean fenced;
+    private final boolean releaseOnReturn;
+    private final Optional<String> name;
     private final Runnable onStop;
     private final LeadTask task;
     private final Thread control = new Thread(this::follow, "ringrift-lead-control");
     private volatile Optional<Current> current = Optional.empty();
     private volatile boolean closed;
+    private volatile boolean exitsIfStuck;
 
     private record Current(LeaderWatch watch, LeadTerm term) {}
 
     private Leadership(Builder builder, LeadTask task) {
         this.agent = builder.api.transport().toFirstAgent();
-        this.withEpoch = builder.withEpoch;
+        this.clientOf = builder.clientOf;
         this.grace = builder.grace;
         this.fenced = builder.fenced;
+this.releaseOnReturn = builder.releaseOnReturn;
+this.name = builder.name;
         this.onStop = builder.onStop;
         this.task = task;
     }
@@ -43,14 +46,16 @@ public final class Leadership implements AutoCloseable {
     /** The options of a {@link Leadership}. Not thread-safe. */
     public static final class Builder {
         private final Api api;
-        private final LongFunction<RingRift> withEpoch;
+        private final Function<LeadTerm, RingRift> clientOf;
         private Duration grace = Duration.ofSeconds(5);
         private boolean fenced;
+private boolean releaseOnReturn;
+private Optional<String> name = Optional.empty();
         private Runnable onStop = () -> {};
 
-        Builder(Api api, LongFunction<RingRift> withEpoch) {
+        Builder(Api api, Function<LeadTerm, RingRift> clientOf) {
             this.api = api;
-            this.withEpoch = withEpoch;
+            this.clientOf = clientOf;
         }
 
         /** The longest time that stopping takes, 5 seconds by default. The next leader may wait that long, so use one value everywhere. */
@@ -68,7 +73,22 @@ public final class Leadership implements AutoCloseable {
             return this;
         }
 
-        /** Is called when the leadership ends. The code is interrupted when this returns, or after half of the grace. */
+        /** Declares that no work goes on once the code and {@link #onStop} have returned, so the next leader may start then. */
+        public Builder releaseOnReturn() {
+            releaseOnReturn = true;
+            return this;
+        }
+
+        /** Of the processes in one pod that use this name, only one runs the code. Needs an agent of 0.5.0 or later. */
+        public Builder name(String value) {
+            if (!value.matches("[A-Za-z0-9._-]{1,64}")) {
+                throw new IllegalArgumentException("name is \"" + value + "\": must be 1 to 64 letters, digits, dots, dashes or underscores");
+            }
+            name = Optional.of(value);
+            return this;
+        }
+
+        /** Is called when the leadership ends or the task throws. The code is interrupted when this returns, or after half of the grace. */
         public Builder onStop(Runnable action) {
             onStop = action;
             return this;
@@ -79,7 +99,7 @@ public final class Leadership implements AutoCloseable {
             return start(cluster -> {});
         }
 
-        /** Runs the task in a thread of its own each time this node begins to lead, until the result is closed. */
+        /** Runs the task in a thread of its own each time this node begins to lead, and again if it throws, until the result is closed. */
         public Leadership start(LeadTask task) {
             Leadership leadership = new Leadership(this, task);
             leadership.control.setDaemon(true);
@@ -87,9 +107,10 @@ public final class Leadership implements AutoCloseable {
             return leadership;
         }
 
-        /** The same until the JVM exits or this thread is interrupted. */
+        /** The same until the JVM exits or this thread is interrupted. Exits the JVM if a task that is not fenced cannot be stopped. */
         public void run(LeadTask task) {
             Leadership leadership = start(task);
+leadership.exitsIfStuck = true;
             Runtime.getRuntime().addShutdownHook(new Thread(leadership::closeAtExit, "ringrift-lead-end"));
             try (leadership) {
                 leadership.control.join();
@@ -118,7 +139,7 @@ public final class Leadership implements AutoCloseable {
             return false;
         }
         try {
-            job.accept(term.cluster());
+            job.accept(clientOf.apply(term));
             return true;
         } finally {
             if (!isNested) {
@@ -127,7 +148,7 @@ public final class Leadership implements AutoCloseable {
         }
     }
 
-    /** Stops what runs, waits for it for up to the grace, and lets the next leader start. This node's agent may still lead. */
+    /** Stops what runs, and waits for it for up to the grace. This node's agent may still lead. */
     @Override
     public void close() {
         synchronized (this) {
@@ -146,13 +167,13 @@ public final class Leadership implements AutoCloseable {
 
     private void follow() {
         while (!closed) {
-            LeaderWatch watch = LeaderWatch.start(agent, grace, fenced);
+            LeaderWatch watch = LeaderWatch.start(agent, grace, fenced, name);
             boolean ended = true;
             try {
                 OptionalLong epoch = watch.awaitStart();
                 if (epoch.isPresent()) {
                     ended = false;
-                    ended = lead(watch, epoch.getAsLong());
+                    ended = lead(watch, epoch.getAsLong()) && releaseOnReturn;
                 }
             } catch (InterruptedException closing) {
                 // The loop's condition ends it.
@@ -162,71 +183,56 @@ public final class Leadership implements AutoCloseable {
         }
     }
 
-    /** Returns whether all of the user's code has ended. */
+    /** Returns whether all of the user's code has returned. */
     private boolean lead(LeaderWatch watch, long epoch) {
-        Log.write(Level.INFO, "This node leads under epoch " + epoch + ".");
-        LeadTerm term = new LeadTerm(withEpoch.apply(epoch));
-        Thread running = daemon("ringrift-lead", () -> runTask(term));
-        term.enter(running);
-        running.start();
-        current = Optional.of(new Current(watch, term));
+        Log.write(Level.INFO, "Acquired leadership (epoch " + epoch + ").");
+        // Scheduled jobs have a term of their own, so that a failing task does not interrupt them.
+        LeadTerm jobs = new LeadTerm(epoch);
+        LeadCall call = startCall(epoch);
+        current = Optional.of(new Current(watch, jobs));
+        boolean ended = true;
+        Duration pause = FIRST_PAUSE;
         try {
-            watch.awaitLoss();
-            Log.write(Level.WARNING, "This node no longer leads under epoch " + epoch + ".");
+            while (watch.leadsUntil(call::hasFailed)) {
+                ended &= call.stop(Optional.empty());
+                pause = call.age().compareTo(STABLE_AFTER) > 0 ? FIRST_PAUSE : pause;
+                Log.write(Level.WARNING, "Restarting the leader task in " + pause.toSeconds() + " s.");
+                long restart = System.nanoTime() + pause.toNanos();
+                if (!watch.leadsUntil(() -> System.nanoTime() - restart >= 0)) {
+                    break;
+                }
+                pause = Patience.shorter(pause.multipliedBy(2), LONGEST_PAUSE);
+                call = startCall(epoch);
+            }
+            Log.write(Level.WARNING, "Lost leadership (epoch " + epoch + ").");
         } catch (InterruptedException closing) {
             // The task is stopped in the same way.
         }
         current = Optional.empty();
-        term.end();
-        // A deleted pod loses its leadership and is closed at about the same time, which must not cut the stop short.
-        return CompletableFuture.supplyAsync(
-                        () -> stop(term),
-                        action -> daemon("ringrift-lead-stop", action).start())
-                .join();
-    }
-
-    private void runTask(LeadTerm term) {
-        try {
-            task.run(term.cluster());
-        } catch (InterruptedException | CancellationException stopped) {
-            // This is how a task is meant to end.
-        } catch (Exception failure) {
-            Log.write(Level.ERROR, "The leader's task failed: " + ErrorText.of(failure));
-        } finally {
-            term.leave();
+        ended &= call.stop(Optional.of(jobs));
+        if (!fenced) {
+            call.keepInterrupting(this::onStuck);
         }
+        return ended;
     }
 
-    private boolean stop(LeadTerm term) {
-        Duration half = Patience.longer(grace.dividedBy(2), SHORTEST_WAIT);
-        Thread told = daemon("ringrift-lead-on-stop", onStop);
-        told.start();
-        join(told, half);
-        term.interrupt();
-        long interrupted = System.nanoTime();
-        try {
-            if (!term.awaitIdle(half)) {
-                Log.write(
-                        Level.ERROR, "The leader's task ignores its interrupt. It is not started again until it ends.");
-                term.awaitIdle(Patience.FOREVER.total());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
+    private LeadCall startCall(long epoch) {
+        LeadTerm term = new LeadTerm(epoch);
+        return LeadCall.start(task, clientOf.apply(term), term, onStop, grace);
+    }
+
+    private void onStuck() {
+        boolean exits = exitsIfStuck && !closed;
+        Log.write(Level.ERROR, "The leader task ignored three interrupts, and may be running beside the new leader."
+                + " Let InterruptedException pass, or check cluster.isStopping()." + (exits ? " Exiting." : ""));
+        if (exits) {
+            Runtime.getRuntime().exit(1);
         }
-        join(told, half.minusNanos(System.nanoTime() - interrupted));
-        return !told.isAlive();
-    }
-
-    private static Thread daemon(String name, Runnable action) {
-        Thread thread = new Thread(action, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     private static void join(Thread thread, Duration limit) {
         try {
-            thread.join(Math.max(1, limit.toMillis()));
+            thread.join(limit.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,6 +1,7 @@
 package io.ringrift.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -27,9 +28,15 @@ public final class RingRift {
     private static final Duration LOCKED_FOR = Duration.ofSeconds(30);
 
     private final Api api;
+    private final Optional<LeadTerm> term;
 
     private RingRift(Api api) {
+        this(api, Optional.empty());
+    }
+
+    private RingRift(Api api, Optional<LeadTerm> term) {
         this.api = api;
+        this.term = term;
     }
 
     /**
@@ -111,6 +118,35 @@ public final class RingRift {
         return new RingRift(api.under(Optional.of(epoch)));
     }
 
+    /**
+     * The epoch under which the leader task was started, for fencing. Unlike that of {@link #leader}, it never changes.
+     *
+     * @throws IllegalStateException this client has no epoch
+     */
+    public long epoch() {
+        return api.epoch().orElseThrow(() -> notALeaderTask("epoch()"));
+    }
+
+    /** Whether the leader task that got this client has to stop. The threads that it has started should check this. */
+    public boolean isStopping() {
+        return term.filter(LeadTerm::isOver).isPresent();
+    }
+
+    /**
+     * Starts a process that gets {@code RINGRIFT_EPOCH}. When the leader task is stopped, the process and its
+     * descendants get SIGTERM, and SIGKILL before the grace ends.
+     *
+     * @throws IllegalStateException this is not a leader task's client
+     * @throws CancellationException the task has been stopped
+     */
+    public Process start(ProcessBuilder command) throws IOException {
+        return term.orElseThrow(() -> notALeaderTask("start()")).start(command);
+    }
+
+    private static IllegalStateException notALeaderTask(String method) {
+        return new IllegalStateException("Call " + method + " on the client that lead or runIfLeader passes to your code.");
+    }
+
     public Keys keys() {
         return new Keys(api);
     }
@@ -159,7 +195,7 @@ public final class RingRift {
 
     /**
      * Runs a task whenever this node leads, until the JVM exits or this thread is interrupted. The task is interrupted
-     * when another node leads. {@link #leadership} has the options.
+     * when another node leads, and restarted if it throws. {@link #leadership} has the options.
      */
     public void lead(LeadTask task) {
         leadership().run(task);
@@ -167,7 +203,7 @@ public final class RingRift {
 
     /** Prepares a task, or scheduled jobs, that run only on the leader. */
     public Leadership.Builder leadership() {
-        return new Leadership.Builder(api, this::withEpoch);
+        return new Leadership.Builder(api, led -> new RingRift(api.under(Optional.of(led.epoch())), Optional.of(led)));
     }
 
     public Leader leader() {

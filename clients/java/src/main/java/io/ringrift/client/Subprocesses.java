@@ -9,7 +9,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The processes that one attempt has started. They end with it, and so do their descendants. Thread-safe. */
+/** The processes that one attempt or leader task has started. They end with it, and so do their descendants. Thread-safe. */
 final class Subprocesses {
     private static final Duration KILL_AFTER = Duration.ofSeconds(5);
 
@@ -19,7 +19,7 @@ final class Subprocesses {
 
     synchronized Process start(ProcessBuilder command) throws IOException {
         if (ended != null) {
-            throw new CancellationException("the attempt is over, so it starts no process");
+            throw new CancellationException("cannot start a process: the function has been told to stop");
         }
         processes.removeIf(process -> !process.isAlive());
         Process process = command.start();
@@ -28,13 +28,17 @@ final class Subprocesses {
     }
 
     /** Sends SIGTERM once, and SIGKILL to what is left later. */
-    synchronized void terminate() {
+    void terminate() {
+        terminate(KILL_AFTER);
+    }
+
+    synchronized void terminate(Duration killAfter) {
         if (ended == null) {
             List<ProcessHandle> all = withDescendants();
             all.forEach(ProcessHandle::destroy);
             ended = CompletableFuture.allOf(
                             all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture[]::new))
-                    .completeOnTimeout(null, KILL_AFTER.toMillis(), TimeUnit.MILLISECONDS)
+                    .completeOnTimeout(null, killAfter.toMillis(), TimeUnit.MILLISECONDS)
                     .thenRun(this::kill);
         }
     }
@@ -42,6 +46,10 @@ final class Subprocesses {
     void terminateAndWait() {
         terminate();
         ended.join();
+    }
+
+    synchronized boolean anyAlive() {
+        return processes.stream().anyMatch(ProcessHandle::isAlive);
     }
 
     synchronized void kill() {

@@ -77,6 +77,10 @@ final class Transport {
 
     /** A transport that asks only the first agent, which is that of this node. */
     Transport toFirstAgent() {
+        if (settings.urls().size() > 1) {
+            Log.write(Level.WARNING, "lead uses only the first of " + settings.urls().size() + " agent addresses: this program runs only while " + settings.urls().get(0)
+                + " leads. For failover, start one program for each agent, with only that agent's address in RINGRIFT_URL.");
+        }
         return new Transport(
                 new Settings(
                         settings.urls().subList(0, 1),

@@ -35,7 +35,7 @@ public final class SuccessionService {
     private final AtomicInteger noticesInFlight = new AtomicInteger();
 
     /** @param held how long after the request's arrival the answer was made */
-    public record HeldAnswer(Answer answer, Duration held) {}
+    public record HeldAnswer(Answer answer, Duration held, long duplicates) {}
 
     private record Poll(Duration arrived, Promise<HeldAnswer> reply) {}
 
@@ -52,9 +52,9 @@ public final class SuccessionService {
     }
 
     /** Answers once the task has news, or after half a second. Empty if there are too many tasks. */
-    public synchronized Optional<Future<HeldAnswer>> renew(String id, Duration grace) {
+    public synchronized Optional<Future<HeldAnswer>> renew(String id, Optional<String> name, Duration grace) {
         Duration now = refresh();
-        if (!succession.renew(id, grace, now)) {
+        if (!succession.renew(id, name, grace, now)) {
             return Optional.empty();
         }
         // A client that has sent another request no longer waits for the earlier one.
@@ -150,7 +150,7 @@ public final class SuccessionService {
     private void answer(String id, Duration now) {
         Poll poll = polls.remove(id);
         if (poll != null) {
-            HeldAnswer held = new HeldAnswer(succession.answer(id, now), now.minus(poll.arrived));
+            HeldAnswer held = new HeldAnswer(succession.answer(id, now), now.minus(poll.arrived), succession.duplicates(id, now));
             rest.runOnContext(here -> poll.reply.complete(held));
         }
     }

@@ -1,0 +1,113 @@
+package io.ringrift.client;
+
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** One call of a leader task, and the steps that stop it. Only the control thread of a {@link Leadership} uses it. */
+final class LeadCall {
+    /** Even without a grace, an interrupted thread needs a moment. */
+    private static final Duration SHORTEST_GRACE = Duration.ofMillis(200);
+
+    private static final Duration POLL = Duration.ofMillis(10);
+    private static final Duration REPEAT = Duration.ofSeconds(1);
+
+    private final LeadTerm term;
+    private final Duration grace;
+    private final Thread running;
+    private final Thread onStop;
+    private final long began = System.nanoTime();
+    private volatile boolean failed;
+
+    private LeadCall(LeadTask task, RingRift cluster, LeadTerm term, Runnable onStop, Duration grace) {
+        this.term = term;
+        this.grace = Patience.longer(grace, SHORTEST_GRACE);
+        this.running = daemon("ringrift-lead", () -> run(task, cluster));
+        this.onStop = daemon("ringrift-lead-on-stop", onStop);
+    }
+
+    static LeadCall start(LeadTask task, RingRift cluster, LeadTerm term, Runnable onStop, Duration grace) {
+        LeadCall call = new LeadCall(task, cluster, term, onStop, grace);
+        term.enter(call.running);
+        call.running.start();
+        return call;
+    }
+
+    boolean hasFailed() {
+        return failed;
+    }
+
+    Duration age() {
+        return Duration.ofNanos(System.nanoTime() - began);
+    }
+
+    /** Calls {@code onStop} once, then interrupts the task and the jobs. Returns whether all have ended within the grace. */
+    boolean stop(Optional<LeadTerm> jobs) {
+        long asked = System.nanoTime();
+        List<LeadTerm> terms = Stream.concat(Stream.of(term), jobs.stream()).toList();
+        boolean isFirstStop = !term.isOver();
+        terms.forEach(LeadTerm::end);
+        if (isFirstStop) {
+            onStop.start();
+            await(() -> !onStop.isAlive(), grace.dividedBy(2));
+        }
+        Duration left = grace.minusNanos(System.nanoTime() - asked);
+        terms.forEach(each -> each.interrupt(left.minus(grace.dividedBy(10))));
+        boolean ended = await(() -> !onStop.isAlive() && terms.stream().allMatch(LeadTerm::isIdle), left);
+        if (!ended) {
+            Log.write(Level.ERROR, "The leader task did not stop within the grace period of " + grace.toMillis()
+                    + " ms. Give blocking calls a timeout, or increase the grace.");
+        }
+        return ended;
+    }
+
+    /** Interrupts a task that has outlived its grace twice more, in the background, and then gives up. */
+    void keepInterrupting(Runnable onStuck) {
+        Runnable repeat = () -> {
+            for (int i = 0; i < 2; i++) {
+                running.interrupt();
+                if (await(() -> !running.isAlive(), REPEAT)) {
+                    return;
+                }
+            }
+            onStuck.run();
+        };
+        if (running.isAlive()) {
+            daemon("ringrift-lead-stop", repeat).start();
+        }
+    }
+
+    private void run(LeadTask task, RingRift cluster) {
+        try {
+            task.run(cluster);
+        } catch (Exception | Error thrown) {
+            boolean isInterrupt = thrown instanceof InterruptedException || thrown instanceof CancellationException;
+            if (!isInterrupt || !term.isOver()) {
+                Log.write(Level.ERROR, "The leader task threw an exception: " + ErrorText.of(thrown));
+                failed = true;
+            }
+        } finally {
+            term.leave();
+        }
+    }
+
+    /** A deleted pod loses its leadership and is closed at about the same time, so an interrupt does not end this wait. */
+    private static boolean await(BooleanSupplier condition, Duration limit) {
+        long end = System.nanoTime() + limit.toNanos();
+        while (!condition.getAsBoolean() && end - System.nanoTime() > 0) {
+            Interrupts.deferred(() -> LockSupport.parkNanos(POLL.toNanos()));
+        }
+        return condition.getAsBoolean();
+    }
+
+    private static Thread daemon(String name, Runnable action) {
+        Thread thread = new Thread(action, name);
+        thread.setDaemon(true);
+        return thread;
+    }
+}
