@@ -263,7 +263,7 @@ def test_a_spawned_child_does_not_become_a_worker(client: ringrift.Client, progr
 
     assert [client.work.wait(item.work_id, 60).result for item in items] == [1, 1]
     assert 'under `if __name__ == "__main__":`' in worker.output()
-    assert worker.output().count("Waits for work") == 1
+    assert worker.output().count("Waiting for work") == 1
 
 
 def test_a_worker_logs_its_start_and_each_item_and_can_end_when_idle(
@@ -274,7 +274,7 @@ def test_a_worker_logs_its_start_and_each_item_and_can_end_when_idle(
     worker = programs.worker("job = lambda work: 1 / work.config['by']", options="max_idle=0")
 
     assert worker.wait(60) == 0
-    for line in ("Waits for work", f"{good} ({work_type}) starts", f"{good} completed", f"{bad} failed", "Traceback"):
+    for line in ("Waiting for work", f"{good} ({work_type}) starts", f"{good} completed", f"{bad} failed", "Traceback"):
         assert line in worker.output()
 
 

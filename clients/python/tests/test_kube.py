@@ -28,7 +28,7 @@ def test_an_address_names_namespace_cluster_and_context() -> None:
     assert address and (address.namespace, address.name) == ("team-a", "demo")
     assert address.context == "arn:aws:eks:eu:1:cluster/a b"
     for wrong in ("kube://demo", "kube://a/b/c", "kube://a/-b", "kube://a/b?contxt=c", "kube://a/b,http://c"):
-        with pytest.raises(ringrift.ConfigurationError, match="allowed is kube://NAMESPACE/NAME"):
+        with pytest.raises(ringrift.ConfigurationError, match="must be kube://NAMESPACE/NAME"):
             Settings.of(wrong)
 
 

@@ -83,4 +83,4 @@ def test_released_agents_do_what_they_can(
         if jar == RELEASED_JAR:
             with pytest.raises((ringrift.InvalidRequest, ringrift.UpgradePending)):
                 client.work.submit("old", depends_on=[items[0].work_id])
-    assert len([record for record in caplog.records if "takes no heartbeats" in record.message]) <= 1
+    assert len([record for record in caplog.records if "too old for work heartbeats" in record.message]) <= 1

@@ -58,7 +58,7 @@ def test_the_last_token_is_kept_while_its_file_is_missing(tmp_path: Path, caplog
     file.write_text("second\r\n", encoding="utf-16")
     assert credential.read() == "second"
     [warning] = caplog.messages
-    assert "The last token is used" in warning and "first" not in warning
+    assert "Using the previous token" in warning and "first" not in warning
 
 
 @pytest.mark.parametrize(
@@ -72,7 +72,7 @@ def test_the_last_token_is_kept_while_its_file_is_missing(tmp_path: Path, caplog
     ],
 )
 def test_what_cannot_be_used_is_named_with_what_can(name: str, value: str) -> None:
-    with pytest.raises(ConfigurationError, match=f"{name}={value}.*allowed"):
+    with pytest.raises(ConfigurationError, match=f"{name}={value}.*(must be|expected)"):
         Settings.of(environment={name: value})
 
 

@@ -91,7 +91,7 @@ def test_a_second_ctrl_c_stops_at_once(
 
 def test_a_worker_that_waits_ends_at_once(environment: dict[str, str], programs: Programs) -> None:
     worker = programs.worker("job = print")
-    worker.logged("Waits for work")
+    worker.logged("Waiting for work")
 
     worker.terminate()
 

@@ -45,7 +45,7 @@ def test_a_suspension_costs_no_attempt_result_or_output(cluster, client, program
     ]
     stopped = programs.start(*RINGRIFT, "run", "endless", "--grace", "1", "--", "sleep", "600")
     for worker in [*workers, stopped]:
-        worker.logged("Waits for work")
+        worker.logged("Waiting for work")
     ids = ["a", "b", "c"]
     for work_id in ids:
         client.work.submit(work_type, work_id=work_id, max_attempts=1, timeout_seconds=TIMEOUT_SECONDS)

@@ -95,7 +95,7 @@ def test_a_further_rank_of_lightning_becomes_no_worker(
     worker = start(programs, "python train.py", train=source.replace("grace=120", "max_items=1"))
 
     until("the refusal", lambda: "must not become a worker" in worker.output(), SECONDS)
-    assert worker.output().count("Waits for work") == 1
+    assert worker.output().count("Waiting for work") == 1
     assert client.work.get(second).last_attempt == 0
     if isolate:
         assert "ringrift run" in client.work.wait(first, SECONDS).error

@@ -218,7 +218,7 @@ def test_text_in_other_scripts_counts_with_its_size_in_utf_8() -> None:
 
 @pytest.mark.parametrize("number", [math.inf, -math.inf, math.nan, 10**63, Scalar(math.nan)])
 def test_a_config_with_a_number_that_json_lacks_is_refused(number: Any) -> None:
-    with pytest.raises(ValueError, match=r"config\['clip'\]\[1\]: .*allowed is a finite number"):
+    with pytest.raises(ValueError, match=r"config\['clip'\]\[1\]: .*use a finite number"):
         ringrift.new_work("a", {"clip": [1, number]})
 
 

@@ -254,7 +254,7 @@ class AsyncClient:
         refuse_in_child()
         refuse_green_threads()
         if not self._functions:
-            raise ValueError('no function does any work yet; make one with @client.worker("TYPE")')
+            raise ValueError('no worker function is registered; register one with @client.worker("TYPE")')
         if any(isinstance(handler, IsolatedHandler) for handler in self._functions.values()):
             refuse_on_windows("isolate=True")
         # Nobody would start a worker again that came up during a proxy's outage.
@@ -267,7 +267,7 @@ class AsyncClient:
 def registering(handlers: dict[str, Handler], work_type: str, isolate: bool, keep_process: bool) -> Callable[[F], F]:
     """The decorator that adds a function to `handlers`."""
     if not isinstance(work_type, str):
-        raise TypeError(f'work_type={work_type!r}: allowed is a text, as in @client.worker("train")')
+        raise TypeError(f'work_type={work_type!r}: must be a string, as in @client.worker("train")')
     if keep_process and not isolate:
         raise ValueError("keep_process=True needs isolate=True: other functions run in the worker's own process.")
 

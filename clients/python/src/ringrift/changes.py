@@ -73,7 +73,7 @@ async def cluster_changes(transport: Transport) -> AsyncIterator[Leader | Member
         except (RingRiftError, aiohttp.ClientError, asyncio.TimeoutError, OSError, ValueError) as error:
             failures += 1
             if failures == 5:
-                log.warning("No events: %s. Trying again until there are.", str(error).rstrip("."))
+                log.warning("Cannot read the event stream: %s. Retrying.", str(error).rstrip("."))
         await asyncio.sleep(_RECONNECT)
 
 

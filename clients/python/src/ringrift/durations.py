@@ -11,5 +11,5 @@ def to_seconds(name: str, duration: float | timedelta) -> float:
     if isinstance(duration, timedelta):
         return duration.total_seconds()
     if not isinstance(duration, numbers.Real):
-        raise ValueError(f"{name}={duration!r}: allowed is a number of seconds, or a timedelta")
+        raise ValueError(f"{name}={duration!r}: must be a number of seconds, or a timedelta")
     return float(duration)

@@ -115,7 +115,7 @@ class ApiError(RingRiftError):
         """The exception that stands for an agent's answer; an ApiError itself where the code is not known here."""
         # A gateway's own JSON may have a code too.
         if not isinstance(document, dict) or not all(isinstance(document.get(name), str) for name in ("code", "error")):
-            cause = "a proxy may not reach the agent." if status >= 500 else "is this a RingRift agent?"
+            cause = "a proxy may be unable to reach the agent." if status >= 500 else "is this a RingRift agent?"
             return ApiError(f"HTTP {status} without an explanation: {cause}", status=status)
         code = document["code"]
         error = ApiError.by_code.get(code, ApiError)(document["error"], status=status, details=document.get("details"))

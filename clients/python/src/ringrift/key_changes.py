@@ -79,7 +79,7 @@ class KeyFollower:
                 # A key that is missing or older may only mean that this agent is behind. The leader knows.
                 now = await self._list(stale=False)
         except RingRiftError as error:
-            log.warning("Keys cannot be read: %s", error)
+            log.warning("Cannot read keys: %s", error)
             return []
         return self._replace(now)
 

@@ -43,7 +43,7 @@ class AsyncKeys:
         try:
             return await asyncio.wait_for(anext(written), seconds)
         except asyncio.TimeoutError:
-            raise TimeoutError(f"Nobody wrote the key {key!r} within {seconds:g} s.") from None
+            raise TimeoutError(f"Timed out after {seconds:g} s waiting for the key {key!r}.") from None
 
     async def put(self, key: str, value: Any, if_version: int | None = None) -> int:
         """Writes a value, and returns its version."""

@@ -54,7 +54,7 @@ class AsyncLock:
         """
         ttl = math.ceil(to_seconds("ttl", ttl))
         if not 1 <= ttl <= 86_400:
-            raise ValueError(f"ttl={ttl}: allowed are 1 to 86400 seconds")
+            raise ValueError(f"ttl={ttl}: must be 1 to 86400 seconds")
         self.name = name
         self.token = 0
         self.lost = False
@@ -150,7 +150,7 @@ class AsyncLock:
         except (NotOwner, NotFound):
             pass
         except RingRiftError as error:
-            log.warning("The lock %s was not released, and ends by itself within %d s: %s", self.name, self._ttl, error)
+            log.warning("Cannot release the lock %s; it expires within %d s: %s", self.name, self._ttl, error)
 
     async def __aenter__(self) -> AsyncLock:
         await self._enter(asyncio.current_task())
@@ -214,7 +214,7 @@ class AsyncLock:
             try:
                 await self._renew(within=self._end() - clock())
             except (NotOwner, NotFound) as over:
-                log.warning("The lock %s is lost: %s", self.name, over)
+                log.warning("Lost the lock %s: %s", self.name, over)
                 break
             except RingRiftError as error:
                 log.warning("The lock %s could not be renewed: %s", self.name, error)

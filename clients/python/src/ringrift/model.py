@@ -154,7 +154,7 @@ def id_of(item: WorkId) -> str:
     if isinstance(item, WorkItem):
         return item.work_id
     if not isinstance(item, str):
-        raise TypeError(f"work_id={item!r}: allowed is an id as text, or a WorkItem")
+        raise TypeError(f"work_id={item!r}: must be a string or a WorkItem")
     return item
 
 

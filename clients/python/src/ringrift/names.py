@@ -20,7 +20,7 @@ log = logging.getLogger("ringrift")
 async def check_type(request: Request, work_type: str | None) -> None:
     """Warns if the cluster has no work item of this type."""
     if work_type is not None and (suggestion := await unknown_type(request, work_type)) is not None:
-        log.warning("The cluster knows no work of the type %r.%s", work_type, suggestion)
+        log.warning("Unknown work type %r.%s", work_type, suggestion)
 
 
 async def unknown_type(request: Request, work_type: str) -> str | None:
@@ -48,7 +48,7 @@ async def check_node(request: Request, node_id: str | None) -> None:
             outside = (await request("GET", "/members/outside", timeout=_SECONDS))["workers"]
             known.update(worker["node_id"] for worker in outside)
         if node_id not in known:
-            log.warning("The cluster knows no node %r.%s", node_id, _suggestion(node_id, known))
+            log.warning("Unknown node %r.%s", node_id, _suggestion(node_id, known))
 
 
 def _suggestion(name: str, known: Collection[str]) -> str:

@@ -8,7 +8,7 @@ from typing import Any
 from .errors import InvalidRequest, NotFound, UpgradePending
 
 WITHOUT_HEARTBEATS = (
-    "Some agents are of a version that takes no heartbeats of work: what a dead worker held is given to another when its node is gone, "
+    "Some agents are too old for work heartbeats: a dead worker's item is retried only when its node is gone, "
     "or after timeout_seconds."
 )
 

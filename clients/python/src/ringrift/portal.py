@@ -71,7 +71,9 @@ class Portal(Generic[C]):
         """Runs it on the loop, and waits for what comes of it. An exception here, such as KeyboardInterrupt, cancels it."""
         loop, inside = self._started()
         if threading.current_thread() is self._thread:
-            raise RuntimeError("a coroutine has to use AsyncClient: this would wait for itself")
+            raise RuntimeError(
+                "Client cannot be called from an async function that it runs, which would deadlock; use AsyncClient"
+            )
         future = asyncio.run_coroutine_threadsafe(work(inside), loop)
         try:
             return _result(future)

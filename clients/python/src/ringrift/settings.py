@@ -47,7 +47,7 @@ class Credential:
         except (OSError, UnicodeDecodeError, ConfigurationError) as error:
             problem = f"{source} cannot be read ({getattr(error, 'strerror', None) or error})"
             if self._token is None:
-                raise ConfigurationError(f"{problem}; it has to name a file that holds the cluster's token") from error
+                raise ConfigurationError(f"{problem}; it must name a file that contains the cluster's token") from error
             return self._last(problem)
         if not token and self._token is not None:
             return self._last(f"{source} is empty")
@@ -63,14 +63,14 @@ class Credential:
 
     def _last(self, problem: str) -> str | None:
         if not self._is_stale:
-            log.warning("%s. The last token is used until the file is back.", problem)
+            log.warning("%s. Using the previous token until the file can be read.", problem)
         self._is_stale = True
         return self._token
 
 
 def _checked(token: str, source: str) -> str:
     if not token.isprintable():
-        raise ConfigurationError(f"{source} has a line break or a control character; allowed is one token on one line")
+        raise ConfigurationError(f"{source} has a line break or a control character; expected one token on one line")
     return token
 
 
@@ -115,12 +115,12 @@ class Settings:
         node = node_id or variable("RINGRIFT_NODE_ID")
         if node is not None and not NODE_ID.fullmatch(node):
             raise ConfigurationError(
-                f"RINGRIFT_NODE_ID={node}: allowed is the name of a node: 1 to 63 of a-z, 0-9 and -, "
+                f"RINGRIFT_NODE_ID={node}: must be a node name: 1 to 63 characters of a-z, 0-9 and -, "
                 "beginning and ending with a letter or digit"
             )
         epoch = variable("RINGRIFT_EPOCH")
         if epoch is not None and not epoch.isdecimal():
-            raise ConfigurationError(f"RINGRIFT_EPOCH={epoch}: allowed is the number of a leader's epoch, or none")
+            raise ConfigurationError(f"RINGRIFT_EPOCH={epoch}: must be a leader's epoch number, or unset")
         address = (url or variable("RINGRIFT_URL") or DEFAULT_URL).strip()
         kube = KubeAddress.parse(address) if address.startswith("kube:") else None
         urls = (address,) if kube else _urls(address)
@@ -153,7 +153,7 @@ def _is_address(url: str, *schemes: str) -> bool:
 def _proxy(url: str | None) -> str | None:
     if url is not None and not _is_address(url, "http"):
         raise ConfigurationError(
-            f"RINGRIFT_PROXY={without_login(url)}: allowed is http://HOST:PORT or http://USER:PASSWORD@HOST:PORT"
+            f"RINGRIFT_PROXY={without_login(url)}: must be http://HOST:PORT or http://USER:PASSWORD@HOST:PORT"
         )
     return url
 
@@ -167,9 +167,9 @@ def _urls(text: str) -> tuple[str, ...]:
     for url in urls:
         if not _is_address(url, "http", "https"):
             raise ConfigurationError(
-                f"RINGRIFT_URL={text}: {url} is no address of an agent; allowed is one like {DEFAULT_URL}, "
-                "several with commas between them, or kube://NAMESPACE/NAME"
+                f"RINGRIFT_URL={text}: {url} is not a valid agent URL; expected a URL such as {DEFAULT_URL}, "
+                "a comma-separated list, or kube://NAMESPACE/NAME"
             )
     if not urls:
-        raise ConfigurationError(f"RINGRIFT_URL={text}: names no agent; allowed is one like {DEFAULT_URL}")
+        raise ConfigurationError(f"RINGRIFT_URL={text}: contains no URL; expected one such as {DEFAULT_URL}")
     return urls

@@ -211,17 +211,17 @@ class Transport:
                 )
                 if until is not None and clock() + pause >= until:
                     if reason is not None and isinstance(error.__cause__, asyncio.TimeoutError):
-                        raise AgentUnreachable(f"{reason} The time ran out during the next attempt.") from reason
+                        raise AgentUnreachable(f"{reason} The next attempt timed out.") from reason
                     raise
                 reason = error if isinstance(error, ApiError) else None
                 failures += 1
                 if failures >= 5 and until is None and clock() >= warn_at:
                     warn_at = clock() + _WARN_AGAIN_SECONDS
-                    log.warning("%s %s: %s. Trying again until it works.", method, path, str(error).rstrip("."))
+                    log.warning("%s %s: %s. Retrying.", method, path, str(error).rstrip("."))
                 await asyncio.sleep(pause)
             else:
                 if failures >= 5 and until is None:
-                    log.warning("%s %s: works again.", method, path)
+                    log.warning("%s %s: succeeded after retrying.", method, path)
                 return answer
 
     async def _require_room(self, path: str, node_id: str, size: int) -> None:
@@ -330,18 +330,18 @@ class Transport:
         if has_no_code(error):
             hint = f" {self.endpoints.shown(url)} answered with {quoted(content, response.headers.get('Location'))}."
         elif isinstance(error, Unauthorized) and token:
-            hint = f" The credential that was sent to {self.endpoints.shown(url)} comes from {self.endpoints.token_source}."
+            hint = f" The token that was sent to {self.endpoints.shown(url)} comes from {self.endpoints.token_source}."
         elif isinstance(error, Unauthorized) and self.settings.credential.file is not None:
-            hint = f" None was sent, because {self.endpoints.token_source} is empty."
+            hint = f" No token was sent, because {self.endpoints.token_source} is empty."
         elif isinstance(error, Unauthorized):
-            hint = " None was sent: set RINGRIFT_CLUSTER_AUTH_TOKEN, or RINGRIFT_CLUSTER_AUTH_TOKEN_FILE to a file with it."
+            hint = " No token was sent: set RINGRIFT_CLUSTER_AUTH_TOKEN, or RINGRIFT_CLUSTER_AUTH_TOKEN_FILE to a file that contains it."
         elif isinstance(error, RaftDisabled):
             hint = (
                 " Keys, work and locks need stage 3 or 4 (spec.stage of the RingRiftCluster), and spec.consensus.mode"
-                " must not be bully. What the cluster holds is suspended until then."
+                " must not be bully. Existing keys, work and locks are suspended until then."
             )
         elif isinstance(error, NoQuorum):
-            hint = " A majority of the cluster's voters has to run and reach each other; `ringrift status` shows them."
+            hint = " A majority of the cluster's voters must be running and able to reach each other; `ringrift status` shows them."
         if hint:
             error.args = (f"{error}{hint}",)
         return error
@@ -364,11 +364,11 @@ def _unreachable(url: str, error: BaseException) -> AgentUnreachable:
     if isinstance(cause, socket.gaierror):
         reason = cause.strerror
     elif isinstance(error, aiohttp.ClientHttpProxyError):
-        reason = f"the proxy answers HTTP {error.status}"
+        reason = f"the proxy returned HTTP {error.status}"
     elif isinstance(error, OSError) and error.errno:
         reason = os.strerror(error.errno)
     else:
-        reason = str(error) or "no answer in time"
+        reason = str(error) or "timed out"
     return AgentUnreachable(
-        f"No agent answers at {url} ({reason}): start one there, or set RINGRIFT_URL to where one is."
+        f"Cannot reach an agent at {url} ({reason}): start one there, or set RINGRIFT_URL to a running agent."
     )

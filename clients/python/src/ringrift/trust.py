@@ -31,7 +31,7 @@ class Trust:
         except (OSError, ValueError) as error:
             source = f"RINGRIFT_CA_FILE={file}" if file else "RINGRIFT_CA_DATA"
             allowed = "a PEM file with the certificate of a CA" + ("" if file else ", in base64")
-            raise ConfigurationError(f"{source} cannot be used ({error}); allowed is {allowed}") from error
+            raise ConfigurationError(f"{source} cannot be used ({error}); expected {allowed}") from error
         return trust
 
     def context(self) -> ssl.SSLContext | None:

@@ -208,7 +208,7 @@ class _Checker(_Converter):
         converted = super()._convert(value, path)
         if isinstance(value, (int, float)) and isinstance(converted, str) and self._refuse_numbers:
             number = "a number of more than 63 digits" if isinstance(value, int) else converted
-            raise _Unfit(f"{number} cannot be sent as JSON; allowed is a finite number, None or a text", path)
+            raise _Unfit(f"{number} cannot be sent as JSON; use a finite number, None or a string", path)
         is_same = isinstance(converted, (int, float)) and converted == value
         if not (is_same or value is None or isinstance(value, (str, Mapping, list, tuple))):
             arrives = f"the {type(converted).__name__} {describe(converted, 60)}"

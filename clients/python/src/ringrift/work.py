@@ -123,7 +123,7 @@ def _whole_seconds(name: str, duration: Seconds | None) -> int | None:
     try:
         return math.ceil(duration.total_seconds() if isinstance(duration, timedelta) else duration)
     except (TypeError, ValueError, OverflowError):
-        raise ValueError(f"{name}={duration!r}: allowed is a number of seconds, or a timedelta") from None
+        raise ValueError(f"{name}={duration!r}: must be a number of seconds, or a timedelta") from None
 
 
 def _moment(not_before: datetime | timedelta | None) -> str | None:
@@ -133,10 +133,10 @@ def _moment(not_before: datetime | timedelta | None) -> str | None:
         try:
             return (datetime.now(timezone.utc) + not_before).isoformat()
         except OverflowError:
-            raise ValueError(f"not_before={not_before}: allowed is a delay that ends before the year 10000") from None
+            raise ValueError(f"not_before={not_before}: must be a delay that ends before the year 10000") from None
     if getattr(not_before, "tzinfo", None) is None:
         raise ValueError(
-            f"not_before={not_before}: needs a time zone, such as datetime.now(timezone.utc), or to be a timedelta"
+            f"not_before={not_before}: must be a timedelta or have a time zone, as datetime.now(timezone.utc) does"
         )
     return not_before.isoformat()
 
@@ -330,7 +330,7 @@ class AsyncWork:
 
     async def retry(self, work_id: WorkId) -> Sequence[str]:
         """Runs a failed or cancelled item again, and returns the ids that are pending again."""
-        answer = await newer_route(self._request("POST", f"{_path(work_id)}/retry"), "run work again")
+        answer = await newer_route(self._request("POST", f"{_path(work_id)}/retry"), "retry work")
         return tuple(answer["retried"])
 
     async def cancel_many(

@@ -42,17 +42,17 @@ from .guard import EndedByCtrlC
 from .tables import ExactNumber
 
 STATUSES = f"""exit status:
-  0   done
-  {REFUSED}   refused: there is no such thing, another version, nobody leads; or work was not completed
-  {USAGE}   wrong usage or configuration
-  {UNAVAILABLE}  no agent, no quorum, or no replicated state at this stage
-  {NOT_NOW}  the lock is held by somebody else, or was lost
-  {FORBIDDEN}  the credential is missing or wrong, or Kubernetes denies a permission
-lock and lead end with the status of their command.
+  0   success
+  {REFUSED}   failure: not found, version conflict, no leader, or work not completed
+  {USAGE}   invalid usage or configuration
+  {UNAVAILABLE}  unavailable: no agent, no quorum, or the cluster is below stage 3
+  {NOT_NOW}  the lock has another owner, or was lost
+  {FORBIDDEN}  permission denied: the token is missing or invalid, or Kubernetes denied access
+lock and lead exit with the status of their command.
 
 environment:
   RINGRIFT_URL        an agent's address, or kube://NAMESPACE/NAME wherever kubectl works
-  RINGRIFT_NODE_ID    the node for which a worker claims
+  RINGRIFT_NODE_ID    the node name under which a worker claims work
   RINGRIFT_CA_FILE    the CA to trust for an https address
   RINGRIFT_CLUSTER_AUTH_TOKEN or RINGRIFT_CLUSTER_AUTH_TOKEN_FILE"""
 
@@ -136,7 +136,7 @@ def _decoded(argument: object) -> object:
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="ringrift",
-        description="Shows a RingRift cluster, and uses it.",
+        description="Inspect a RingRift cluster, and use its work queue, keys and locks.",
         epilog=STATUSES,
         formatter_class=argparse.RawDescriptionHelpFormatter,
         parents=[common_options()],

@@ -19,21 +19,21 @@ def add_to(commands: Any) -> None:
         lambda client, it: client.cordon(it.node, reason=it.reason, ttl=it.ttl, if_idle=it.if_idle), _node
     )
     uncordon = shows(lambda client, it: client.uncordon(it.node), _node)
-    add_command(commands, "status", "the agent, who leads, and how the cluster agrees", status)
-    add_command(commands, "members", "who belongs to the cluster, and who is alive", members)
-    add_command(commands, "leader", "who leads; status 1 if nobody does", _leader)
-    add_command(commands, "why", "what led to a member's state", why).add_argument("node")
-    cordon = add_command(commands, "cordon", "gives a node no more work", cordoning)
+    add_command(commands, "status", "Show the agent's status, the leader and the consensus mode", status)
+    add_command(commands, "members", "List the members and their health", members)
+    add_command(commands, "leader", "Show the leader; exit with 1 if there is none", _leader)
+    add_command(commands, "why", "Explain a member's health", why).add_argument("node")
+    cordon = add_command(commands, "cordon", "Stop assigning work to a node", cordoning)
     cordon.add_argument("node")
     cordon.add_argument("--reason")
-    cordon.add_argument("--ttl", type=int, help="seconds after which the cordon ends by itself")
-    cordon.add_argument("--if-idle", action="store_true", help="status 1, and no cordon, if it holds work")
-    add_command(commands, "uncordon", "lets a node get work again", uncordon).add_argument("node")
+    cordon.add_argument("--ttl", type=int, help="seconds until the cordon expires")
+    cordon.add_argument("--if-idle", action="store_true", help="cordon only an idle node; otherwise exit with 1")
+    add_command(commands, "uncordon", "Resume assigning work to a node", uncordon).add_argument("node")
 
 
 async def _leader(client: AsyncClient, parsed: Arguments) -> int:
     answer = await client.request("GET", "/leader", query={"lead": "false"}, timeout=parsed.timeout)
-    print_answer(answer, parsed, lambda it: it["leader"] or it.get("message", "Nobody leads."))
+    print_answer(answer, parsed, lambda it: it["leader"] or it.get("message", "The cluster has no leader."))
     return 0 if answer["leader"] else REFUSED
 
 
@@ -70,4 +70,4 @@ def _members(answer: dict[str, Any]) -> str:
 
 def _why(answer: dict[str, Any]) -> str:
     steps = table(answer["steps"], ["at", "step", "by", "took_seconds", "detail"])
-    return steps or str(answer.get("message", "There is nothing to tell."))
+    return steps or str(answer.get("message", "No events found for this member."))

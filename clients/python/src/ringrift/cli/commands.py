@@ -21,10 +21,12 @@ Run = Callable[[AsyncClient, Arguments], Awaitable[int]]
 def common_options() -> argparse.ArgumentParser:
     """These may stand before or after a subcommand. They have no defaults, which would override an earlier value."""
     common = argparse.ArgumentParser(add_help=False, argument_default=argparse.SUPPRESS)
-    common.add_argument("--json", action="store_true", help="print the answer as JSON")
-    common.add_argument("--url", help="of the agent, of several with commas between them, or kube://NAMESPACE/NAME")
-    common.add_argument("--timeout", type=float, metavar="SECONDS", help="how long to go on trying (10)")
-    common.add_argument("-v", "--verbose", action="store_true", help="log more")
+    common.add_argument("--json", action="store_true", help="print the response as JSON")
+    common.add_argument("--url", help="an agent's URL, a comma-separated list of them, or kube://NAMESPACE/NAME")
+    common.add_argument(
+        "--timeout", type=float, metavar="SECONDS", help="seconds to keep retrying a request (default: 10)"
+    )
+    common.add_argument("-v", "--verbose", action="store_true", help="show informational log messages")
     return common
 
 

@@ -36,7 +36,7 @@ async def under_lock(
     """
     margin = grace + ttl / 10
     if margin > ttl / 2:
-        raise ValueError(f"a lock of {ttl} s is too short for a grace of {grace:g} s: allowed is up to {ttl * 0.4:g} s")
+        raise ValueError(f"--grace={grace:g}: must be at most {ttl * 0.4:g} with --ttl={ttl}; lower it or raise --ttl")
     lock = client.lock(name, ttl=ttl, wait=wait, margin=margin)
     lost = asyncio.Event()
     lock.on_lost = lost.set
@@ -46,7 +46,7 @@ async def under_lock(
     finally:
         await lock.release()
     if status is None or lost.is_set():
-        raise LockLost(f"The lock {name} (token {lock.token}) is lost; the command was stopped.")
+        raise LockLost(f"The lock {name} (token {lock.token}) was lost; the command was stopped.")
     return status
 
 

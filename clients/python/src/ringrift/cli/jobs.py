@@ -23,30 +23,41 @@ and exits with 0. Name checkpoints by RINGRIFT_WORK_UID, which a later item with
 
 
 def add_to(commands: Any) -> None:
-    run = add_command(commands, "run", "a worker that runs a command for each work item", _work)
+    run = add_command(commands, "run", "Start a worker that runs a command for each work item", _work)
     run.epilog = _RUN_HELP
     run.add_argument("type")
-    run.add_argument("--at-once", type=int, default=1, metavar="N", help="how many items at a time (1)")
-    run.add_argument("--max-items", type=int, metavar="N", help="exit after so many attempts")
-    run.add_argument("--max-idle", type=float, metavar="SECONDS", help="exit after so long without work")
+    run.add_argument(
+        "--at-once", type=int, default=1, metavar="N", help="the number of items to run concurrently (default: 1)"
+    )
+    run.add_argument("--max-items", type=int, metavar="N", help="exit after this many attempts")
+    run.add_argument("--max-idle", type=float, metavar="SECONDS", help="exit after this many seconds without work")
     run.add_argument(
         "--give-up-on",
         type=int,
         action="append",
         default=[],
         metavar="STATUS",
-        help="an exit status after which the item is not tried again; may be repeated",
+        help="an exit status that fails the item without a retry; may be repeated",
     )
-    lock = add_command(commands, "lock", "runs a command while it holds a lock", _lock)
+    lock = add_command(commands, "lock", "Run a command while holding a lock", _lock)
     lock.add_argument("name")
-    lock.add_argument("--ttl", type=int, default=30, help="seconds for which the lock outlives this process (30)")
-    lock.add_argument("--wait", type=float, help="seconds to wait for the lock; by default without limit")
-    lead = add_command(commands, "lead", "runs a command on the leader alone, again and again as it moves", _lead)
-    lead.add_argument("--fenced", action="store_true", help="start at once: receivers check $RINGRIFT_EPOCH")
+    lock.add_argument(
+        "--ttl", type=int, default=30, help="seconds until the lock expires if this process dies (default: 30)"
+    )
+    lock.add_argument("--wait", type=float, help="seconds to wait for the lock (default: no limit)")
+    lead = add_command(commands, "lead", "Run a command whenever this node is the leader", _lead)
+    lead.add_argument(
+        "--fenced",
+        action="store_true",
+        help="do not wait for the old leader; safe only if every write is fenced with $RINGRIFT_EPOCH",
+    )
     lead.add_argument("--name", help="run only one of this pod's commands that use this name")
     for parser, grace in ((run, GRACE_SECONDS), (lock, 5.0), (lead, 5.0)):
         parser.add_argument(
-            "--grace", type=float, default=grace, help="seconds from SIGTERM to SIGKILL if it has to stop (%(default)g)"
+            "--grace",
+            type=float,
+            default=grace,
+            help="seconds from SIGTERM to SIGKILL when the command is stopped (default: %(default)g)",
         )
         parser.add_argument("command", nargs="+", metavar="-- COMMAND")
 
@@ -54,7 +65,7 @@ def add_to(commands: Any) -> None:
 async def _work(client: AsyncClient, parsed: Arguments) -> int:
     refuse_on_windows("`ringrift run`")
     if shutil.which(parsed.command[0]) is None:  # Otherwise a typo would use up the attempts of every item.
-        print(f"ringrift: {parsed.command[0]}: there is no such executable file", file=sys.stderr)
+        print(f"ringrift: {parsed.command[0]}: executable file not found", file=sys.stderr)
         return _NOT_FOUND
     logging.getLogger("ringrift").setLevel(logging.INFO)
     client._functions[parsed.type] = CommandHandler(parsed.command, parsed.give_up_on)

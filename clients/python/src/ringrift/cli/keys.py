@@ -13,22 +13,26 @@ from .tables import shown, table
 
 def add_to(commands: Any) -> None:
     listing = shows(_list, lambda it: table(it["items"], ["key", "version", "value"]))
-    kv = add_command(commands, "kv", "keys and their values", listing)
+    kv = add_command(commands, "kv", "Read and write keys", listing)
     kv.set_defaults(prefix=None)
     actions = kv.add_subparsers(metavar="ACTION")
-    add_command(actions, "list", "all keys, in their order", listing).add_argument("prefix", nargs="?")
-    add_command(actions, "get", "a value", asks("GET", _path, lambda it: shown(it["value"]))).add_argument("key")
+    add_command(actions, "list", "List keys in sorted order", listing).add_argument("prefix", nargs="?")
+    add_command(actions, "get", "Print a key's value", asks("GET", _path, lambda it: shown(it["value"]))).add_argument(
+        "key"
+    )
     put = add_command(
-        actions, "put", "writes a value", asks("PUT", _path, lambda it: f"version {it['version']}", body=_body)
+        actions, "put", "Set a key's value", asks("PUT", _path, lambda it: f"version {it['version']}", body=_body)
     )
     put.add_argument("key")
-    put.add_argument("value", help="JSON, or else text; - reads standard input, and @FILE a file")
+    put.add_argument("value", help="JSON or plain text; - reads standard input, and @FILE reads a file")
     deleting = asks("DELETE", _path, lambda _: "", query=lambda it: {"if_version": it.if_version})
-    delete = add_command(actions, "delete", "deletes a key", deleting)
+    delete = add_command(actions, "delete", "Delete a key", deleting)
     delete.add_argument("key")
     for action in (put, delete):
         action.add_argument(
-            "--if-version", type=int, help="only if the key has this version; for put, 0 means: only if there is none"
+            "--if-version",
+            type=int,
+            help="only if the key has this version; for put, 0 means that the key must not exist",
         )
 
 

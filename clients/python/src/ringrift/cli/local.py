@@ -18,16 +18,16 @@ from .commands import Arguments
 
 _JAVA = 25
 _OPTIONS = {
-    "--stage": ("N", "the stage to start at; by default the file's, which is 4 without --file"),
-    "--replicas": ("N", "the number of members, up to 9; by default the file's, which is 1 without --file"),
-    "--file": ("FILE", "a RingRiftCluster, which is watched"),
-    "--data": ("DIR", "keep keys, work and logs there; by default they are removed at the end"),
-    "--port": ("N", "the first of up to 29 ports on 127.0.0.1 (8770); 0 finds free ones"),
+    "--stage": ("N", "the initial stage (default: from --file, or 4)"),
+    "--replicas": ("N", "the number of members, up to 9 (default: from --file, or 1)"),
+    "--file": ("FILE", "a RingRiftCluster manifest, which is reloaded when it changes"),
+    "--data": ("DIR", "keep keys, work and logs in this directory (default: remove them on exit)"),
+    "--port": ("N", "the first of up to 29 ports on 127.0.0.1 (default: 8770); 0 finds free ones"),
 }
 
 
 def add_to(commands: Any) -> None:
-    description = "runs a cluster on this machine, without Kubernetes"
+    description = "Run a cluster on this machine, without Kubernetes"
     parser = commands.add_parser("local", help=description, description=description)
     for option, (value, text) in _OPTIONS.items():
         parser.add_argument(option, metavar=value, help=text)

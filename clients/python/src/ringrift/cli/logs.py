@@ -18,15 +18,17 @@ _RESET = "\x1b[0m"
 
 
 def add_to(actions: Any) -> None:
-    logs = add_command(actions, "logs", "what a job has printed: its first 16 KiB and its last 240 KiB", _run)
+    logs = add_command(actions, "logs", "Print a job's output (the first 16 KiB and the last 240 KiB)", _run)
     logs.add_argument("id")
-    logs.add_argument("-f", "--follow", action="store_true", help="go on until the item, or the given attempt, ends")
-    logs.add_argument("--attempt", type=int, metavar="N", help="an earlier attempt instead of the latest")
+    logs.add_argument(
+        "-f", "--follow", action="store_true", help="stream the output until the item or the given attempt ends"
+    )
+    logs.add_argument("--attempt", type=int, metavar="N", help="show this attempt instead of the latest")
 
 
 async def _run(client: AsyncClient, parsed: Arguments) -> int:
     if parsed.follow and parsed.json:
-        raise ValueError("--json prints one answer, so leave it or --follow out.")
+        raise ValueError("--json and --follow cannot be used together.")
     reader = OutputReader(client.request, parsed.id, parsed.timeout)
     printer = _Printer()
     try:
@@ -52,7 +54,7 @@ def _hints(page: Page, parsed: Arguments) -> list[Piece]:
         why = "it printed nothing, or its output was not kept" if page["ended"] else "it has printed nothing yet"
         hints.append(f"attempt {page['attempt']} has no output: {why}")
         if page["enabled"]:
-            hints.append("what a function's subprocesses and C libraries print is captured only with isolate=True")
+            hints.append("the output of subprocesses and C libraries is captured only with isolate=True")
     others = [str(number) for number in page["attempts"] if number != page["attempt"]]
     if others and (parsed.attempt is None or not page["parts"]):
         hints.append(f"this is attempt {page['attempt']}; --attempt shows {', '.join(others)}")

@@ -21,11 +21,11 @@ _CHECK_SECONDS = 5.0
 
 
 def add_to(commands: Any) -> None:
-    ui = add_command(commands, "ui", "opens the live page in a browser", _open)
+    ui = add_command(commands, "ui", "Open the live page in a browser", _open)
     shown = ui.add_mutually_exclusive_group()
     shown.add_argument("--sweep", metavar="NAME", help="show this sweep")
-    shown.add_argument("--prefix", help="show the work items whose ids begin with this")
-    ui.add_argument("--port", type=int, default=0, help="the local port for a kube:// address; by default a free one")
+    shown.add_argument("--prefix", help="show the work items with this id prefix")
+    ui.add_argument("--port", type=int, default=0, help="the local port for a kube:// address (default: a free port)")
     ui.add_argument("--no-browser", action="store_true", help="only print the address")
 
 
@@ -49,7 +49,7 @@ async def _open(client: AsyncClient, parsed: Arguments) -> int:
     try:
         server = await asyncio.start_server(relay, "127.0.0.1", parsed.port)
     except (OSError, OverflowError) as error:
-        raise ValueError(f"--port {parsed.port}: {error}. Leave it out to get a free port") from None
+        raise ValueError(f"--port {parsed.port}: {error}. Omit --port to use a free port") from None
     with closing(server):
         await _show(f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}", parsed)
         while True:

@@ -26,14 +26,14 @@ log = logging.getLogger("ringrift")
 
 
 def add_to(commands: Any) -> None:
-    work = add_command(commands, "work", "the work queue", asks("GET", lambda _: "/work/stats", fields))
+    work = add_command(commands, "work", "Manage the work queue", asks("GET", lambda _: "/work/stats", fields))
     actions = work.add_subparsers(metavar="ACTION")
     adding.add_to(actions)
-    listed = add_command(actions, "list", "work items, and why they are pending", shows(_list, item_table))
-    listed.add_argument("--node", help="only the items that this node holds")
+    listed = add_command(actions, "list", "List work items, and why they are pending", shows(_list, item_table))
+    listed.add_argument("--node", help="only items claimed by this node")
     add_filters(listed)
     getting = asks("GET", lambda it: f"/work/{segment(it.id)}", item_fields)
-    add_command(actions, "get", "one work item, with the history of its attempts", getting).add_argument("id")
+    add_command(actions, "get", "Show a work item and its attempts", getting).add_argument("id")
     logs.add_to(actions)
     waiting.add_to(actions)
     selecting = [results.add_to(actions), *_add_changes(actions)]
@@ -54,9 +54,9 @@ def _add_changes(actions: Any) -> list[argparse.ArgumentParser]:
     return [
         add_command(actions, name, description, _changing(name, one))
         for name, description, one in (
-            ("cancel", "ends items, and stops their jobs", cancel),
-            ("retry", "runs failed or cancelled items again, with what depends on them", retry),
-            ("delete", "forgets items that no worker holds", asks("DELETE", path, lambda _: "")),
+            ("cancel", "Cancel work items and stop their jobs", cancel),
+            ("retry", "Retry failed or cancelled items and their dependents", retry),
+            ("delete", "Delete work items that are not claimed or running", asks("DELETE", path, lambda _: "")),
         )
     ]
 
@@ -65,7 +65,7 @@ def _changing(action: str, one: Run) -> Run:
     async def run(client: AsyncClient, parsed: Arguments) -> int:
         chosen = Selection.of(parsed)
         if chosen.ids and parsed.status:
-            raise ValueError("--status needs --sweep, --prefix or --type; it cannot be used with ids")
+            raise ValueError("--status requires --sweep, --prefix or --type, and cannot be used with ids")
         if chosen.single is not None:
             return await one(client, parsed)
         result = await change_chosen(client.request, action, chosen.ids, chosen.filter, parsed.status)
@@ -78,7 +78,7 @@ def _changing(action: str, one: Run) -> Run:
         if not left and not result.changed and parsed.prefix:
             log.warning("No work item has %s.", chosen.filter)
         if left and action == "delete" and not parsed.status:
-            log.warning("%d items stay, because workers hold them. Cancel them first.", left)
+            log.warning("%d items were not deleted, because workers have claimed them. Cancel them first.", left)
             return REFUSED
         return 0
 
@@ -93,17 +93,17 @@ def _add_type_actions(actions: Any) -> None:
     pause = shows(lambda client, it: client.work.pause(it.type), one_row)
     resume = shows(lambda client, it: client.work.resume(it.type), one_row)
     limiting = shows(lambda client, it: client.work.limit(it.type, it.limit), one_row)
-    add_command(actions, "types", "counts by type, with limits and pauses", types)
-    add_command(actions, "pause", "stops starting items of a type", pause).add_argument("type")
-    add_command(actions, "resume", "ends the pause of a type", resume).add_argument("type")
-    limit = add_command(actions, "limit", "sets how many items of a type may run at once", limiting)
+    add_command(actions, "types", "Show item counts, limits and pauses by work type", types)
+    add_command(actions, "pause", "Pause a work type, so that no new item starts", pause).add_argument("type")
+    add_command(actions, "resume", "Resume a paused work type", resume).add_argument("type")
+    limit = add_command(actions, "limit", "Set how many items of a type may run at once", limiting)
     limit.add_argument("type")
     limit.add_argument("limit", type=_limit, help="a number, or none")
 
 
 def _limit(text: str) -> int | None:
     if text != "none" and not text.isdecimal():
-        raise argparse.ArgumentTypeError(f"{text}: expected an integer of at least 0, or none")
+        raise argparse.ArgumentTypeError(f"{text}: must be an integer of 0 or more, or none")
     return None if text == "none" else int(text)
 
 

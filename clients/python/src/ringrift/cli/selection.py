@@ -12,9 +12,9 @@ from .inputs import read_text
 
 def add_filters(parser: argparse.ArgumentParser) -> None:
     by_id = parser.add_mutually_exclusive_group()
-    by_id.add_argument("--sweep", metavar="NAME", help="the items of this sweep")
-    by_id.add_argument("--prefix", help="the items whose ids begin with this")
-    parser.add_argument("--type", help="the items of this type")
+    by_id.add_argument("--sweep", metavar="NAME", help="select the items of this sweep")
+    by_id.add_argument("--prefix", help="select the items with this id prefix")
+    parser.add_argument("--type", help="select the items of this type")
 
 
 def add_selection(parser: argparse.ArgumentParser) -> None:
@@ -39,7 +39,7 @@ class Selection:
         if "" in chosen.query.values():
             raise ValueError("an empty --sweep, --prefix or --type would match all work; is a variable unset?")
         if bool(parsed.id) == bool(chosen.query):
-            raise ValueError("give either ids, or --sweep, --prefix or --type")
+            raise ValueError("specify either ids, or --sweep, --prefix or --type")
         if parsed.id == ["-"]:
             if not (ids := list(dict.fromkeys(filter(None, read_text("-").splitlines())))):
                 raise ValueError("standard input has no ids")

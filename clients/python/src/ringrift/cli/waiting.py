@@ -36,13 +36,15 @@ log = logging.getLogger("ringrift")
 
 def add_to(actions: Any) -> None:
     wait = add_command(
-        actions, "wait", "waits until items have ended; status 1 unless all are completed and none is missing", _wait
+        actions, "wait", "Wait for work items to finish; exit with 1 if any is missing or not completed", _wait
     )
     wait.epilog = "With --json and several items, each is printed in one line when it ends, with its config and result."
     add_selection(wait)
-    wait.add_argument("--seconds", type=float, help="at most; by default without limit")
+    wait.add_argument("--seconds", type=float, help="the longest time to wait (default: no limit)")
     wait.add_argument(
-        "--ignore-forgotten", action="store_true", help="a completed item counts even if its result is forgotten"
+        "--ignore-forgotten",
+        action="store_true",
+        help="count a completed item as a success even if its result has expired",
     )
     wait.set_defaults(status_if_cut_short=CUT_SHORT)
 
@@ -111,7 +113,7 @@ async def _wait(client: AsyncClient, parsed: Arguments) -> int:
         limit = None if parsed.seconds is None else parsed.seconds + parsed.timeout
         await asyncio.wait_for(following, limit)
     except asyncio.TimeoutError:
-        log.warning("No agent has answered in time.")
+        log.warning("Timed out waiting for an agent.")
         outcomes.is_incomplete = True
     finally:
         progress.clear()
@@ -166,7 +168,7 @@ async def _follow_filter(
     ):
         log.warning("If you do not need the results, add --ignore-forgotten.")
     if follower.missed and not follower.records and not ignores_forgotten and not _has_no_gap(chosen, outcomes):
-        log.warning("Finished items with %s may have been forgotten. `work add --wait` loses no result.", chosen)
+        log.warning("Finished items with %s may have expired. Use `work add --wait` to get every result.", chosen)
         outcomes.is_incomplete |= outcomes.prints_results and chosen.prefix is not None
     if not progress.total and not outcomes.is_incomplete:
         await check_type(client.request, chosen.work_type)

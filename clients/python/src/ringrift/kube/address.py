@@ -29,7 +29,7 @@ class KubeAddress:
         found = _ADDRESS.fullmatch(url)
         if found is None:
             raise ConfigurationError(
-                f"RINGRIFT_URL={url}: allowed is kube://NAMESPACE/NAME, optionally with ?context=CONTEXT. "
+                f"RINGRIFT_URL={url}: must be kube://NAMESPACE/NAME, optionally with ?context=CONTEXT. "
                 "`kubectl get ringriftclusters -A` lists the names"
             )
         namespace, name, context = found.groups()

@@ -90,7 +90,7 @@ class Kubectl:
             return ConfigurationError(f"kubectl cannot log in for {self._address}:\n{said}")
         last_line = complaint.strip().rpartition("\n")[2]
         kind = ConfigurationError if _MISCONFIGURED.search(complaint) else AgentUnreachable
-        return kind(f"kubectl cannot reach {self._address}: {last_line or 'it gives no answer in time'}")
+        return kind(f"kubectl cannot reach {self._address}: {last_line or 'timed out'}")
 
     def _run(self, *arguments: str) -> str:
         # It stays in our session, because a login plugin may ask for a password on the terminal.

@@ -58,7 +58,7 @@ class OutputReader:
         asked = self._request("GET", path, query={"attempt": attempt, "offset": offset}, timeout=self._timeout)
         page: Page = await newer_route(asked, "keep the output of jobs")
         if not page["enabled"]:
-            raise RingRiftError("This cluster stores no output of jobs: see spec.work.output of its RingRiftCluster.")
+            raise RingRiftError("This cluster does not store job output: see spec.work.output of its RingRiftCluster.")
         return page
 
     async def text(self, attempt: int | None) -> str:
@@ -110,6 +110,6 @@ def _content(page: Page) -> Iterator[Piece]:
 
 def _notes(page: Page) -> Iterator[Piece]:
     if page["cut_off"]:
-        yield Piece("note", "the output ends here without a word from its worker, so the last seconds may be missing")
+        yield Piece("note", "the worker stopped sending output here, so the last seconds may be missing")
     if voters := page["unreachable"]:
         yield Piece("note", f"output may be missing, because {', '.join(voters)} did not answer")

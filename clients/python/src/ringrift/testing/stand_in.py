@@ -57,7 +57,7 @@ class StandIn:
         for document in documents:
             name = document.get("work_id") or f"work-{self._next_number()}"
             if name in self._items or name in added:
-                raise AlreadyExists(f"There is work {name} already; nothing was added.", details={"work_id": name})
+                raise AlreadyExists(f"Work item {name} already exists; nothing was added.", details={"work_id": name})
             known = {"work_id": name, "status": "pending", "inputs": document.get("depends_on")}
             added[name] = read(WorkItem, {"config": {}, **document, **known})
         self._items.update(added)
@@ -66,14 +66,14 @@ class StandIn:
 
     def _item(self, name: str, waits: bool) -> WorkItem:
         if name not in self._items:
-            raise NotFound(f"There is no work {name}. Give its result to the test: inputs={{{name!r}: ...}}.")
+            raise NotFound(f"Work item {name} not found. Give its result to the test: inputs={{{name!r}: ...}}.")
         if waits and not self._items[name].is_over:
             raise NotImplementedError(f"ringrift.testing does not run submitted work, so {name} would never end.")
         return self._items[name]
 
     def _key(self, key: str) -> dict[str, Any]:
         if key not in self.keys:
-            raise NotFound(f"There is no key {key}.")
+            raise NotFound(f"Key {key} not found.")
         return {"key": key, "value": self.keys[key], "version": self._versions[key]}
 
     def _change(self, method: str, key: str, fields: Mapping[str, Any]) -> dict[str, Any]:

@@ -143,7 +143,12 @@ class Attempt:
 
     def _end_lost(self) -> None:
         if not self.ended:
-            self.log.warning("Work %s is over (%s): stopping %s.", self.item.work_id, self.work.over, self.handler.name)
+            self.log.warning(
+                "Work %s is no longer assigned to this worker (%s): stopping %s.",
+                self.item.work_id,
+                self.work.over,
+                self.handler.name,
+            )
             self._tell_children()
             self.end(self._grace)
 
@@ -176,7 +181,7 @@ class Attempt:
     def _warn_of_delay(self) -> None:
         left = max(0.0, self.must_end_by - time.monotonic())
         self.log.warning(
-            "Work %s: %s has not ended yet, and has %.0f s left.%s",
+            "Work %s: %s has not stopped yet, and has %.0f s left.%s",
             self.item.work_id,
             self.handler.name,
             left,
@@ -194,7 +199,7 @@ class Attempt:
     def _at(self) -> str:
         stack = self._execution.stack() if self._execution is not None else ""
         known, self._last_stack = self._last_stack, stack
-        return f" It is at:\n{stack}" if stack and stack != known else ""
+        return f" Stack:\n{stack}" if stack and stack != known else ""
 
     def _begin(self) -> None:
         self._started = asyncio.create_task(self._start())
@@ -246,7 +251,9 @@ class Attempt:
         error = self._output.appended_to(outcome.error, in_summary=outcome.is_exit)
         after = await self.claim.fail(error, retry=outcome.kind != "fatal", pause=outcome.pause)
         if after is not None and after.status == "failed":
-            self.log.warning("Work %s has failed for good. `ringrift work retry` runs it again.", self.item.work_id)
+            self.log.warning(
+                "Work %s failed permanently. To run it again, use `ringrift work retry`.", self.item.work_id
+            )
 
     async def _complete(self, outcome: Outcome, next_types: Sequence[str], took: float) -> Mapping[str, Any] | None:
         claimed = None

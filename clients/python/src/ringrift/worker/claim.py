@@ -65,7 +65,9 @@ class Claim:
             try:
                 return await self._post("heartbeat", {"progress": progress}, answer_within)
             except (InvalidRequest, LimitExceeded) as refused:
-                warn_once(f"The agent refuses progress ({refused.code}), so heartbeats are sent without it.")
+                warn_once(
+                    f"The agent rejected the progress report ({refused.code}), so heartbeats are sent without it."
+                )
         return await self._post("heartbeat", {}, answer_within)
 
     async def lost(self) -> str | None:
@@ -123,7 +125,7 @@ class Claim:
                 raise
         shortened = f"agents before 0.3.0 wait for {_OLD_MAX_PAUSE_SECONDS} s at most, not for {pause} s"
         log = work_log(self.item.work_id, self.item.work_type, self.item.last_attempt)
-        log.warning("Work %s is tried again early: %s.", self.item.work_id, shortened)
+        log.warning("Work %s will be retried early: %s.", self.item.work_id, shortened)
         return await self.fail(f"{error} ({shortened})", retry, _OLD_MAX_PAUSE_SECONDS)
 
     async def postpone(self, reason: str, seconds: int) -> bool:

@@ -28,7 +28,7 @@ _OBSERVE_SECONDS = 0.5
 _FAILING_WAIT_SECONDS = 2
 _ASK_AGAIN_SECONDS = 60.0
 _TOO_OLD = (
-    "Some agents are older than 0.3.0: a worker that keeps failing cannot pass over an item's last attempt, "
+    "Some agents are older than 0.3.0: a worker that keeps failing cannot skip an item's last attempt, "
     "so it may wait behind that item while other workers are busy."
 )
 NOT_BEGUN = "its worker had no time for it"
@@ -198,7 +198,7 @@ class Claimer:
         try:
             return [self.claim_of(document) for document in asking.result()["items"]]
         except (Internal, LimitExceeded) as refused:
-            log.warning("No work could be claimed, trying again in %.0f s: %s", _REFUSED_PAUSE_SECONDS, refused)
+            log.warning("Cannot claim work; retrying in %.0f s: %s", _REFUSED_PAUSE_SECONDS, refused)
             await asyncio.wait([self._halted], timeout=_REFUSED_PAUSE_SECONDS)
             return []
 
@@ -219,4 +219,4 @@ class Claimer:
             for document in answer["items"]:
                 await self.claim_of(document).release(NOT_BEGUN)
         except RingRiftError as error:
-            log.info("Whether the last claim was granted is not known: %s", error)
+            log.info("Cannot determine whether the last claim succeeded: %s", error)

@@ -65,7 +65,7 @@ class Worker:
             ("max_idle", max_idle, 0),
         ):
             if value is not None and not value >= least:
-                raise ValueError(f"{name}={value}: allowed is {least} or more")
+                raise ValueError(f"{name}={value}: must be {least} or more")
         self._transport = transport
         self._request = transport.request
         self._node_id = node_id
@@ -90,7 +90,7 @@ class Worker:
         self._stopping = False
 
     def stop(self) -> None:
-        """Claims nothing more, and gives running work its grace period. Call it on the event loop."""
+        """Stopped claiming work, and gives running work its grace period. Call it on the event loop."""
         self._note_shutdown(self._grace)
         if self._halted.done():
             return
@@ -111,7 +111,7 @@ class Worker:
         :raises WorkerStuck: a function hangs, and only the end of this process frees what it holds
         """
         doing = ", ".join(f"{work_type} ({handler.name})" for work_type, handler in self._handlers.items())
-        log.info("Waits for work as node %s, %d at a time: %s", self._node_id, self._at_once, doing)
+        log.info("Waiting for work as node %s, %d at a time: %s", self._node_id, self._at_once, doing)
         batcher = ResultBatcher(
             self._request,
             self._node_id,
@@ -142,7 +142,7 @@ class Worker:
         if stuck:
             hanging = ", ".join(f"{attempt.handler.name} (work {attempt.item.work_id})" for attempt in stuck)
             raise WorkerStuck(
-                f"The worker ends because {hanging} hangs. With isolate=True a function that hangs is killed instead."
+                f"The worker is exiting because {hanging} hangs. With isolate=True a function that hangs is killed instead."
             )
         log.info("The worker has stopped.")
 
@@ -162,7 +162,7 @@ class Worker:
                 with suppress(asyncio.TimeoutError):
                     await asyncio.wait_for(self._changed.wait(), min(rest, _REST_NOTICE_SECONDS))
             elif self._idle_left() <= 0:
-                log.info("No work has come for %g s.", self._max_idle)
+                log.info("No work received for %g s.", self._max_idle)
                 return
 
     def _free_slots(self) -> int:
@@ -272,7 +272,7 @@ class Worker:
     def _hurry(self) -> None:
         self.stop()
         if not self._hurried.done():
-            log.warning("Stopping at once.")
+            log.warning("Stopping immediately.")
             self._hurried.set_result(None)
 
     async def _shut_down(self, only_stuck: bool) -> bool:
@@ -284,7 +284,7 @@ class Worker:
         if not only_stuck:
             left = max(0.0, self._shutdown_deadline - time.monotonic())
             waited_for = ", ".join(self._held_ids())
-            log.info("Stopping. Waits up to %.0f s for work %s; Ctrl-C gives it back at once.", left, waited_for)
+            log.info("Stopping. Waiting up to %.0f s for work %s; Ctrl-C gives it back at once.", left, waited_for)
             await asyncio.wait(ended_or_hurried, timeout=left, return_when=asyncio.FIRST_COMPLETED)
             if not self._hurried.done():
                 self._end_all(_CLEANUP_SECONDS)
@@ -294,7 +294,9 @@ class Worker:
         abandoned = [attempt for attempt in self._attempts() if attempt.abandon()]
         await asyncio.wait([all_ended], timeout=_REPORT_SECONDS)
         for task, attempt in self._under_way.items():
-            attempt.log.warning("Work %s could not be reported. It returns when its lease ends.", attempt.item.work_id)
+            attempt.log.warning(
+                "Work %s could not be reported. It returns to the queue when its lease expires.", attempt.item.work_id
+            )
             task.cancel()
         return bool(abandoned)
 

@@ -116,7 +116,7 @@ class Monitor:
                     attempt.revoked = True
                     attempt.lose(str(error))
                     return
-                attempt.log.warning("Work %s: no heartbeat: %s", attempt.item.work_id, error)
+                attempt.log.warning("Work %s: cannot send a heartbeat: %s", attempt.item.work_id, error)
             sent_at = time.monotonic()
 
     async def _renew(self, attempt: Attempt, claim: Claim, interval: float) -> float:
@@ -142,13 +142,13 @@ class Monitor:
         if culprit not in self._blamed:
             self._blamed.add(culprit)
             log.warning(
-                "The worker's event loop is blocked by %s. Heartbeats go on, but nothing can be claimed, reported or "
-                "stopped. Use a plain `def`, asyncio.to_thread or isolate=True. It is at:\n%s",
+                "The worker's event loop is blocked by %s. Heartbeats continue, but nothing can be claimed, reported or "
+                "stopped. Use a plain `def`, asyncio.to_thread or isolate=True. Stack:\n%s",
                 culprit,
                 format_stack(frame),
             )
         if time.monotonic() > min(self._shutdown_deadline(), *(attempt.must_end_by for attempt in attempts)):
-            log.error("The event loop is still blocked by %s, and work has to stop. The worker exits.", culprit)
+            log.error("The event loop is still blocked by %s, and work has to stop. Exiting.", culprit)
             reports = [asyncio.create_task(self._give_back(attempt)) for attempt in attempts]
             await asyncio.wait(reports, timeout=_LAST_REPORTS_SECONDS)
             exit_now(1)

@@ -82,7 +82,7 @@ final class Attempt {
     void abandon() {
         work.subprocesses().kill();
         if (outcome.complete(new Stopped(Reporter.WORKER_ENDED))) {
-            logHang(Level.WARNING, "its worker ends");
+            logHang(Level.WARNING, "the worker is shutting down");
         }
     }
 
@@ -138,7 +138,7 @@ final class Attempt {
             }
             return report(how);
         } catch (InterruptedException | CancellationException late) {
-            Log.write(Level.WARNING, item.label() + " could not be reported before its worker ended.");
+            Log.write(Level.WARNING, item.label() + " could not be reported before the worker shut down.");
         } catch (RingRiftException refused) {
             Log.write(Level.ERROR, item.label() + " could not be reported: " + refused.getMessage());
         } finally {
@@ -152,7 +152,7 @@ final class Attempt {
         if (work.over().isPresent()) {
             Log.write(
                     Level.WARNING,
-                    item.label() + " was ended" + took + ": " + work.over().get());
+                    item.label() + " was stopped" + took + ": " + work.over().get());
             // A cancelled or timed-out attempt counts towards the limit of its type until we say that it has stopped.
             if (isCancelled()) {
                 reporter.fail(WorkFailure.forGood(CANCELLED));
@@ -173,7 +173,7 @@ final class Attempt {
             }
             reporter.fail(failed.failure());
         } else if (how instanceof Stopped stopped) {
-            Log.write(Level.INFO, item.label() + " is given back" + took + ", because its worker ends.");
+            Log.write(Level.INFO, item.label() + " is given back" + took + ", because the worker is shutting down.");
             reporter.giveBack(stopped.why());
         }
         return Optional.empty();

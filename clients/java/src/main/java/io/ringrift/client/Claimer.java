@@ -114,7 +114,7 @@ final class Claimer {
                 warnedOfOldAgents = true;
                 Log.write(
                         Level.WARNING,
-                        "Some agents are older than 0.3.0: a worker that keeps failing cannot pass over an item's last"
+                        "Some agents are older than 0.3.0: a worker that keeps failing cannot skip an item's last"
                                 + " attempt, so it may wait behind that item while other workers are busy.");
             }
             return request(api, types(backoff -> !rests(backoff)), most, wait, Map.of());
@@ -151,7 +151,7 @@ final class Claimer {
         try {
             stats = stats();
         } catch (RingRiftException | CancellationException unknown) {
-            Log.write(Level.DEBUG, "What other workers do is not known: " + unknown.getMessage());
+            Log.write(Level.DEBUG, "Cannot read the state of other workers: " + unknown.getMessage());
             hasUnfinished = true;
             // A refusal would not pass.
             if (!(unknown instanceof ApiException refused && refused.status() < 500)) {

@@ -33,7 +33,7 @@ record HttpProxy(String host, int port, Optional<String> login) {
             // It is refused below, without this cause.
         }
         throw new ConfigurationException(VARIABLE + "=" + url.replaceFirst("^(\\w+://)?.*@", "$1")
-                + ": allowed is http://HOST:PORT or http://USER:PASSWORD@HOST:PORT");
+                + ": must be http://HOST:PORT or http://USER:PASSWORD@HOST:PORT");
     }
 
     /** Further sentences for an answer with this status; empty for most. */

@@ -68,7 +68,7 @@ final class Journal {
                 }
             }
         } catch (IOException unreadable) {
-            Log.write(Level.DEBUG, "The claims of earlier workers are not known: " + unreadable);
+            Log.write(Level.DEBUG, "Cannot read the claims of earlier workers: " + unreadable);
         }
     }
 
@@ -85,7 +85,7 @@ final class Journal {
                 Files.delete(other);
             }
         } catch (IOException | RingRiftException | IllegalStateException unusable) {
-            Log.write(Level.DEBUG, other + " is passed over: " + unusable);
+            Log.write(Level.DEBUG, other + " was skipped: " + unusable);
         }
     }
 
@@ -107,7 +107,7 @@ final class Journal {
                 .ifPresent(item -> {
                     Log.write(
                             Level.WARNING,
-                            item.label() + " was held by a worker that died here. Its attempt has failed.");
+                            item.label() + " was claimed by a worker that crashed on this node. The attempt counts as failed.");
                     new WorkQueue(api).fail(item, WorkFailure.retry(WORKER_DIED));
                 });
     }
@@ -146,7 +146,7 @@ final class Journal {
             file.write(ByteBuffer.wrap(content), 0);
             file.truncate(content.length);
         } catch (IOException unwritable) {
-            Log.write(Level.DEBUG, "The claims of this worker are not recorded: " + unwritable);
+            Log.write(Level.DEBUG, "Cannot record this worker's claims: " + unwritable);
         }
     }
 

@@ -119,7 +119,7 @@ final class KeyFollower {
     }
 
     private static void pauseAfter(RingRiftException failure) {
-        LOG.log(Level.WARNING, "Keys cannot be read: " + failure.getMessage() + " Trying again.");
+        LOG.log(Level.WARNING, "Cannot read keys: " + failure.getMessage() + " Retrying.");
         pause();
     }
 

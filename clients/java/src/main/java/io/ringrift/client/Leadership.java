@@ -61,7 +61,7 @@ private Optional<String> name = Optional.empty();
         /** The longest time that stopping takes, 5 seconds by default. The next leader may wait that long, so use one value everywhere. */
         public Builder grace(Duration time) {
             if (time.isNegative() || time.compareTo(LONGEST_GRACE) > 0) {
-                throw new IllegalArgumentException("grace is " + time + ": allowed is zero to one day");
+                throw new IllegalArgumentException("grace is " + time + ": must be zero to one day");
             }
             grace = time;
             return this;

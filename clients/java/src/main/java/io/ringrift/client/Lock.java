@@ -116,7 +116,7 @@ public final class Lock implements AutoCloseable {
      */
     public void onLost(Runnable action) {
         lost.thenRun(action).exceptionally(failure -> {
-            LOG.log(Level.ERROR, "What was to be done when the lock " + name() + " is lost failed.", failure);
+            LOG.log(Level.ERROR, "The onLost action of the lock " + name() + " threw an exception.", failure);
             return null;
         });
     }
@@ -165,7 +165,7 @@ public final class Lock implements AutoCloseable {
             if (!(failure instanceof ApiException refused && refused.is(GONE))) {
                 LOG.log(
                         Level.WARNING,
-                        "The lock " + held.name() + " was not released, and ends by itself: " + failure.getMessage());
+                        "The lock " + held.name() + " could not be released, and will expire: " + failure.getMessage());
             }
         }
     }
@@ -185,10 +185,10 @@ public final class Lock implements AutoCloseable {
                     Thread.sleep(Math.max(0, Patience.shorter(PAUSE, left()).toMillis()));
                 }
             }
-            LOG.log(Level.WARNING, "The lock " + name() + " is lost.");
+            LOG.log(Level.WARNING, "Lost the lock " + name() + ".");
             lost.complete(null);
         } catch (InterruptedException | CancellationException closed) {
-            LOG.log(Level.DEBUG, "The lock " + name() + " is kept no more.");
+            LOG.log(Level.DEBUG, "Stopped renewing the lock " + name() + ".");
         } finally {
             HELD.remove(this);
         }

@@ -27,7 +27,7 @@ final class Names {
                         .filter(counts -> STATUSES.stream().anyMatch(status -> counts.count(status) > 0))
                         .map(WorkType::name)
                         .toList();
-                check("work of the type", type, known);
+                check("work type", type, known);
             }
         } catch (RingRiftException unanswered) {
             // The request that follows reports what is wrong.
@@ -87,7 +87,7 @@ final class Names {
 
     private static void check(String kind, String name, Collection<String> known) {
         if (!known.contains(name)) {
-            Log.write(Level.WARNING, "The cluster knows no " + kind + " '" + name + "'." + suggestion(name, known));
+            Log.write(Level.WARNING, "Unknown " + kind + " '" + name + "'." + suggestion(name, known));
         }
     }
 

@@ -49,12 +49,12 @@ record Settings(
         nodeId.filter(id -> !NODE.matcher(id).matches()).ifPresent(id -> {
             throw new ConfigurationException(
                     NODE_ID + "=" + id
-                            + ": allowed is the name of a node: 1 to 63 of a-z, 0-9 and -, beginning and ending with a letter or digit");
+                            + ": must be a node name: 1 to 63 characters of a-z, 0-9 and -, beginning and ending with a letter or digit");
         });
         Optional<String> epoch = variable(environment, EPOCH);
         epoch.filter(number -> !NUMBER.matcher(number).matches()).ifPresent(number -> {
             throw new ConfigurationException(
-                    EPOCH + "=" + number + ": allowed is the number of a leader's epoch, or none");
+                    EPOCH + "=" + number + ": must be a leader's epoch number, or unset");
         });
         return new Settings(
                 urls(variable(environment, URL).orElse(DEFAULT_URL)),
@@ -75,13 +75,13 @@ record Settings(
                 .filter(url -> !url.isEmpty())
                 .toList();
         if (urls.isEmpty()) {
-            throw new ConfigurationException(URL + "=" + text + ": names no agent; allowed is one like " + DEFAULT_URL);
+            throw new ConfigurationException(URL + "=" + text + ": contains no URL; expected one such as " + DEFAULT_URL);
         }
         for (String url : urls) {
             if (!isUsable(url)) {
                 throw new ConfigurationException(URL + "=" + text + ": " + url
-                        + " is no address of an agent; allowed is one like " + DEFAULT_URL
-                        + ", or several with commas between them");
+                        + " is not a valid agent URL; expected a URL such as " + DEFAULT_URL
+                        + ", or a comma-separated list");
             }
         }
         return urls;
@@ -115,7 +115,7 @@ record Settings(
         } catch (IOException e) {
             throw new ConfigurationException(
                     TOKEN_FILE + "=" + file + " cannot be read (" + e
-                            + "); it has to name a file that holds the cluster's credential",
+                            + "); it must name a file that contains the cluster's token",
                     e);
         }
     }

@@ -31,7 +31,7 @@ final class TokenReader {
             problem = unreadable.getMessage();
         }
         if (!isStale) {
-            Log.write(Level.WARNING, problem + ". The last token is used until the file is back.");
+            Log.write(Level.WARNING, problem + ". Using the previous token until the file can be read.");
         }
         isStale = true;
         return last;

@@ -176,7 +176,7 @@ final class Transport {
                 Duration limit = call.patience().attempt(call.held(), spent);
                 JsonNode answer = inTurn(call, room, url(agent), limit, sends);
                 if (failures >= WORTH_A_WORD) {
-                    LOG.log(Level.INFO, call.name() + ": works again.");
+                    LOG.log(Level.INFO, call.name() + ": succeeded after retrying.");
                 }
                 return answer;
             } catch (ApiException refused) {
@@ -256,7 +256,7 @@ final class Transport {
     private static UnreachableException withReason(UnreachableException silent, Optional<ApiException> reason) {
         return reason.filter(earlier -> silent.getCause() instanceof TimeoutException)
                 .map(earlier -> new UnreachableException(
-                        earlier.getMessage() + " The time ran out during the next attempt.", earlier))
+                        earlier.getMessage() + " The next attempt timed out.", earlier))
                 .orElse(silent);
     }
 
@@ -293,7 +293,7 @@ final class Transport {
             throw failure;
         }
         if ((failures + 1) % LOG_AGAIN == WORTH_A_WORD) {
-            LOG.log(Level.WARNING, call.name() + ": " + failure.getMessage() + " Trying again.");
+            LOG.log(Level.WARNING, call.name() + ": " + failure.getMessage() + " Retrying.");
         }
         sleep(pause, call.name());
     }
@@ -359,7 +359,7 @@ final class Transport {
         try {
             return answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException late) {
-            throw unreachable(url, "no answer within " + limit.toMillis() + " ms", late);
+            throw unreachable(url, "timed out after " + limit.toMillis() + " ms", late);
         } catch (ExecutionException failed) {
             Throwable cause = failed.getCause();
             throw unreachable(url, cause.getMessage() == null ? cause.toString() : cause.getMessage(), cause);
@@ -378,8 +378,8 @@ final class Transport {
 
     private UnreachableException unreachable(String url, String why, Throwable cause) {
         return new UnreachableException(
-                "No agent answers at " + shown(url) + " (" + why + "): start one there, or set " + Settings.URL
-                        + " to where one is.",
+                "Cannot reach an agent at " + shown(url) + " (" + why + "): start one there, or set " + Settings.URL
+                        + " to a running agent.",
                 cause);
     }
 
@@ -391,8 +391,8 @@ final class Transport {
     private String withoutCredential() {
         return settings.tokenFile()
                 .map(file ->
-                        "None was sent, because " + Settings.TOKEN_FILE + "=" + file + " is empty or cannot be read.")
-                .orElse("None was sent: set " + Settings.TOKEN + ", or " + Settings.TOKEN_FILE + " to a file with it.");
+                        "No token was sent, because " + Settings.TOKEN_FILE + "=" + file + " is empty or cannot be read.")
+                .orElse("No token was sent: set " + Settings.TOKEN + ", or " + Settings.TOKEN_FILE + " to a file that contains it.");
     }
 
     private ApiException explained(ApiException refused, String url, boolean hadCredential) {
@@ -400,7 +400,7 @@ final class Transport {
             case "UNAUTHORIZED" ->
                 refused.with(
                         hadCredential
-                                ? "The credential that was sent to " + url + " comes from "
+                                ? "The token that was sent to " + url + " comes from "
                                         + settings.tokenFile()
                                                 .map(file -> Settings.TOKEN_FILE + "=" + file)
                                                 .orElse(Settings.TOKEN + " or the builder")
@@ -408,8 +408,8 @@ final class Transport {
                                 : withoutCredential());
             case "RAFT_DISABLED" ->
                 refused.with("Keys, work and locks need stage 3 or 4 (spec.stage of the RingRiftCluster), and"
-                        + " spec.consensus.mode must not be bully. What the cluster holds is suspended until then.");
-            case "NO_QUORUM" -> refused.with("A majority of the cluster's voters has to run and reach each other.");
+                        + " spec.consensus.mode must not be bully. Existing keys, work and locks are suspended until then.");
+            case "NO_QUORUM" -> refused.with("A majority of the cluster's voters must be running and able to reach each other.");
             default -> refused;
         };
     }

@@ -55,7 +55,7 @@ final class Trust {
         } catch (IOException | GeneralSecurityException | IllegalArgumentException unusable) {
             throw new ConfigurationException(
                     file.map(path -> CA_FILE + "=" + path).orElse(CA_DATA) + " cannot be used (" + unusable
-                            + "); allowed is a PEM file with the certificate of a CA"
+                            + "); expected a PEM file with the certificate of a CA"
                             + (file.isEmpty() ? ", in base64" : ""),
                     unusable);
         }

@@ -130,7 +130,7 @@ public final class Work {
 
     void warnOfProgress(String problem) {
         if (!warned.getAndSet(true)) {
-            Log.write(Level.WARNING, item.label() + " goes on, but its progress is not shown: it " + problem);
+            Log.write(Level.WARNING, item.label() + " continues, but its progress is not shown: it " + problem);
         }
     }
 

@@ -193,7 +193,7 @@ public final class WorkQueue {
                 "node_id",
                 claimed.claimedBy()
                         .orElseThrow(() -> new IllegalArgumentException(
-                                "nobody has claimed work " + claimed.id() + ": steps take what claim() answered")));
+                                "work item " + claimed.id() + " is not claimed: pass the item that claim() returned")));
         return claimed.attempt() == 0 ? body : body.put("attempt", claimed.attempt());
     }
 

@@ -75,7 +75,7 @@ public final class Worker implements AutoCloseable {
         /** How many pieces at a time, 1 or more; 1 by default. */
         public Builder atOnce(int pieces) {
             if (pieces < 1) {
-                throw new IllegalArgumentException("atOnce(" + pieces + "): allowed is 1 or more");
+                throw new IllegalArgumentException("atOnce(" + pieces + "): must be 1 or more");
             }
             atOnce = pieces;
             return this;
@@ -109,7 +109,7 @@ public final class Worker implements AutoCloseable {
          */
         public Worker start() {
             if (functions.isEmpty()) {
-                throw new IllegalStateException("no function does any work yet; name one by on(type, function)");
+                throw new IllegalStateException("no worker function is registered; register one with on(type, function)");
             }
             for (String name : List.of(Work.ID_VARIABLE, "RINGRIFT_WORKER_PID")) {
                 String value = System.getenv().getOrDefault(name, "");
@@ -183,7 +183,7 @@ public final class Worker implements AutoCloseable {
         if (hung.size() < atOnce) {
             return;
         }
-        String message = "No more work can be done, because every function hangs: " + String.join(", ", hung)
+        String message = "The worker cannot continue, because every function hangs: " + String.join(", ", hung)
                 + ". Restart the process, and let functions end when their thread is interrupted.";
         Log.write(Level.ERROR, message);
         if (stopsIfHung) {
@@ -226,7 +226,7 @@ public final class Worker implements AutoCloseable {
         if (!underWay.isEmpty()) {
             Log.write(
                     Level.INFO,
-                    "The worker ends, and waits up to " + grace.toSeconds() + " s for: "
+                    "Stopping. Waiting up to " + grace.toSeconds() + " s for: "
                             + underWay.keySet().stream()
                                     .map(attempt -> attempt.item().label())
                                     .collect(Collectors.joining(", ")));
@@ -261,7 +261,7 @@ public final class Worker implements AutoCloseable {
         try {
             Log.write(
                     Level.INFO,
-                    "Waits for work as node " + api.nodeId() + ", " + atOnce + " at a time: "
+                    "Waiting for work as node " + api.nodeId() + ", " + atOnce + " at a time: "
                             + String.join(", ", functions.keySet()));
             journal.failAbandoned();
             while (!stopping) {
@@ -272,9 +272,9 @@ public final class Worker implements AutoCloseable {
                 free.release(places - claimed.size());
             }
         } catch (InterruptedException | CancellationException closed) {
-            Log.write(Level.DEBUG, "Claims nothing more.");
+            Log.write(Level.DEBUG, "Stopped claiming work.");
         } catch (RuntimeException refused) {
-            Log.write(Level.ERROR, "Claims nothing more: " + refused.getMessage());
+            Log.write(Level.ERROR, "Stopped claiming work: " + refused.getMessage());
             failure = refused;
         }
     }

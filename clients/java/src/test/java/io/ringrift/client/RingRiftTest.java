@@ -187,7 +187,7 @@ class RingRiftTest {
                             .build()
                             .keys()
                             .put("a", 1))
-                    .withMessageContaining("None was sent: set RINGRIFT_CLUSTER_AUTH_TOKEN");
+                    .withMessageContaining("No token was sent: set RINGRIFT_CLUSTER_AUTH_TOKEN");
 
             RingRift client = builder(agent.url()).tokenFile(file).build();
             for (String token : List.of("second", "third")) {

@@ -66,6 +66,6 @@ class SettingsTest {
         assertThatExceptionOfType(ConfigurationException.class)
                 .isThrownBy(() -> Settings.of(Map.of(name, value)))
                 .withMessageStartingWith(name + "=" + value)
-                .withMessageContaining("allowed is");
+                .withMessageMatching(".*(must be|expected) .*");
     }
 }
