@@ -190,7 +190,7 @@ def test_new_work_takes_what_people_write() -> None:
 
     assert (item["depends_on"], encode(item["timeout_seconds"]), item["retry_seconds"]) == (["prepare-7"], b"5400", 5)
     assert datetime.fromisoformat(item["not_before"]) > datetime.now(timezone.utc) + timedelta(minutes=30)
-    with pytest.raises(ValueError, match="timeout_seconds=inf: allowed"):
+    with pytest.raises(ValueError, match="timeout_seconds=inf: must be"):
         ringrift.new_work("a", timeout_seconds=math.inf)
 
 

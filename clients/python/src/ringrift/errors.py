@@ -10,7 +10,7 @@ from .model import WorkItem
 
 
 class RingRiftError(Exception):
-    """Everything that this package raises, but for `Interrupted`."""
+    """The base class of this package's exceptions, except `Interrupted`."""
 
 
 class ConfigurationError(RingRiftError):
@@ -22,11 +22,11 @@ class PermissionDenied(ConfigurationError):
 
 
 class AgentUnreachable(RingRiftError):
-    """No agent answers."""
+    """No agent can be reached."""
 
 
 class LockLost(RingRiftError):
-    """A lock ran out or went to somebody else while it guarded something."""
+    """A lock expired or was taken away while in use."""
 
 
 class WorkFailed(RingRiftError):
@@ -80,18 +80,18 @@ class Postpone(RingRiftError):
 
 
 class GiveUp(RingRiftError):
-    """Raised by a worker's function: this work fails for good, however many attempts it has left."""
+    """Raised by a worker's function: this work fails permanently, however many attempts it has left."""
 
 
 class Interrupted(BaseException):
-    """Raised inside what has to end: a worker's function, or the block that a lock guards.
+    """Raised inside code that has to stop: a worker or leader function, or the block that a lock guards.
 
-    No Exception, so that an `except Exception` on the way does not keep it from ending anything. Clean up and let it pass.
+    It is not an `Exception`, so `except Exception` does not catch it. Clean up and let it pass.
     """
 
 
 class ApiError(RingRiftError):
-    """A refusal by the agent.
+    """The agent rejected the request.
 
     :ivar code: the constant that stands for the reason
     :ivar status: of HTTP
@@ -128,7 +128,7 @@ class InvalidRequest(ApiError, code="INVALID_REQUEST"):
 
 
 class Unauthorized(ApiError, code="UNAUTHORIZED"):
-    """The credential is missing or not this cluster's."""
+    """The token is missing or not this cluster's."""
 
 
 class Forbidden(ApiError, code="FORBIDDEN"):
@@ -136,7 +136,7 @@ class Forbidden(ApiError, code="FORBIDDEN"):
 
 
 class NotFound(ApiError, code="NOT_FOUND"):
-    """There is no such thing. For a work item that may have been forgotten, `details["reason"]` is "forgotten"."""
+    """The object does not exist. For a work item that may have been forgotten, `details["reason"]` is "forgotten"."""
 
 
 class MethodNotAllowed(ApiError, code="METHOD_NOT_ALLOWED"):
@@ -148,7 +148,7 @@ class ConfigRefused(ApiError, code="CONFIG_REFUSED"):
 
 
 class VersionConflict(ApiError, code="VERSION_CONFLICT"):
-    """The key has another version than the write was meant for."""
+    """The key's version differs from `if_version`."""
 
 
 class NotClaimant(ApiError, code="NOT_CLAIMANT"):
@@ -156,23 +156,23 @@ class NotClaimant(ApiError, code="NOT_CLAIMANT"):
 
 
 class StaleAttempt(ApiError, code="STALE_ATTEMPT"):
-    """This attempt is over: the work was given back or to somebody else."""
+    """This attempt is over: the work was given back or reassigned."""
 
 
 class WrongState(ApiError, code="WRONG_STATE"):
-    """What is asked for does not fit the present state."""
+    """The object's current state does not allow this request."""
 
 
 class Locked(ApiError, code="LOCKED"):
-    """Somebody else holds the lock."""
+    """The lock has another owner."""
 
 
 class NotOwner(ApiError, code="NOT_OWNER"):
-    """The lock is not held by whoever asks."""
+    """The caller does not hold the lock."""
 
 
 class AlreadyExists(ApiError, code="ALREADY_EXISTS"):
-    """There is one with this name."""
+    """An object with this name already exists."""
 
 
 class KeyReused(ApiError, code="KEY_REUSED"):
@@ -184,11 +184,11 @@ class CursorExpired(ApiError, code="CURSOR_EXPIRED"):
 
 
 class StaleEpoch(ApiError, code="STALE_EPOCH"):
-    """Another leads by now: stop acting for the cluster."""
+    """Another node has become the leader: stop acting as the leader."""
 
 
 class TooLarge(ApiError, code="TOO_LARGE"):
-    """More than a request may hold."""
+    """The request body is too large."""
 
 
 class UriTooLong(ApiError, code="URI_TOO_LONG"):
@@ -228,7 +228,7 @@ class UpgradePending(ApiError, code="UPGRADE_PENDING"):
 
 
 class OutcomeUnknown(ApiError, code="OUTCOME_UNKNOWN"):
-    """Nobody knows whether the request took effect."""
+    """The request may or may not have been applied."""
 
 
 class LimitExceeded(ApiError, code="LIMIT_EXCEEDED"):

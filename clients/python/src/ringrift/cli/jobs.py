@@ -25,7 +25,7 @@ and exits with 0. Name checkpoints by RINGRIFT_WORK_UID, which a later item with
 def add_to(commands: Any) -> None:
     run = add_command(commands, "run", "Start a worker that runs a command for each work item", _work)
     run.epilog = _RUN_HELP
-    run.add_argument("type")
+    run.add_argument("type", help="the work type to claim")
     run.add_argument(
         "--at-once", type=int, default=1, metavar="N", help="the number of items to run concurrently (default: 1)"
     )
@@ -40,7 +40,7 @@ def add_to(commands: Any) -> None:
         help="an exit status that fails the item without a retry; may be repeated",
     )
     lock = add_command(commands, "lock", "Run a command while holding a lock", _lock)
-    lock.add_argument("name")
+    lock.add_argument("name", help="the name of the lock")
     lock.add_argument(
         "--ttl", type=int, default=30, help="seconds until the lock expires if this process dies (default: 30)"
     )
@@ -59,7 +59,7 @@ def add_to(commands: Any) -> None:
             default=grace,
             help="seconds from SIGTERM to SIGKILL when the command is stopped (default: %(default)g)",
         )
-        parser.add_argument("command", nargs="+", metavar="-- COMMAND")
+        parser.add_argument("command", nargs="+", metavar="-- COMMAND", help="the command and its arguments")
 
 
 async def _work(client: AsyncClient, parsed: Arguments) -> int:

@@ -59,7 +59,10 @@ final class LeaderRoutes {
                 Route.read("/leader", this::leader),
                 Route.read("/health/leader", request -> health()),
                 change("/leader/transfer", json(Shape.of(required("to", Check.nodeId()))), this::transfer),
-                change("/leader/tasks/{id}/renew", json(Shape.of(required("grace_ms", millis), optional("name", TASK_ID))), this::renew),
+                change(
+                        "/leader/tasks/{id}/renew",
+                        json(Shape.of(required("grace_ms", millis), optional("name", TASK_ID))),
+                        this::renew),
                 change("/leader/tasks/{id}/release", Body.NONE, this::release),
                 new Route("POST", NoticeSender.PATH, Route.Access.PEER, json(notice), Query.ANY, this::inherit));
     }
@@ -150,7 +153,7 @@ final class LeaderRoutes {
                         .put("is_self", held.answer().leads())
                         .put("may_start", held.answer().mayStart())
                         .put("duplicates", held.duplicates())
-.put("held_ms", held.held().toMillis())));
+                        .put("held_ms", held.held().toMillis())));
     }
 
     private Future<Reply> release(Request request) {

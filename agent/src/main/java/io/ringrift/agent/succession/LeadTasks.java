@@ -77,7 +77,8 @@ final class LeadTasks {
 
     /** The other unreleased tasks with the same name, or without one if this task has none. */
     Stream<Task> withSameName(Task task) {
-        return tasks.values().stream().filter(other -> !other.equals(task) && !other.released && other.name.equals(task.name));
+        return tasks.values().stream()
+                .filter(other -> !other.equals(task) && !other.released && other.name.equals(task.name));
     }
 
     /** Zero if no client has named one. */

@@ -111,7 +111,8 @@ class LeadIT {
         pretendToHaveLedForADay(agent);
         Leadership.Builder options = options(agent).grace(Duration.ofSeconds(1));
         Leadership first = lead(options, client -> {
-            var batch = CompletableFuture.runAsync(() -> events.add("batch"), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+            var batch = CompletableFuture.runAsync(
+                    () -> events.add("batch"), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
             events.add("first");
             batch.get();
         });
@@ -126,10 +127,15 @@ class LeadIT {
     @Test
     void aTaskThatThrowsIsRestartedWithoutItsProcessesAndKeepsItsName() throws Exception {
         AgentProcess agent = start(new AgentCluster(root, 1, Map.of()));
-        Leadership.Builder options = options(agent).grace(Duration.ofSeconds(1)).fenced().releaseOnReturn().name("one");
+        Leadership.Builder options = options(agent)
+                .grace(Duration.ofSeconds(1))
+                .fenced()
+                .releaseOnReturn()
+                .name("one");
         List<Process> children = new CopyOnWriteArrayList<>();
         Leadership first = lead(options.onStop(() -> events.add("stop")), client -> {
-            children.add(client.start(new ProcessBuilder("sh", "-c", "trap '' TERM; echo $RINGRIFT_EPOCH; exec sleep 600")));
+            children.add(
+                    client.start(new ProcessBuilder("sh", "-c", "trap '' TERM; echo $RINGRIFT_EPOCH; exec sleep 600")));
             events.add(client.epoch() + " " + children.getLast().inputReader().readLine());
             if (children.size() == 1) {
                 throw new LinkageError("the first call fails");
@@ -207,7 +213,10 @@ class LeadIT {
     }
 
     private static Leadership.Builder options(AgentProcess agent) {
-        return RingRift.builder().url("http://127.0.0.1:" + agent.port()).build().leadership();
+        return RingRift.builder()
+                .url("http://127.0.0.1:" + agent.port())
+                .build()
+                .leadership();
     }
 
     private Leadership lead(Leadership.Builder options, LeadTask task) {

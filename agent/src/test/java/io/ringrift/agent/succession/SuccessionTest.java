@@ -208,7 +208,9 @@ class SuccessionTest {
     }
 
     private List<String> leadingAtA() {
-        return tasks.keySet().stream().filter(task -> agents.get("a").answer(task, now).leads()).toList();
+        return tasks.keySet().stream()
+                .filter(task -> agents.get("a").answer(task, now).leads())
+                .toList();
     }
 
     private boolean mayStart(String task) {

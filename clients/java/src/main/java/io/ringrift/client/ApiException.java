@@ -26,7 +26,9 @@ public final class ApiException extends RingRiftException {
                 ? new ApiException(answer.path("error").asText(), code.asText(), status, answer.path("details"))
                 : new ApiException(
                         "HTTP " + status + " without an explanation: "
-                                + (status >= 500 ? "a proxy may be unable to reach the agent." : "is this a RingRift agent?"),
+                                + (status >= 500
+                                        ? "a proxy may be unable to reach the agent."
+                                        : "is this a RingRift agent?"),
                         "UNKNOWN",
                         status,
                         MissingNode.getInstance());

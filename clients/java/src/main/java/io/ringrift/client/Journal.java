@@ -107,7 +107,8 @@ final class Journal {
                 .ifPresent(item -> {
                     Log.write(
                             Level.WARNING,
-                            item.label() + " was claimed by a worker that crashed on this node. The attempt counts as failed.");
+                            item.label()
+                                    + " was claimed by a worker that crashed on this node. The attempt counts as failed.");
                     new WorkQueue(api).fail(item, WorkFailure.retry(WORKER_DIED));
                 });
     }

@@ -60,8 +60,10 @@ final class LeadCall {
         terms.forEach(each -> each.interrupt(left.minus(grace.dividedBy(10))));
         boolean ended = await(() -> !onStop.isAlive() && terms.stream().allMatch(LeadTerm::isIdle), left);
         if (!ended) {
-            Log.write(Level.ERROR, "The leader task did not stop within the grace period of " + grace.toMillis()
-                    + " ms. Give blocking calls a timeout, or increase the grace.");
+            Log.write(
+                    Level.ERROR,
+                    "The leader task did not stop within the grace period of " + grace.toMillis()
+                            + " ms. Give blocking calls a timeout, or increase the grace.");
         }
         return ended;
     }

@@ -80,7 +80,9 @@ final class LeaderWatch {
         try {
             agent.change("POST", task + "/release", null);
         } catch (RingRiftException | CancellationException failed) {
-            Log.write(Level.DEBUG, "Cannot report the end of the task, so the handover takes the full wait: " + failed.getMessage());
+            Log.write(
+                    Level.DEBUG,
+                    "Cannot report the end of the task, so the handover takes the full wait: " + failed.getMessage());
         }
     }
 
@@ -113,15 +115,17 @@ final class LeaderWatch {
         notifyAll();
         if (answer.path("duplicates").asInt() > 0 && !warnedOfDuplicates) {
             warnedOfDuplicates = true;
-            Log.write(Level.WARNING, "Another process or thread also calls lead at this agent, so both run while it leads."
-                + " Give them the same name to run only one, or different names if both should run.");
+            Log.write(
+                    Level.WARNING,
+                    "Another process or thread also calls lead at this agent, so both run while it leads."
+                            + " Give them the same name to run only one, or different names if both should run.");
         }
     }
 
     private JsonNode request() {
         if (registers) {
-Map<String, Object> body = new HashMap<>(Map.of("grace_ms", grace.toMillis()));
-name.ifPresent(value -> body.put("name", value));
+            Map<String, Object> body = new HashMap<>(Map.of("grace_ms", grace.toMillis()));
+            name.ifPresent(value -> body.put("name", value));
             try {
                 return agent.repeat(task + "/renew", body, ASK_EVERY);
             } catch (ApiException refused) {
@@ -138,9 +142,12 @@ name.ifPresent(value -> body.put("name", value));
 
     private void fallBack(RingRiftException why) {
         if (name.isPresent()) {
-            throw new ConfigurationException("lead with a name needs the cluster's token and an agent of 0.5.0 or later: " + why.getMessage());
+            throw new ConfigurationException(
+                    "lead with a name needs the cluster's token and an agent of 0.5.0 or later: " + why.getMessage());
         }
         registers = false;
-        Log.write(Level.INFO, "Cannot register with the agent, so each handover takes the full wait: " + why.getMessage());
+        Log.write(
+                Level.INFO,
+                "Cannot register with the agent, so each handover takes the full wait: " + why.getMessage());
     }
 }

@@ -37,8 +37,8 @@ public final class Leadership implements AutoCloseable {
         this.clientOf = builder.clientOf;
         this.grace = builder.grace;
         this.fenced = builder.fenced;
-this.releaseOnReturn = builder.releaseOnReturn;
-this.name = builder.name;
+        this.releaseOnReturn = builder.releaseOnReturn;
+        this.name = builder.name;
         this.onStop = builder.onStop;
         this.task = task;
     }
@@ -49,8 +49,8 @@ this.name = builder.name;
         private final Function<LeadTerm, RingRift> clientOf;
         private Duration grace = Duration.ofSeconds(5);
         private boolean fenced;
-private boolean releaseOnReturn;
-private Optional<String> name = Optional.empty();
+        private boolean releaseOnReturn;
+        private Optional<String> name = Optional.empty();
         private Runnable onStop = () -> {};
 
         Builder(Api api, Function<LeadTerm, RingRift> clientOf) {
@@ -82,7 +82,8 @@ private Optional<String> name = Optional.empty();
         /** Of the processes in one pod that use this name, only one runs the code. Needs an agent of 0.5.0 or later. */
         public Builder name(String value) {
             if (!value.matches("[A-Za-z0-9._-]{1,64}")) {
-                throw new IllegalArgumentException("name is \"" + value + "\": must be 1 to 64 letters, digits, dots, dashes or underscores");
+                throw new IllegalArgumentException(
+                        "name is \"" + value + "\": must be 1 to 64 letters, digits, dots, dashes or underscores");
             }
             name = Optional.of(value);
             return this;
@@ -110,7 +111,7 @@ private Optional<String> name = Optional.empty();
         /** The same until the JVM exits or this thread is interrupted. Exits the JVM if a task that is not fenced cannot be stopped. */
         public void run(LeadTask task) {
             Leadership leadership = start(task);
-leadership.exitsIfStuck = true;
+            leadership.exitsIfStuck = true;
             Runtime.getRuntime().addShutdownHook(new Thread(leadership::closeAtExit, "ringrift-lead-end"));
             try (leadership) {
                 leadership.control.join();
@@ -223,8 +224,11 @@ leadership.exitsIfStuck = true;
 
     private void onStuck() {
         boolean exits = exitsIfStuck && !closed;
-        Log.write(Level.ERROR, "The leader task ignored three interrupts, and may be running beside the new leader."
-                + " Let InterruptedException pass, or check cluster.isStopping()." + (exits ? " Exiting." : ""));
+        Log.write(
+                Level.ERROR,
+                "The leader task ignored three interrupts, and may be running beside the new leader."
+                        + " Let InterruptedException pass, or check cluster.isStopping()."
+                        + (exits ? " Exiting." : ""));
         if (exits) {
             Runtime.getRuntime().exit(1);
         }

@@ -43,8 +43,8 @@ public final class NewWork {
 
     private static void requireFinite(JsonNode value, String field) {
         if (value instanceof NumericNode number && number.isNaN()) {
-            throw new IllegalArgumentException(field + ": " + number.asText()
-                    + " cannot be sent as JSON; use a finite number, null or a string");
+            throw new IllegalArgumentException(
+                    field + ": " + number.asText() + " cannot be sent as JSON; use a finite number, null or a string");
         }
         value.properties().forEach(entry -> requireFinite(entry.getValue(), field + "." + entry.getKey()));
         for (int i = 0; value.isArray() && i < value.size(); i++) {

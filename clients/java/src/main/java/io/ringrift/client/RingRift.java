@@ -144,7 +144,8 @@ public final class RingRift {
     }
 
     private static IllegalStateException notALeaderTask(String method) {
-        return new IllegalStateException("Call " + method + " on the client that lead or runIfLeader passes to your code.");
+        return new IllegalStateException(
+                "Call " + method + " on the client that lead or runIfLeader passes to your code.");
     }
 
     public Keys keys() {

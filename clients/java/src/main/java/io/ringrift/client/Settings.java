@@ -53,8 +53,7 @@ record Settings(
         });
         Optional<String> epoch = variable(environment, EPOCH);
         epoch.filter(number -> !NUMBER.matcher(number).matches()).ifPresent(number -> {
-            throw new ConfigurationException(
-                    EPOCH + "=" + number + ": must be a leader's epoch number, or unset");
+            throw new ConfigurationException(EPOCH + "=" + number + ": must be a leader's epoch number, or unset");
         });
         return new Settings(
                 urls(variable(environment, URL).orElse(DEFAULT_URL)),
@@ -75,7 +74,8 @@ record Settings(
                 .filter(url -> !url.isEmpty())
                 .toList();
         if (urls.isEmpty()) {
-            throw new ConfigurationException(URL + "=" + text + ": contains no URL; expected one such as " + DEFAULT_URL);
+            throw new ConfigurationException(
+                    URL + "=" + text + ": contains no URL; expected one such as " + DEFAULT_URL);
         }
         for (String url : urls) {
             if (!isUsable(url)) {

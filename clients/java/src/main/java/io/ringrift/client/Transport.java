@@ -78,8 +78,12 @@ final class Transport {
     /** A transport that asks only the first agent, which is that of this node. */
     Transport toFirstAgent() {
         if (settings.urls().size() > 1) {
-            Log.write(Level.WARNING, "lead uses only the first of " + settings.urls().size() + " agent addresses: this program runs only while " + settings.urls().get(0)
-                + " leads. For failover, start one program for each agent, with only that agent's address in RINGRIFT_URL.");
+            Log.write(
+                    Level.WARNING,
+                    "lead uses only the first of " + settings.urls().size()
+                            + " agent addresses: this program runs only while "
+                            + settings.urls().get(0)
+                            + " leads. For failover, start one program for each agent, with only that agent's address in RINGRIFT_URL.");
         }
         return new Transport(
                 new Settings(
@@ -255,8 +259,8 @@ final class Transport {
     /** The deadline may cut the last attempt short. What an agent said just before is then the cause. */
     private static UnreachableException withReason(UnreachableException silent, Optional<ApiException> reason) {
         return reason.filter(earlier -> silent.getCause() instanceof TimeoutException)
-                .map(earlier -> new UnreachableException(
-                        earlier.getMessage() + " The next attempt timed out.", earlier))
+                .map(earlier ->
+                        new UnreachableException(earlier.getMessage() + " The next attempt timed out.", earlier))
                 .orElse(silent);
     }
 
@@ -390,9 +394,10 @@ final class Transport {
 
     private String withoutCredential() {
         return settings.tokenFile()
-                .map(file ->
-                        "No token was sent, because " + Settings.TOKEN_FILE + "=" + file + " is empty or cannot be read.")
-                .orElse("No token was sent: set " + Settings.TOKEN + ", or " + Settings.TOKEN_FILE + " to a file that contains it.");
+                .map(file -> "No token was sent, because " + Settings.TOKEN_FILE + "=" + file
+                        + " is empty or cannot be read.")
+                .orElse("No token was sent: set " + Settings.TOKEN + ", or " + Settings.TOKEN_FILE
+                        + " to a file that contains it.");
     }
 
     private ApiException explained(ApiException refused, String url, boolean hadCredential) {
@@ -407,9 +412,11 @@ final class Transport {
                                         + "."
                                 : withoutCredential());
             case "RAFT_DISABLED" ->
-                refused.with("Keys, work and locks need stage 3 or 4 (spec.stage of the RingRiftCluster), and"
-                        + " spec.consensus.mode must not be bully. Existing keys, work and locks are suspended until then.");
-            case "NO_QUORUM" -> refused.with("A majority of the cluster's voters must be running and able to reach each other.");
+                refused.with(
+                        "Keys, work and locks need stage 3 or 4 (spec.stage of the RingRiftCluster), and"
+                                + " spec.consensus.mode must not be bully. Existing keys, work and locks are suspended until then.");
+            case "NO_QUORUM" ->
+                refused.with("A majority of the cluster's voters must be running and able to reach each other.");
             default -> refused;
         };
     }

@@ -109,7 +109,8 @@ public final class Worker implements AutoCloseable {
          */
         public Worker start() {
             if (functions.isEmpty()) {
-                throw new IllegalStateException("no worker function is registered; register one with on(type, function)");
+                throw new IllegalStateException(
+                        "no worker function is registered; register one with on(type, function)");
             }
             for (String name : List.of(Work.ID_VARIABLE, "RINGRIFT_WORKER_PID")) {
                 String value = System.getenv().getOrDefault(name, "");

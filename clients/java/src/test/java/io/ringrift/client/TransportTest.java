@@ -106,6 +106,6 @@ class TransportTest {
         }
         assertThatExceptionOfType(ConfigurationException.class)
                 .isThrownBy(() -> HttpProxy.of("socks5://me:secret@proxy:1"))
-                .withMessageStartingWith("RINGRIFT_PROXY=socks5://proxy:1: allowed");
+                .withMessageStartingWith("RINGRIFT_PROXY=socks5://proxy:1: must be");
     }
 }

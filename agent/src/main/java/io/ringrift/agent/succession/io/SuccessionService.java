@@ -150,7 +150,8 @@ public final class SuccessionService {
     private void answer(String id, Duration now) {
         Poll poll = polls.remove(id);
         if (poll != null) {
-            HeldAnswer held = new HeldAnswer(succession.answer(id, now), now.minus(poll.arrived), succession.duplicates(id, now));
+            HeldAnswer held =
+                    new HeldAnswer(succession.answer(id, now), now.minus(poll.arrived), succession.duplicates(id, now));
             rest.runOnContext(here -> poll.reply.complete(held));
         }
     }
