@@ -172,7 +172,7 @@ class Watch:
             if self._name is not None:
                 body["name"] = self._name
             try:
-                return await self._own.request("POST", f"{self._task}/renew", body=body, key="", timeout=_ASK_EVERY * 3)
+                return await self._own.request("POST", f"{self._task}/renew", body=body, key="", timeout=LOST_AFTER)
             except (NotFound, Unauthorized, Forbidden, LimitExceeded, InvalidRequest, ConfigurationError) as error:
                 if self._name is not None:
                     raise ConfigurationError(

@@ -15,7 +15,9 @@ import java.util.function.BooleanSupplier;
 /** Follows one start of a task: asks the agent of this node whether it leads, and tells it of the end. */
 final class LeaderWatch {
     private static final Duration ASK_EVERY = Duration.ofMillis(500);
-    private static final Patience PATIENCE = Patience.of(Duration.ofSeconds(1));
+
+    /** With the time for which the agent holds a request, this is as long as an answer can still keep the leadership. */
+    private static final Patience PATIENCE = Patience.of(Duration.ofMillis(1500));
 
     /** The leadership also begins and ends by the time alone. */
     private static final long CHECK_MILLIS = 100;
