@@ -41,7 +41,7 @@ log = logging.getLogger("ringrift")
 
 
 def add_to(actions: Any) -> None:
-    add = add_command(actions, "add", "submits work, and prints its ids", _add)
+    add = add_command(actions, "add", "Submit work items and print their ids", _add)
     add.add_argument("type")
     add.add_argument(
         "config",

@@ -26,7 +26,9 @@ log = logging.getLogger("ringrift")
 
 
 def add_to(actions: Any) -> argparse.ArgumentParser:
-    results = add_command(actions, "results", "prints ended items as JSON Lines; status 1 if any are missing", _results)
+    results = add_command(
+        actions, "results", "Print finished items as JSON Lines; exit with 1 if any are missing", _results
+    )
     results.add_argument(
         "--collect",
         action="store_true",

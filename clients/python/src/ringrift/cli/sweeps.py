@@ -15,16 +15,16 @@ _COLUMNS = "sweep work_type ended pending running failed cancelled forgotten del
 
 
 def add_to(actions: Any) -> None:
-    listing = add_command(actions, "sweeps", "sweeps, with their progress and memory use", shows(_list, _table))
+    listing = add_command(actions, "sweeps", "List sweeps with their progress and memory use", shows(_list, _table))
     listing.epilog = (
         "HELD results wait for a collector. PINNED bytes cannot be forgotten: unfinished items and held results."
     )
     listing.add_argument("--sweep", metavar="NAME", help="only this one")
     counting = shows(lambda client, it: client.work.stats(prefix=it.prefix, work_type=it.type, sweep=it.sweep), fields)
-    add_filters(add_command(actions, "stats", "counts items by status", counting))
+    add_filters(add_command(actions, "stats", "Count items by status", counting))
     releasing = shows(lambda client, it: client.work.release(it.sweep), lambda it: f"{it.changed} released")
     release = add_command(
-        actions, "release", "lets the cluster forget a sweep's held results if it needs the memory", releasing
+        actions, "release", "Allow the cluster to discard a sweep's held results if it needs the memory", releasing
     )
     release.add_argument("--sweep", metavar="NAME", required=True)
 

@@ -51,7 +51,7 @@ public final class Sweep {
     /** How many items may be submitted and not yet delivered; 1,000 by default. */
     public Sweep window(int items) {
         if (items < 1) {
-            throw new IllegalArgumentException("window=" + items + ": allowed is a number from 1 on");
+            throw new IllegalArgumentException("window=" + items + ": must be 1 or more");
         }
         window = items;
         return this;
