@@ -25,7 +25,7 @@ function forwardedAddress(output) {
 
 /** @param {import("playwright-core").Page} page */
 async function photograph(page) {
-  const step = page.locator("#ladder li").nth(2).filter({ hasText: "being tried" });
+  const step = page.locator("#ladder li").nth(2).filter({ hasText: "rolling out" });
   const verifying = page.locator("#clusters tr", { hasText: /demo.*Verifying/ });
   await page.locator("body", { has: step }).filter({ has: verifying }).waitFor({ timeout: ROLLOUT_TIMEOUT_MS });
   await page.screenshot({ path: PICTURE, fullPage: true });

@@ -112,7 +112,7 @@ export class AgentSource {
     this.#self = status.node_id;
     this.#modes = { membership: status.swim_raft.membership_mode, consensus: status.swim_raft.consensus_mode };
     this.#cluster.name = status.cluster;
-    this.#cluster.asked = `as ${this.#self} answers them; the operator asks every agent`;
+    this.#cluster.asked = `as seen by ${this.#self}; the operator checks every agent`;
     this.#cluster.gates = gates(status);
     if (this.#leaderHeard < asked) {
       this.#cluster.leader = status.leader;
@@ -203,7 +203,7 @@ export class AgentSource {
     this.#on("config", ({ at, generation, refused }) => {
       const words = refused
         ? `configuration ${refused.generation ?? ""} was refused: ${refused.problems.join("; ")}`
-        : `configuration ${generation ?? ""} is in force`;
+        : `configuration ${generation ?? ""} was applied`;
       this.#tell(at, "NOTE", words);
     });
   }
@@ -242,7 +242,7 @@ export class AgentSource {
   #takeLeader({ leader: id, epoch, source, at }) {
     const before = this.#cluster.leader;
     if (id !== before.id || (id !== null && epoch !== before.epoch)) {
-      this.#tell(at, "LEADER", id === null ? "nobody leads" : `${id} leads under epoch ${epoch}`);
+      this.#tell(at, "LEADER", id === null ? "no leader" : `${id} leads under epoch ${epoch}`);
     }
     this.#cluster.leader = { id, epoch, source };
     this.#leaderHeard = performance.now();
@@ -268,7 +268,7 @@ function gates({ config, fallback, leader, swim_raft: modes }) {
   return [
     gate("acknowledged", !config.refused, config.refused ? config.refused.problems.join("; ") : ""),
     gate("no fallback", fallbacks.length === 0, fallbacks.map((protocol) => `${protocol}: ${fallback[protocol].reason}`).join("; ")),
-    gate("one leader", leader.id !== null, leader.id ?? "nobody leads"),
+    gate("one leader", leader.id !== null, leader.id ?? "no leader"),
     ...(enabled ? [gate("Raft available", available, available ? "" : message), gate("data intact", !lost, lost ? message : "")] : []),
   ];
 }

@@ -125,7 +125,7 @@ function about(one) {
 
 /** @param {string | null} trouble */
 function heard(trouble) {
-  const words = trouble === null ? "live" : `no answer, trying again: ${trouble}`;
+  const words = trouble === null ? "live" : `connection failed, retrying: ${trouble}`;
   write(find("connection"), words);
   document.body.classList.toggle("stale", trouble !== null);
 }

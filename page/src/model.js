@@ -111,7 +111,7 @@ export function summary(cluster) {
   const counts = count(cluster.members);
   const there = cluster.members.length - counts.LEFT;
   const trouble = [counts.SUSPECTED && `${counts.SUSPECTED} suspected`, counts.FAILED && `${counts.FAILED} failed`];
-  const leads = cluster.leader.id === null ? "nobody leads" : `${cluster.leader.id} leads under epoch ${cluster.leader.epoch}`;
+  const leads = cluster.leader.id === null ? "no leader" : `${cluster.leader.id} leads under epoch ${cluster.leader.epoch}`;
   return [`${counts.ALIVE} of ${there} members alive`, ...trouble.filter(Boolean), leads].join(", ");
 }
 

@@ -101,7 +101,7 @@ function detail({ namespace, name, stage: wanted, status, members = [], work = n
     ladder: ladder((stage) => ({ current: stage === status.stage, note: noted(stage, wanted, status) })),
     progress: [rollout.message, soak(conditions)].filter(Boolean).join(". "),
     gates: gates(status),
-    asked: "as the operator has the agents' answers",
+    asked: "as reported by the agents to the operator",
     work,
     pools,
     pieces: [],
@@ -141,8 +141,8 @@ function noted(stage, wanted, { stage: actual, lastGoodStage, rollout = {}, memb
   return [
     stage === actual ? "here" : "",
     stage === actual && !rollout.direction ? otherModes(stage, membership.mode, consensus.mode) : "",
-    tried ? `${rollout.direction === "Up" ? "being tried" : "on the way back"}${rollout.step ? `, step ${rollout.step}` : ""}` : "",
-    stage === wanted && stage !== actual ? "wanted" : "",
+    tried ? `${rollout.direction === "Up" ? "rolling out" : "rolling back"}${rollout.step ? `, step ${rollout.step}` : ""}` : "",
+    stage === wanted && stage !== actual ? "target" : "",
     stage === lastGoodStage && stage !== actual ? "last good" : "",
   ]
     .filter(Boolean)

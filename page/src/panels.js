@@ -10,9 +10,9 @@ import { mark } from "./ring.js";
 
 /** Signs and words both: no colour is needed to read them. */
 const VERDICTS = {
-  pass: { sign: "✓", words: "holds" },
-  wait: { sign: "…", words: "is waited for" },
-  fail: { sign: "✗", words: "does not hold" },
+  pass: { sign: "✓", words: "passes" },
+  wait: { sign: "…", words: "is pending" },
+  fail: { sign: "✗", words: "fails" },
 };
 
 const SIGNS = { LEADER: "★", NOTE: "·" };
@@ -79,7 +79,7 @@ export const happening = ({ at, mark: sign, text }) =>
 export function row({ chosen, ...cluster }) {
   const name = address(cluster);
   const link = element("a", { href: `#${encodeURIComponent(name)}`, ...(chosen ? { "aria-current": "true" } : {}) }, name);
-  const cells = [cluster.phase ?? "not looked at yet", cluster.stage ?? "", cluster.alive ?? "", cluster.leader ?? "nobody"];
+  const cells = [cluster.phase ?? "not reconciled yet", cluster.stage ?? "", cluster.alive ?? "", cluster.leader ?? "none"];
   return element("tr", {}, element("th", { scope: "row" }, link), ...cells.map((text) => element("td", {}, text)));
 }
 

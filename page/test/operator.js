@@ -10,7 +10,7 @@ test("a roll-out with a fault can be followed", async () => {
     await visit(browser, `${process.env.RINGRIFT_OPERATOR}/ui`, async (page) => {
       await page.locator("#gates li.fail", { hasText: "no fallback" }).waitFor();
       assert.match((await page.locator("#progress").textContent()) ?? "", /UDP 7947 is <b>blocked<\/b>/);
-      await page.locator("#ladder li", { hasText: "being tried, step 1" }).waitFor();
+      await page.locator("#ladder li", { hasText: "rolling out, step 1" }).waitFor();
       assert.equal(await page.locator("#ring .ALIVE").count(), 3);
       assert.match((await page.locator("#clusters tr").first().textContent()) ?? "", /demo.*0->1.*3\/3/);
     });

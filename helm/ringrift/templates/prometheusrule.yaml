@@ -29,7 +29,7 @@ spec:
             severity: critical
           annotations:
             summary: {{ printf "%s has had no leader for a minute." $cluster | quote }}
-            description: {{ printf "Nobody hands out work in %s. A majority of the members may be gone, or cut off from each other: %s" $cluster $look | quote }}
+            description: {{ printf "No work is assigned in %s. A majority of the members may be down or partitioned. Details: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "no-leader") }}
         - alert: RingRiftLeaderFlaps
           expr: |-
@@ -39,8 +39,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: {{ printf "%s gets one leader after the other." $cluster | quote }}
-            description: {{ printf "%s has had {{ $value }} new leaders within 15 minutes. Whoever claims work or holds a lock is interrupted each time." $cluster | quote }}
+            summary: {{ printf "The leader of %s changes frequently." $cluster | quote }}
+            description: {{ printf "%s has had {{ $value }} new leaders within 15 minutes. Each change interrupts clients that claim work or hold locks." $cluster | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "one-leader-after-the-other") }}
         - alert: RingRiftMembersFailed
           expr: |-
@@ -49,8 +49,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: {{ printf "Members of %s have failed and not come back." $cluster | quote }}
-            description: {{ printf "{{ $value }} members of %s are dead, as the others see it. Which, and why: %s" $cluster $look | quote }}
+            summary: {{ printf "Members of %s have failed and not recovered." $cluster | quote }}
+            description: {{ printf "{{ $value }} members of %s are marked FAILED. Details: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "members-failed") }}
         - alert: RingRiftAgentsSilent
           expr: |-
@@ -62,7 +62,7 @@ spec:
             severity: warning
           annotations:
             summary: {{ printf "Agents of %s do not answer the operator." $cluster | quote }}
-            description: {{ printf "{{ $value }} agents of %s do not answer though their pods are ready, so its stage cannot be raised. Which, and why: %s" $cluster $look | quote }}
+            description: {{ printf "{{ $value }} agents of %s do not answer though their pods are ready, so its stage cannot be raised. Details: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "agents-are-silent") }}
         - alert: RingRiftRolloutFailed
           expr: |-
@@ -72,8 +72,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: {{ printf "A change of the stage of %s has failed." $cluster | quote }}
-            description: {{ printf "%s works on, and no retry of the change has succeeded yet. What was seen: %s" $cluster $look | quote }}
+            summary: {{ printf "A stage roll-out of %s has failed." $cluster | quote }}
+            description: {{ printf "%s is still running, but no retry has succeeded yet. Details: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "a-roll-out-failed") }}
         - alert: RingRiftRolloutStuck
           expr: |-
@@ -84,8 +84,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: {{ printf "A change of the stage of %s does not get on." $cluster | quote }}
-            description: {{ printf "%s has waited for half an hour for something to become healthy. For what: %s" $cluster $look | quote }}
+            summary: {{ printf "A stage roll-out of %s is stuck." $cluster | quote }}
+            description: {{ printf "The roll-out of %s has waited 30 minutes for its health checks to pass. Details: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "a-roll-out-is-stuck") }}
         - alert: RingRiftSoakFailed
           expr: |-
@@ -97,7 +97,7 @@ spec:
             severity: warning
           annotations:
             summary: {{ printf "The stage of %s has failed its soak." $cluster | quote }}
-            description: {{ printf "%s keeps its stage, and soaks again. The condition Soaked says what happened: %s" $cluster $look | quote }}
+            description: {{ printf "%s keeps its stage, and the soak has restarted. See the condition Soaked: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "a-soak-failed") }}
         - alert: RingRiftConfigRefused
           # An agent also refuses what is older than what it runs, which may reach it late: then the operator has nothing to complain about.
@@ -110,8 +110,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: {{ printf "An agent of %s refused a change of its configuration." $cluster | quote }}
-            description: {{ printf "{{ $labels.pod }} of %s runs on with what it had. Which values were refused, and what is allowed: %s" $cluster $look | quote }}
+            summary: {{ printf "An agent of %s refused a configuration change." $cluster | quote }}
+            description: {{ printf "{{ $labels.pod }} of %s keeps its previous configuration. See the condition ConfigAccepted: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "a-configuration-is-refused") }}
         - alert: RingRiftDataLost
           expr: |-
@@ -123,7 +123,7 @@ spec:
             severity: critical
           annotations:
             summary: {{ printf "Replicated state of %s is lost." $cluster | quote }}
-            description: {{ printf "A majority of the disks of %s is gone, or all were and the state is new. The condition DataLoss says which, and what to do: %s" $cluster $look | quote }}
+            description: {{ printf "%s has lost a majority of its Raft disks, or lost all of them and started with a new state. See the condition DataLoss for recovery steps: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "replicated-state-is-lost") }}
         - alert: RingRiftVoterDown
           expr: |-
@@ -134,8 +134,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: {{ printf "A voter of %s takes no part in Raft." $cluster | quote }}
-            description: {{ printf "%s works as long as a majority of its voters does. Which one is missing, and why: %s" $cluster $look | quote }}
+            summary: {{ printf "A voter of %s is not participating in Raft." $cluster | quote }}
+            description: {{ printf "%s stays available while a majority of its voters is running. Details: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "a-voter-does-not-run") }}
         - alert: RingRiftDiskLow
           expr: |-
@@ -146,8 +146,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: {{ printf "The disk with Raft's log of an agent of %s is nearly full." $cluster | quote }}
-            description: {{ printf "It is that of {{ $labels.pod }}. When a majority of the voters' disks is full, %s refuses changes of the replicated state." $cluster | quote }}
+            summary: {{ printf "A Raft disk of %s is nearly full." $cluster | quote }}
+            description: {{ printf "{{ $labels.pod }} is low on disk space. If a majority of the voters' disks fill up, %s rejects writes. Expand the volume (spec.storage.size)." $cluster | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "a-disk-is-nearly-full") }}
         - alert: RingRiftDiskFull
           expr: |-
@@ -158,8 +158,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: {{ printf "Disks with Raft's log of %s are full." $cluster | quote }}
-            description: {{ printf "{{ $value }} disks of %s have no room for more. Where they are a majority of the voters', changes of the replicated state are refused." $cluster | quote }}
+            summary: {{ printf "Raft disks of %s are full." $cluster | quote }}
+            description: {{ printf "{{ $value }} disks of %s are full. If a majority of the voters' disks are full, writes are rejected. Expand the volumes (spec.storage.size)." $cluster | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "a-disk-is-nearly-full") }}
         - alert: RingRiftStateFull
           expr: |-
@@ -171,7 +171,7 @@ spec:
             severity: warning
           annotations:
             summary: {{ printf "The replicated state of %s is nearly full." $cluster | quote }}
-            description: {{ printf "Keys, locks, unfinished work and unacknowledged results take {{ $value | humanizePercentage }} of what %s may hold. Beyond that new ones are refused with 507." $cluster | quote }}
+            description: {{ printf "Keys, locks, unfinished work and unacknowledged results use {{ $value | humanizePercentage }} of the state size limit of %s. At the limit, new ones are rejected with HTTP 507." $cluster | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "the-replicated-state-is-nearly-full") }}
         - alert: RingRiftMembershipFallback
           expr: |-
@@ -182,8 +182,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: {{ printf "HTTP polling decides who is alive in %s, though SWIM was wanted." $cluster | quote }}
-            description: {{ printf "SWIM's port is taken or UDP is blocked: in %s a dead member is noticed after a minute instead of seconds." $cluster | quote }}
+            summary: {{ printf "%s has fallen back from SWIM to HTTP polling." $cluster | quote }}
+            description: {{ printf "The SWIM port is in use or UDP is blocked. Detecting a failed member of %s now takes about a minute instead of seconds." $cluster | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "swim-does-not-work") }}
         - alert: RingRiftCertificateExpires
           expr: |-
@@ -196,8 +196,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: {{ printf "A certificate of %s ends within three days." $cluster | quote }}
-            description: {{ printf "The agents of %s will not trust each other any more in {{ $value | humanizeDuration }}. The operator renews certificates long before: see whether it runs, and what its events say." $cluster | quote }}
+            summary: {{ printf "A certificate of %s expires within three days." $cluster | quote }}
+            description: {{ printf "The agents of %s will reject each other's certificates in {{ $value | humanizeDuration }}. The operator should have renewed them: check that it is running, and read the cluster's Events." $cluster | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "a-certificate-is-near-its-end") }}
         - alert: RingRiftBackupFails
           expr: |-
@@ -209,8 +209,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: {{ printf "Backups of %s fail or are overdue." $cluster | quote }}
-            description: {{ printf "A backup or restore of %s has failed, or its last backup is too old. The condition BackedUp says why: %s" $cluster $look | quote }}
+            summary: {{ printf "Backups of %s are failing or overdue." $cluster | quote }}
+            description: {{ printf "A backup or restore of %s has failed, or its last backup is too old. See the condition BackedUp: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "backups-fail") }}
         - alert: RingRiftBackupNeverSucceeded
           # A known failure has its own alert. This one covers a backup that has no outcome at all.
@@ -224,7 +224,7 @@ spec:
             severity: warning
           annotations:
             summary: {{ printf "No backup of %s has ever succeeded." $cluster | quote }}
-            description: {{ printf "%s asks for backups, but there is none to restore. The condition BackedUp says more: %s" $cluster $look | quote }}
+            description: {{ printf "%s has backups configured, but none to restore. See the condition BackedUp: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "backups-fail") }}
         - alert: RingRiftWorkFailing
           # increase() misses the first value of a new series, which may be a type's only failure.
@@ -242,8 +242,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: {{ printf "Work of the type {{ $labels.type }} fails in %s." $cluster | quote }}
-            description: {{ printf "{{ $value | humanizePercentage }} of the {{ $labels.type }} items that ended in %s within 30 minutes have failed for good. Which, and why: RINGRIFT_URL=kube://%s ringrift work list --type {{ $labels.type }} --status failed" $cluster $cluster | quote }}
+            summary: {{ printf "Work of type {{ $labels.type }} is failing in %s." $cluster | quote }}
+            description: {{ printf "{{ $value | humanizePercentage }} of the {{ $labels.type }} items that ended in %s within 30 minutes have failed permanently. Details: RINGRIFT_URL=kube://%s ringrift work list --type {{ $labels.type }} --status failed" $cluster $cluster | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "work-fails") }}
         - alert: RingRiftWorkWaiting
           # A backlog behind busy workers is normal, so it gets much longer than work that no worker takes.
@@ -259,8 +259,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: {{ printf "Work of the type {{ $labels.type }} waits too long in %s." $cluster | quote }}
-            description: {{ printf "A {{ $labels.type }} item in %s has waited for {{ $value | humanizeDuration }}. Why: RINGRIFT_URL=kube://%s ringrift work list --type {{ $labels.type }} --status pending" $cluster $cluster | quote }}
+            summary: {{ printf "Work of type {{ $labels.type }} is waiting too long in %s." $cluster | quote }}
+            description: {{ printf "A {{ $labels.type }} item in %s has waited for {{ $value | humanizeDuration }}. Details: RINGRIFT_URL=kube://%s ringrift work list --type {{ $labels.type }} --status pending" $cluster $cluster | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "work-waits") }}
         - alert: RingRiftPoolStuck
           # A pool that gains ready pods is growing, however slowly its nodes come.
@@ -277,7 +277,7 @@ spec:
             severity: warning
           annotations:
             summary: {{ printf "The pool {{ $labels.pool }} of %s is stuck." $cluster | quote }}
-            description: {{ printf "For 15 minutes the pool {{ $labels.pool }} of %s has been degraded, or has lacked pods and gained none. Why: kubectl describe rrp -n {{ $labels.namespace }} {{ $labels.pool }}" $cluster | quote }}
+            description: {{ printf "For 15 minutes the pool {{ $labels.pool }} of %s has been degraded, or has lacked pods and gained none. Details: kubectl describe rrp -n {{ $labels.namespace }} {{ $labels.pool }}" $cluster | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "a-pool-is-stuck") }}
         - alert: RingRiftOperatorFails
           expr: |-
@@ -289,8 +289,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: {{ printf "The RingRift operator cannot look after %s." $cluster | quote }}
-            description: {{ printf "%s runs on and finds leaders by itself; changes of its resource wait. What keeps the operator, often a right that it lacks: %s" $cluster $look | quote }}
+            summary: {{ printf "The RingRift operator cannot reconcile %s." $cluster | quote }}
+            description: {{ printf "%s keeps running and electing leaders, but spec changes are not applied. A missing RBAC permission is a common cause. Details: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "the-operator-fails") }}
         {{- if .Values.metrics.serviceMonitor.enabled }}
         - alert: RingRiftOperatorDown
@@ -302,8 +302,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: No RingRift operator works.
-            description: Clusters run on and find leaders by themselves; changes of their resources wait, and the leader services do not follow.
+            summary: No RingRift operator is active.
+            description: Clusters keep running and electing leaders, but spec changes are not applied and leader Services are not updated.
             runbook_url: {{ include "ringrift.runbook" (list . "the-operator-is-down") }}
         {{- end }}
 {{- end }}

@@ -36,7 +36,7 @@ function sweepRow({ sweep, chosen, holdsMost }) {
     {},
     element("th", { scope: "row", title: name }, element("a", { href: hashOf({ sweep: name }), ...(chosen ? { "aria-current": "true" } : {}) }, name)),
     element("td", {}, shortProgress(sweep), ...(sweep.size === null ? [] : [bar(countsOf(sweep))])),
-    element("td", state.bad ? { class: "bad" } : {}, state.text, element("b", {}, holdsMost ? "holds the most room" : "")),
+    element("td", state.bad ? { class: "bad" } : {}, state.text, element("b", {}, holdsMost ? "uses the most space" : "")),
     element("td", {}, sweep.work_type),
     failed > 0
       ? element("td", { class: "number bad" }, element("a", { href: hashOf({ sweep: name, status: "failed" }), "aria-label": `${formatCount(failed)} failed in ${name}` }, formatCount(failed)))

@@ -73,8 +73,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: games, name: demo, job: games/demo}
             exp_annotations:
-              summary: Members of games/demo have failed and not come back.
-              description: "2 members of games/demo are dead, as the others see it. Which, and why: kubectl describe rrc -n games demo"
+              summary: Members of games/demo have failed and not recovered.
+              description: "2 members of games/demo are marked FAILED. Details: kubectl describe rrc -n games demo"
               runbook_url: https://github.com/ringrift/ringrift-k8s/blob/main/docs/on-call.md#members-failed
 
   - name: what the operator tells of, though no agent is left to tell of anything, and a second operator tells the same
