@@ -244,7 +244,7 @@ spec:
                   restore:
                     default: "Never"
                     description: "IfEmpty: a new cluster, or one that has lost all\
-                      \ disks, restores the newest sound backup before it serves keys,\
+                      \ disks, restores the newest valid backup before it serves keys,\
                       \ work or locks. Never: it starts empty."
                     enum:
                     - "IfEmpty"
@@ -365,12 +365,12 @@ spec:
                     type: "integer"
                     x-kubernetes-validations:
                     - message: "voters must be an odd number (1, 3, 5 ...): an even\
-                        \ one tolerates no failure more"
+                        \ number adds no fault tolerance"
                       rule: "self % 2 == 1"
                 type: "object"
                 x-kubernetes-validations:
-                - message: "voters must be the number of voterNames where both are\
-                    \ set; leave one of them out"
+                - message: "voters must be the number of voterNames if both are set;\
+                    \ remove one of them"
                   rule: "!has(self.voters) || !has(self.voterNames) || self.voters\
                     \ == self.voterNames.size()"
               disruptionBudget:
@@ -459,7 +459,7 @@ spec:
                       \ SWIM then decides nothing."
                     type: "boolean"
                   swim:
-                    description: "Single SWIM settings that override the profile."
+                    description: "Individual SWIM settings that override the profile."
                     properties:
                       failureTimeout:
                         description: "The longest time from the first missed ping\
@@ -510,8 +510,8 @@ spec:
                 type: "object"
                 x-kubernetes-validations:
                 - message: "swim.suspicionTimeout must be less than swim.failureTimeout;\
-                    \ where one is not set the profile's holds (suspicion and failure:\
-                    \ default 3s and 5s, fast 2s and 3s, low-bandwidth 5s and 10s)"
+                    \ unset values come from the profile (suspicion and failure: default\
+                    \ 3s and 5s, fast 2s and 3s, low-bandwidth 5s and 10s)"
                   rule: "duration(has(self.swim) && has(self.swim.suspicionTimeout)\
                     \ ? self.swim.suspicionTimeout : self.profile == 'fast' ? '2s'\
                     \ : self.profile == 'low-bandwidth' ? '5s' : '3s') < duration(has(self.swim)\
@@ -519,13 +519,13 @@ spec:
                     \ : self.profile == 'fast' ? '3s' : self.profile == 'low-bandwidth'\
                     \ ? '10s' : '5s')"
                 - message: "http.pollInterval must be less than http.suspectAfter,\
-                    \ and that less than http.failedAfter; unset they are 15s, 45s\
-                    \ and 75s"
+                    \ which must be less than http.failedAfter; the defaults are 15s,\
+                    \ 45s and 75s"
                   rule: "duration(self.http.pollInterval) < duration(self.http.suspectAfter)\
                     \ && duration(self.http.suspectAfter) < duration(self.http.failedAfter)"
               outside:
                 description: "Opens a port for machines outside Kubernetes, and the\
-                  \ Service NAME-outside. It has TLS, and takes only limited tokens.\
+                  \ Service NAME-outside. It uses TLS, and accepts only limited tokens.\
                   \ Off unless set; {} gives the defaults. A change restarts nothing."
                 properties:
                   annotations:
@@ -537,7 +537,7 @@ spec:
                     maxProperties: 64
                     type: "object"
                   hostNames:
-                    description: "DNS names or IPv4 addresses that lead to the Service.\
+                    description: "DNS names or IPv4 addresses that point to the Service.\
                       \ They are added to the agents' certificate."
                     items:
                       maxLength: 253
@@ -588,8 +588,8 @@ spec:
                     type: "integer"
                 type: "object"
                 x-kubernetes-validations:
-                - message: "http, swim and raft must be three different ports; unset\
-                    \ they are 8770, 7947 and 4321"
+                - message: "http, swim and raft must be three different ports; the\
+                    \ defaults are 8770, 7947 and 4321"
                   rule: "self.http != self.swim && self.http != self.raft && self.swim\
                     \ != self.raft"
               replicas:
@@ -627,7 +627,7 @@ spec:
                         type: "string"
                         x-kubernetes-validations:
                         - message: "must be a URL such as https://ci.example.com/gate,\
-                            \ without a user's name and without a fragment"
+                            \ without a user name or fragment"
                           rule: "self.matches('^https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?([/?][^\
                             \ #]*)?$')"
                       gate:
@@ -638,7 +638,7 @@ spec:
                         type: "string"
                         x-kubernetes-validations:
                         - message: "must be a URL such as https://ci.example.com/gate,\
-                            \ without a user's name and without a fragment"
+                            \ without a user name or fragment"
                           rule: "self.matches('^https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?([/?][^\
                             \ #]*)?$')"
                     type: "object"
@@ -753,7 +753,7 @@ spec:
                         \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) <= duration('24h')"
                 type: "object"
                 x-kubernetes-validations:
-                - message: "verify must be less than progressDeadline; unset they\
+                - message: "verify must be less than progressDeadline; the defaults\
                     \ are 30s and 10m"
                   rule: "self.verify.contains('d') || self.progressDeadline.contains('d')\
                     \ ? (self.verify.contains('d') ? double(self.verify.substring(0,\
@@ -777,8 +777,8 @@ spec:
                       \ creates and rotates the keys. Immutable."
                     type: "boolean"
                     x-kubernetes-validations:
-                    - message: "gossipEncryption cannot be changed: agents that seal\
-                        \ and agents that do not cannot hear each other"
+                    - message: "gossipEncryption cannot be changed: agents with and\
+                        \ without encryption cannot communicate"
                       rule: "self == oldSelf"
                   networkPolicy:
                     default: true
@@ -799,11 +799,11 @@ spec:
                     type: "boolean"
                     x-kubernetes-validations:
                     - message: "tls cannot be changed: agents with and without TLS\
-                        \ cannot hear each other"
+                        \ cannot communicate"
                       rule: "self == oldSelf"
                 type: "object"
               service:
-                description: "The Service NAME, which leads to any ready member."
+                description: "The Service NAME, which routes to any ready member."
                 properties:
                   annotations:
                     additionalProperties:
@@ -860,7 +860,7 @@ spec:
                 - "size"
                 type: "object"
               takeOverDisksOf:
-                description: "Consent to use volumes that hold the state of another\
+                description: "Allows using volumes that hold the state of another\
                   \ cluster, as NAMESPACE/NAME, after a restore into another namespace.\
                   \ The status gives the value. Keep it from then on."
                 maxLength: 128
@@ -4311,16 +4311,16 @@ spec:
                         \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) <= duration('720h')"
                   holdDrains:
                     description: "Make evictions wait for running work. Pods on an\
-                      \ unschedulable node get no new work, and go when they are idle\
-                      \ or finishWithin is over."
+                      \ unschedulable node get no new work, and are evicted when they\
+                      \ are idle or finishWithin has passed."
                     type: "boolean"
                   keep:
-                    description: "How long finished work items stay, if there is space.\
-                      \ A change restarts nothing."
+                    description: "How long finished work items are retained, if there\
+                      \ is space. A change restarts nothing."
                     properties:
                       completed:
-                        description: "For completed and cancelled items, from 1s to\
-                          \ 365d. Default: 24h."
+                        description: "Retention of completed and cancelled items,\
+                          \ from 1s to 365d. Default: 24h."
                         maxLength: 24
                         type: "string"
                         x-kubernetes-validations:
@@ -4337,8 +4337,8 @@ spec:
                             \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) >=\
                             \ duration('1s') && duration(self) <= duration('8760h')"
                       failed:
-                        description: "For failed items, from 1s to 365d. Default:\
-                          \ 7d."
+                        description: "Retention of failed items, from 1s to 365d.\
+                          \ Default: 7d."
                         maxLength: 24
                         type: "string"
                         x-kubernetes-validations:
@@ -4356,8 +4356,8 @@ spec:
                             \ duration('1s') && duration(self) <= duration('8760h')"
                     type: "object"
                   output:
-                    description: "What the voters keep of the output of jobs. A change\
-                      \ restarts nothing."
+                    description: "Storage of job output on the voters. A change restarts\
+                      \ nothing."
                     properties:
                       enabled:
                         description: "If false, output is neither stored nor added\
@@ -4367,8 +4367,8 @@ spec:
                         anyOf:
                         - type: "integer"
                         - type: "string"
-                        description: "The most that output takes on each voter's disk.\
-                          \ 0 stores none. Default: 64Mi."
+                        description: "The maximum disk space for job output on each\
+                          \ voter. 0 stores none. Default: 64Mi."
                         maxLength: 32
                         minLength: 1
                         x-kubernetes-int-or-string: true
@@ -4382,7 +4382,8 @@ spec:
                     default: false
                     description: "Annotate a pod that has held a work item for 10\
                       \ seconds, so that Karpenter and the cluster autoscaler leave\
-                      \ its node alone. Your own values of these annotations win."
+                      \ its node alone. Your own values for these annotations take\
+                      \ precedence."
                     type: "boolean"
                 type: "object"
                 x-kubernetes-validations:
@@ -4433,8 +4434,8 @@ spec:
                 \ != 'ReadyWorkload'"
             - message: "set template or workloadRef, not both"
               rule: "!(has(self.template) && has(self.workloadRef))"
-            - message: "set storage or workloadRef, not both: the claims of a StatefulSet\
-                \ that exists cannot be changed"
+            - message: "set storage or workloadRef, not both: the claims of an existing\
+                \ StatefulSet cannot be changed"
               rule: "!(has(self.storage) && has(self.workloadRef))"
             - message: "set work.finishWithin or workloadRef, not both: the owner\
                 \ of that workload replaces and removes its pods"
@@ -4456,8 +4457,8 @@ spec:
                     description: "When the last automatic restore ended."
                     type: "string"
                   lastRestoreResult:
-                    description: "Which backup that restore took, or that there was\
-                      \ none."
+                    description: "The backup that was restored, or a note that none\
+                      \ existed."
                     type: "string"
                   lastSuccess:
                     description: "When a backup last succeeded."
@@ -4564,7 +4565,7 @@ spec:
                         description: "The number of members."
                         type: "integer"
                       message:
-                        description: "What the drill does, or how it ended, in a sentence."
+                        description: "A description of the drill's progress or result."
                         type: "string"
                       operatorRestarted:
                         description: "True if the operator restarted during the drill,\
@@ -4603,7 +4604,8 @@ spec:
                                 \ on the operator's clock."
                               type: "number"
                             until:
-                              description: "What became true, such as OneLeader."
+                              description: "The milestone that was reached, such as\
+                                \ OneLeader."
                               type: "string"
                           type: "object"
                         type: "array"
@@ -4616,11 +4618,10 @@ spec:
                         type: "string"
                     type: "object"
                   refusal:
-                    description: "Why that request started no drill."
+                    description: "Why that request was refused."
                     type: "string"
                   request:
-                    description: "The value of the annotation ringrift.io/drill that\
-                      \ was answered last."
+                    description: "The last processed value of the annotation ringrift.io/drill."
                     type: "string"
                   rollback:
                     description: "The latest rollback drill."
@@ -4652,7 +4653,7 @@ spec:
                         description: "The number of members."
                         type: "integer"
                       message:
-                        description: "What the drill does, or how it ended, in a sentence."
+                        description: "A description of the drill's progress or result."
                         type: "string"
                       operatorRestarted:
                         description: "True if the operator restarted during the drill,\
@@ -4691,7 +4692,8 @@ spec:
                                 \ on the operator's clock."
                               type: "number"
                             until:
-                              description: "What became true, such as OneLeader."
+                              description: "The milestone that was reached, such as\
+                                \ OneLeader."
                               type: "string"
                           type: "object"
                         type: "array"
@@ -4854,23 +4856,23 @@ spec:
                     type: "string"
                   forecast:
                     description: "What SWIM and Raft would have done, while they run\
-                      \ in the shadow."
+                      \ in shadow mode."
                     properties:
                       counts:
-                        description: "The incidents in the shadow, by kind."
+                        description: "The incidents in shadow mode, by kind."
                         items:
                           properties:
                             count:
-                              description: "How often it happened."
+                              description: "The number of incidents."
                               type: "integer"
                             kind:
                               description: "declared-dead, leadership-lost or fallback."
                               type: "string"
                             member:
-                              description: "The member to which it happened last."
+                              description: "The member affected by the last incident."
                               type: "string"
                             time:
-                              description: "When it happened last."
+                              description: "The time of the last incident."
                               type: "string"
                           type: "object"
                         type: "array"
@@ -4878,14 +4880,14 @@ spec:
                         description: "True if some agents are too old to report incidents."
                         type: "boolean"
                       raftProfile:
-                        description: "Raft's profile, if Raft runs in the shadow."
+                        description: "Raft's profile, if Raft runs in shadow mode."
                         type: "string"
                       since:
-                        description: "When the counting began. It begins again if\
-                          \ a profile or a shadow changes."
+                        description: "When counting started. It restarts if a profile\
+                          \ or shadow setting changes."
                         type: "string"
                       swimProfile:
-                        description: "SWIM's profile, if SWIM runs in the shadow."
+                        description: "SWIM's profile, if SWIM runs in shadow mode."
                         type: "string"
                     type: "object"
                   formerStages:
@@ -4935,8 +4937,8 @@ spec:
                     description: "When the last configuration was issued."
                     type: "string"
                   soak:
-                    description: "What the soak has counted. The condition Soaked\
-                      \ sums it up."
+                    description: "The incidents and unhealthy time of the current\
+                      \ soak. The condition Soaked summarizes them."
                     properties:
                       incidents:
                         description: "The latest incidents, oldest first. Only those\
@@ -4948,7 +4950,7 @@ spec:
                                 \ or crashed."
                               type: "string"
                             member:
-                              description: "The member to which it happened."
+                              description: "The affected member."
                               type: "string"
                             time:
                               description: "When the incident happened."
@@ -4956,15 +4958,16 @@ spec:
                           type: "object"
                         type: "array"
                       plannedUntil:
-                        description: "Until when nothing counts, because of a replaced\
-                          \ pod or a drill."
+                        description: "Problems are ignored until this time, because\
+                          \ of a pod replacement or a drill."
                         type: "string"
                       unhealthyFrom:
-                        description: "When the first trouble in that total began."
+                        description: "When the first unhealthy period in that total\
+                          \ began."
                         type: "string"
                       unhealthyMillis:
-                        description: "For how many milliseconds in total the gates\
-                          \ did not hold."
+                        description: "The total time in which the gates did not pass,\
+                          \ in milliseconds."
                         type: "integer"
                     type: "object"
                   soakRestarted:
@@ -5027,7 +5030,8 @@ spec:
                     type: "string"
                 type: "object"
               suspension:
-                description: "What waits for the queue while it is switched off."
+                description: "The work and pods that are waiting while the queue is\
+                  \ suspended."
                 properties:
                   busy:
                     description: "The pods and outside workers that held work. At\
@@ -5041,7 +5045,7 @@ spec:
                           description: "The name of the pod or the outside worker."
                           type: "string"
                         since:
-                          description: "Since when it has held that item."
+                          description: "When it claimed that item."
                           type: "string"
                         uid:
                           description: "The pod's uid. Set only for members."
@@ -5074,7 +5078,7 @@ spec:
                       type: "object"
                     type: "array"
                   pending:
-                    description: "The number of work items that wait."
+                    description: "The number of pending work items."
                     type: "integer"
                   since:
                     description: "When the queue was switched off."
@@ -5086,15 +5090,16 @@ spec:
                 type: "object"
               work:
                 description: "The pods that finish their work before a roll or a scale-in\
-                  \ takes them."
+                  \ removes them."
                 properties:
                   draining:
                     description: "Pods that get no new work because they are about\
-                      \ to go."
+                      \ to be removed."
                     items:
                       properties:
                         deadline:
-                          description: "When it may go even if it still holds work."
+                          description: "When the pod may be removed even if it still\
+                            \ holds work."
                           type: "string"
                         held:
                           description: "Number of work items that it holds."
@@ -5103,11 +5108,12 @@ spec:
                           description: "The pod's name."
                           type: "string"
                         reason:
-                          description: "Why it goes: Replacement, ScaleIn or NodeDrain."
+                          description: "Why the pod is being removed: Replacement,\
+                            \ ScaleIn or NodeDrain."
                           type: "string"
                         since:
-                          description: "Since when it gets no new work; spec.work.finishWithin\
-                            \ counts from here."
+                          description: "When the pod stopped receiving new work. spec.work.finishWithin\
+                            \ counts from this time."
                           type: "string"
                         uid:
                           description: "The pod's uid."
@@ -5157,7 +5163,7 @@ spec:
         - fieldPath: ".spec.workloadRef"
           message: "workloadRef can neither be added nor changed nor removed, unless\
             \ status.correctable lists its name because no workload got the agent:\
-            \ make another cluster"
+            \ create another cluster"
           rule: "has(self.spec.workloadRef) == has(oldSelf.spec.workloadRef) && (!has(self.spec.workloadRef)\
             \ || self.spec.workloadRef == oldSelf.spec.workloadRef || 'workloadRef.name'\
             \ in (has(oldSelf.status) && has(oldSelf.status.correctable) ? oldSelf.status.correctable\
@@ -5165,7 +5171,7 @@ spec:
         - fieldPath: ".spec.ports"
           message: "ports cannot be changed, unless status.correctable lists them\
             \ because no pod is ready: agents on other ports would not find each other;\
-            \ make another cluster"
+            \ create another cluster"
           rule: "self.spec.ports == oldSelf.spec.ports || 'ports' in (has(oldSelf.status)\
             \ && has(oldSelf.status.correctable) ? oldSelf.status.correctable : [])"
     served: true

@@ -94,14 +94,14 @@ spec:
                         \ + 1)).getSeconds())) <= 2592000.0 : self.matches('^([0-9]{1,6}(\\\
                         \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) <= duration('720h')"
                   max:
-                    description: "The most pods, including those that are terminating,\
-                      \ but not those whose node is lost."
+                    description: "The maximum number of pods. It includes terminating\
+                      \ pods, but not pods on lost nodes."
                     maximum: 1000.0
                     minimum: 0.0
                     type: "integer"
                   min:
                     default: 0
-                    description: "The fewest pods."
+                    description: "The minimum number of pods."
                     maximum: 1000.0
                     minimum: 0.0
                     type: "integer"
@@ -3336,14 +3336,15 @@ spec:
                         \\.[0-9]{1,3})?(ms|s|m|h)){1,4}$') && duration(self) <= duration('720h')"
                   holdDrains:
                     description: "Make evictions wait for running work. Pods on an\
-                      \ unschedulable node get no new work, and go when they are idle\
-                      \ or finishWithin is over."
+                      \ unschedulable node get no new work, and are evicted when they\
+                      \ are idle or finishWithin has passed."
                     type: "boolean"
                   protect:
                     default: false
                     description: "Annotate a pod that has held a work item for 10\
                       \ seconds, so that Karpenter and the cluster autoscaler leave\
-                      \ its node alone. Your own values of these annotations win."
+                      \ its node alone. Your own values for these annotations take\
+                      \ precedence."
                     type: "boolean"
                 type: "object"
                 x-kubernetes-validations:
@@ -3406,22 +3407,24 @@ spec:
                 description: "The reason for the last change of size, in a sentence."
                 type: "string"
               decisionReason:
-                description: "The same in a word, such as Queue, AtMax, AtMin or Idle."
+                description: "The reason for the last change of size, such as Queue,\
+                  \ AtMax, AtMin or Idle."
                 type: "string"
               decisionTime:
                 description: "When the last change of size was decided."
                 type: "string"
               desiredReplicas:
-                description: "Number of pods that the spec and the work queue call\
-                  \ for."
+                description: "The desired number of pods, based on the spec and the\
+                  \ work queue."
                 type: "integer"
               draining:
-                description: "The pods that finish their work before they go; at most\
-                  \ 100 are listed."
+                description: "The pods that finish their work before they are removed;\
+                  \ at most 100 are listed."
                 items:
                   properties:
                     deadline:
-                      description: "When it may go even if it still holds work."
+                      description: "When the pod may be removed even if it still holds\
+                        \ work."
                       type: "string"
                     held:
                       description: "Number of work items that it holds."
@@ -3430,11 +3433,12 @@ spec:
                       description: "The pod's name."
                       type: "string"
                     reason:
-                      description: "Why it goes: Replacement, ScaleIn or NodeDrain."
+                      description: "Why the pod is being removed: Replacement, ScaleIn\
+                        \ or NodeDrain."
                       type: "string"
                     since:
-                      description: "Since when it gets no new work; spec.work.finishWithin\
-                        \ counts from here."
+                      description: "When the pod stopped receiving new work. spec.work.finishWithin\
+                        \ counts from this time."
                       type: "string"
                     uid:
                       description: "The pod's uid."

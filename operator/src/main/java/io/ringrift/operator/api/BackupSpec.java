@@ -40,9 +40,8 @@ public record BackupSpec(
         @Required
         @Size(max = 253) @Pattern("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$") String claimName,
 
-        @JsonPropertyDescription(
-                "IfEmpty: a new cluster, or one that has lost all disks, restores the newest sound backup before it"
-                        + " serves keys, work or locks. Never: it starts empty.")
+        @JsonPropertyDescription("IfEmpty: a new cluster, or one that has lost all disks, restores the newest valid"
+                + " backup before it serves keys, work or locks. Never: it starts empty.")
         @Default("Never")
         RestorePolicy restore) {
     public static final String SCHEDULE_PATTERN = "^[-0-9A-Za-z*?,/]+( +[-0-9A-Za-z*?,/]+){4}$";

@@ -17,5 +17,5 @@ public record BackupStatus(
         @JsonPropertyDescription("When the last automatic restore ended.")
         String lastRestore,
 
-        @JsonPropertyDescription("Which backup that restore took, or that there was none.")
+        @JsonPropertyDescription("The backup that was restored, or a note that none existed.")
         String lastRestoreResult) {}

@@ -40,7 +40,7 @@ public record ConsensusSpec(
                         + " replicas.")
         @Min(0) @Max(15) @ValidationRule(
                 value = "self % 2 == 1",
-                message = "voters must be an odd number (1, 3, 5 ...): an even one tolerates no failure more")
+                message = "voters must be an odd number (1, 3, 5 ...): an even number adds no fault tolerance")
         Integer voters,
 
         @JsonPropertyDescription(

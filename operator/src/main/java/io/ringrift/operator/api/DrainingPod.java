@@ -18,13 +18,14 @@ public record DrainingPod(
 
         @JsonPropertyDescription("The pod's uid.") String uid,
 
-        @JsonPropertyDescription("Why it goes: Replacement, ScaleIn or NodeDrain.")
+        @JsonPropertyDescription("Why the pod is being removed: Replacement, ScaleIn or NodeDrain.")
         String reason,
 
-        @JsonPropertyDescription("Since when it gets no new work; spec.work.finishWithin counts from here.")
+        @JsonPropertyDescription(
+                "When the pod stopped receiving new work. spec.work.finishWithin counts from this time.")
         String since,
 
-        @JsonPropertyDescription("When it may go even if it still holds work.")
+        @JsonPropertyDescription("When the pod may be removed even if it still holds work.")
         String deadline,
 
         @JsonPropertyDescription("The id of the work item that it has held longest.")

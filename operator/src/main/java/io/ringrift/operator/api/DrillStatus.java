@@ -17,7 +17,7 @@ public record DrillStatus(
         @JsonPropertyDescription("Lowering, Returning or FailingOver while it runs; then Passed, Failed or Aborted.")
         String phase,
 
-        @JsonPropertyDescription("What the drill does, or how it ended, in a sentence.")
+        @JsonPropertyDescription("A description of the drill's progress or result.")
         String message,
 
         @JsonPropertyDescription("The time in the request.") String requested,
@@ -87,7 +87,7 @@ public record DrillStatus(
     /** How long it took until something became true. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Time(
-            @JsonPropertyDescription("What became true, such as OneLeader.")
+            @JsonPropertyDescription("The milestone that was reached, such as OneLeader.")
             String until,
 
             @JsonPropertyDescription("Seconds since the drill was triggered, on the operator's clock.")

@@ -19,10 +19,10 @@ public record DrillsStatus(
         @JsonPropertyDescription("The latest failover drill.")
         DrillStatus failover,
 
-        @JsonPropertyDescription("The value of the annotation ringrift.io/drill that was answered last.")
+        @JsonPropertyDescription("The last processed value of the annotation ringrift.io/drill.")
         String request,
 
-        @JsonPropertyDescription("Why that request started no drill.")
+        @JsonPropertyDescription("Why that request was refused.")
         String refusal)
         implements DrillsStatusBuilder.With {
 

@@ -9,19 +9,19 @@ import java.util.List;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record ForecastStatus(
-        @JsonPropertyDescription("When the counting began. It begins again if a profile or a shadow changes.")
+        @JsonPropertyDescription("When counting started. It restarts if a profile or shadow setting changes.")
         String since,
 
-        @JsonPropertyDescription("SWIM's profile, if SWIM runs in the shadow.")
+        @JsonPropertyDescription("SWIM's profile, if SWIM runs in shadow mode.")
         String swimProfile,
 
-        @JsonPropertyDescription("Raft's profile, if Raft runs in the shadow.")
+        @JsonPropertyDescription("Raft's profile, if Raft runs in shadow mode.")
         String raftProfile,
 
         @JsonPropertyDescription("True if some agents are too old to report incidents.")
         Boolean notCounted,
 
-        @JsonPropertyDescription("The incidents in the shadow, by kind.")
+        @JsonPropertyDescription("The incidents in shadow mode, by kind.")
         List<Count> counts) {
     public ForecastStatus {
         counts = counts == null ? List.of() : List.copyOf(counts);
@@ -33,12 +33,12 @@ public record ForecastStatus(
             @JsonPropertyDescription("declared-dead, leadership-lost or fallback.")
             String kind,
 
-            @JsonPropertyDescription("How often it happened.")
+            @JsonPropertyDescription("The number of incidents.")
             Integer count,
 
-            @JsonPropertyDescription("The member to which it happened last.")
+            @JsonPropertyDescription("The member affected by the last incident.")
             String member,
 
-            @JsonPropertyDescription("When it happened last.")
+            @JsonPropertyDescription("The time of the last incident.")
             String time) {}
 }

@@ -12,11 +12,11 @@ import java.util.Optional;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record KeepSpec(
-        @JsonPropertyDescription("For completed and cancelled items, from 1s to 365d. Default: 24h.")
+        @JsonPropertyDescription("Retention of completed and cancelled items, from 1s to 365d. Default: 24h.")
         @Size(max = 24) @ValidationRule(value = Rules.KEEP, message = KeepSpec.ALLOWED)
         String completed,
 
-        @JsonPropertyDescription("For failed items, from 1s to 365d. Default: 7d.")
+        @JsonPropertyDescription("Retention of failed items, from 1s to 365d. Default: 7d.")
         @Size(max = 24) @ValidationRule(value = Rules.KEEP, message = KeepSpec.ALLOWED)
         String failed) {
     public static final String ALLOWED = "must be a time from 1s to 365d, such as 30m, 24h or 7d";

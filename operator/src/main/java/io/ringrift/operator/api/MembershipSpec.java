@@ -30,7 +30,7 @@ public record MembershipSpec(
         @Default("default")
         SwimProfile profile,
 
-        @JsonPropertyDescription("Single SWIM settings that override the profile.")
+        @JsonPropertyDescription("Individual SWIM settings that override the profile.")
         SwimSpec swim,
 
         @JsonPropertyDescription("The interval and timeouts of HTTP polling.")

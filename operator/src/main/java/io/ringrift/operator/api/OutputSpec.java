@@ -17,7 +17,7 @@ public record OutputSpec(
                 "If false, output is neither stored nor added to errors, and what is stored is deleted. Default: true.")
         Boolean enabled,
 
-        @JsonPropertyDescription("The most that output takes on each voter's disk. 0 stores none. Default: 64Mi.")
+        @JsonPropertyDescription("The maximum disk space for job output on each voter. 0 stores none. Default: 64Mi.")
         @Size(min = 1, max = 32) @ValidationRule(
                 value = "isQuantity(string(self)) && !quantity(string(self)).isLessThan(quantity('0'))"
                         + " && !quantity(string(self)).isGreaterThan(quantity('1Ti'))",

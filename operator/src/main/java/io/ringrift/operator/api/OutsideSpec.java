@@ -20,8 +20,8 @@ public record OutsideSpec(
         @JsonPropertyDescription("The Service's type. Use ClusterIP behind an ingress.") @Default("LoadBalancer")
         ServiceType serviceType,
 
-        @JsonPropertyDescription(
-                "DNS names or IPv4 addresses that lead to the Service. They are added to the agents' certificate.")
+        @JsonPropertyDescription("DNS names or IPv4 addresses that point to the Service. They are added to the"
+                + " agents' certificate.")
         @Size(max = 16) List<String> hostNames,
 
         @JsonPropertyDescription("At most 64 annotations for the Service, such as a load balancer's.")

@@ -131,8 +131,8 @@ public record RingRiftClusterSpec(
         @Size(max = 16) List<PersistentVolumeClaim> volumeClaimTemplates,
 
         @JsonPropertyDescription(
-                "Consent to use volumes that hold the state of another cluster, as NAMESPACE/NAME, after a restore into"
-                        + " another namespace. The status gives the value. Keep it from then on.")
+                "Allows using volumes that hold the state of another cluster, as NAMESPACE/NAME, after a"
+                        + " restore into another namespace. The status gives the value. Keep it from then on.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
         @Size(max = 128) @Pattern("^[-a-z0-9]+/[-a-z0-9]+$") String takeOverDisksOf,
 
@@ -142,13 +142,13 @@ public record RingRiftClusterSpec(
         @JsonInclude(JsonInclude.Include.NON_NULL)
         CommonMetadata commonMetadata,
 
-        @JsonPropertyDescription("The Service NAME, which leads to any ready member.")
+        @JsonPropertyDescription("The Service NAME, which routes to any ready member.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
         ServiceSettings service,
 
-        @JsonPropertyDescription(
-                "Opens a port for machines outside Kubernetes, and the Service NAME-outside. It has TLS, and takes only"
-                        + " limited tokens. Off unless set; {} gives the defaults. A change restarts nothing.")
+        @JsonPropertyDescription("Opens a port for machines outside Kubernetes, and the Service NAME-outside. It uses"
+                + " TLS, and accepts only limited tokens. Off unless set; {} gives the defaults. A change"
+                + " restarts nothing.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
         OutsideSpec outside) {
     public RingRiftClusterSpec {

@@ -45,10 +45,10 @@ public record RingRiftClusterStatus(
         @JsonPropertyDescription("A record of the replicated state, used to detect the loss of all disks.")
         ReplicatedStateStatus replicatedState,
 
-        @JsonPropertyDescription("The pods that finish their work before a roll or a scale-in takes them.")
+        @JsonPropertyDescription("The pods that finish their work before a roll or a scale-in removes them.")
         WorkStatus work,
 
-        @JsonPropertyDescription("What waits for the queue while it is switched off.")
+        @JsonPropertyDescription("The work and pods that are waiting while the queue is suspended.")
         SuspensionStatus suspension,
 
         @JsonPropertyDescription("The last scheduled backup and the last automatic restore.")

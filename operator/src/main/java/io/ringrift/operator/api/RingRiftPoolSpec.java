@@ -53,11 +53,11 @@ public record RingRiftPoolSpec(
             @Required
             @Size(min = 1, max = 32) List<String> workTypes,
 
-            @JsonPropertyDescription("The fewest pods.") @Min(0) @Max(RingRiftPool.MOST_PODS) @Default("0")
+            @JsonPropertyDescription("The minimum number of pods.") @Min(0) @Max(RingRiftPool.MOST_PODS) @Default("0")
             Integer min,
 
             @JsonPropertyDescription(
-                    "The most pods, including those that are terminating, but not those whose node is lost.")
+                    "The maximum number of pods. It includes terminating pods, but not pods on lost nodes.")
             @Required
             @Min(0) @Max(RingRiftPool.MOST_PODS) Integer max,
 

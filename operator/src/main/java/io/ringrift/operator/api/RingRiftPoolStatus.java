@@ -18,7 +18,7 @@ public record RingRiftPoolStatus(
         @JsonPropertyDescription("The generation of the resource that this status describes.")
         Long observedGeneration,
 
-        @JsonPropertyDescription("Number of pods that the spec and the work queue call for.")
+        @JsonPropertyDescription("The desired number of pods, based on the spec and the work queue.")
         Integer desiredReplicas,
 
         @StatusReplicas @JsonPropertyDescription("Number of pods that exist and are not terminating.")
@@ -45,13 +45,13 @@ public record RingRiftPoolStatus(
         @JsonPropertyDescription("The reason for the last change of size, in a sentence.")
         String decision,
 
-        @JsonPropertyDescription("The same in a word, such as Queue, AtMax, AtMin or Idle.")
+        @JsonPropertyDescription("The reason for the last change of size, such as Queue, AtMax, AtMin or Idle.")
         String decisionReason,
 
         @JsonPropertyDescription("When the last change of size was decided.")
         String decisionTime,
 
-        @JsonPropertyDescription("The pods that finish their work before they go; at most 100 are listed.")
+        @JsonPropertyDescription("The pods that finish their work before they are removed; at most 100 are listed.")
         List<DrainingPod> draining,
 
         @JsonPropertyDescription("RolledOut, Ready, Degraded, QueueReadable and PodsUpdated.")

@@ -135,10 +135,11 @@ public record RolloutStatus(
         @JsonPropertyDescription("Higher stages that the cluster has left, and may return to without soaks.")
         List<FormerStage> formerStages,
 
-        @JsonPropertyDescription("What the soak has counted. The condition Soaked sums it up.")
+        @JsonPropertyDescription(
+                "The incidents and unhealthy time of the current soak. The condition Soaked summarizes them.")
         SoakStatus soak,
 
-        @JsonPropertyDescription("What SWIM and Raft would have done, while they run in the shadow.")
+        @JsonPropertyDescription("What SWIM and Raft would have done, while they run in shadow mode.")
         ForecastStatus forecast)
         implements RolloutStatusBuilder.With {
     public RolloutStatus {

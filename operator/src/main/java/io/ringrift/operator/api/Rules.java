@@ -40,7 +40,7 @@ final class Rules {
 
     static final String HOOK_URL = "self.matches('" + HooksSpec.URL_PATTERN + "')";
     static final String HOOK_URL_MESSAGE =
-            "must be a URL such as https://ci.example.com/gate, without a user's name and without a fragment";
+            "must be a URL such as https://ci.example.com/gate, without a user name or fragment";
 
     static final String UNCHANGED = "self == oldSelf";
 
@@ -50,14 +50,14 @@ final class Rules {
                     + " < duration(has(self.swim) && has(self.swim.failureTimeout) ? self.swim.failureTimeout"
                     + " : self.profile == 'fast' ? '3s' : self.profile == 'low-bandwidth' ? '10s' : '5s')";
     static final String SWIM_TIMES_MESSAGE =
-            "swim.suspicionTimeout must be less than swim.failureTimeout; where one is not set the profile's holds"
-                    + " (suspicion and failure: default 3s and 5s, fast 2s and 3s, low-bandwidth 5s and 10s)";
+            "swim.suspicionTimeout must be less than swim.failureTimeout; unset values come from the"
+                    + " profile (suspicion and failure: default 3s and 5s, fast 2s and 3s, low-bandwidth 5s and 10s)";
 
     static final String HTTP_TIMES = "duration(self.http.pollInterval) < duration(self.http.suspectAfter)"
             + " && duration(self.http.suspectAfter) < duration(self.http.failedAfter)";
     static final String HTTP_TIMES_MESSAGE =
-            "http.pollInterval must be less than http.suspectAfter, and that less than http.failedAfter;"
-                    + " unset they are 15s, 45s and 75s";
+            "http.pollInterval must be less than http.suspectAfter, which must be less than"
+                    + " http.failedAfter; the defaults are 15s, 45s and 75s";
 
     static final String VERIFY_BEFORE_DEADLINE = "self.verify.contains('d') || self.progressDeadline.contains('d') ? "
             + "(self.verify.contains('d') ? double(self.verify.substring(0, self.verify.indexOf('d'))) * 86400.0 : 0.0)"
@@ -68,11 +68,11 @@ final class Rules {
             + " : double(duration(self.progressDeadline.substring(self.progressDeadline.indexOf('d') + 1)).getSeconds()))"
             + " : duration(self.verify) < duration(self.progressDeadline)";
     static final String VERIFY_BEFORE_DEADLINE_MESSAGE =
-            "verify must be less than progressDeadline; unset they are 30s and 10m";
+            "verify must be less than progressDeadline; the defaults are 30s and 10m";
 
     static final String PORTS_DIFFER = "self.http != self.swim && self.http != self.raft && self.swim != self.raft";
     static final String PORTS_DIFFER_MESSAGE =
-            "http, swim and raft must be three different ports; unset they are 8770, 7947 and 4321";
+            "http, swim and raft must be three different ports; the defaults are 8770, 7947 and 4321";
 
     static final String VOTERS_AT_MOST_REPLICAS =
             "has(self.workloadRef) || !has(self.consensus.voters) || self.consensus.voters <= self.replicas";
@@ -82,7 +82,7 @@ final class Rules {
     static final String VOTER_NAMES_COUNT =
             "!has(self.voters) || !has(self.voterNames) || self.voters == self.voterNames.size()";
     static final String VOTER_NAMES_COUNT_MESSAGE =
-            "voters must be the number of voterNames where both are set; leave one of them out";
+            "voters must be the number of voterNames if both are set; remove one of them";
 
     static final String RAFT_NEEDS_VOTERS = "!(self.stage >= 3 || (has(self.consensus.mode)"
             + " && self.consensus.mode != 'bully'))"
@@ -102,7 +102,7 @@ final class Rules {
 
     static final String REFERENCE_WITHOUT_STORAGE = "!(has(self.storage) && has(self.workloadRef))";
     static final String REFERENCE_WITHOUT_STORAGE_MESSAGE =
-            "set storage or workloadRef, not both: the claims of a StatefulSet that exists cannot be changed";
+            "set storage or workloadRef, not both: the claims of an existing StatefulSet cannot be changed";
 
     static final String REFERENCE_WITHOUT_FINISH =
             "!(has(self.workloadRef) && has(self.work) && has(self.work.finishWithin))";
@@ -126,13 +126,14 @@ final class Rules {
     static final String WORKLOAD_UNCHANGED = "has(self.spec.workloadRef) == has(oldSelf.spec.workloadRef)"
             + " && (!has(self.spec.workloadRef) || self.spec.workloadRef == oldSelf.spec.workloadRef"
             + " || 'workloadRef.name'" + IS_CORRECTABLE + ")";
-    static final String WORKLOAD_UNCHANGED_MESSAGE = "workloadRef can neither be added nor changed nor removed, unless"
-            + " status.correctable lists its name because no workload got the agent: make another cluster";
+    static final String WORKLOAD_UNCHANGED_MESSAGE =
+            "workloadRef can neither be added nor changed nor removed, unless status.correctable lists its"
+                    + " name because no workload got the agent: create another cluster";
 
     static final String PORTS_UNCHANGED = "self.spec.ports == oldSelf.spec.ports || 'ports'" + IS_CORRECTABLE;
     static final String PORTS_UNCHANGED_MESSAGE =
-            "ports cannot be changed, unless status.correctable lists them because"
-                    + " no pod is ready: agents on other ports would not find each other; make another cluster";
+            "ports cannot be changed, unless status.correctable lists them because no pod is ready:"
+                    + " agents on other ports would not find each other; create another cluster";
 
     static final String NAME = "self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')";
     static final String NAME_MESSAGE =

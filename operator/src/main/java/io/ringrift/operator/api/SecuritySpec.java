@@ -21,8 +21,8 @@ public record SecuritySpec(
         @Default("true")
         @ValidationRule(
                 value = Rules.UNCHANGED,
-                message =
-                        "gossipEncryption cannot be changed: agents that seal and agents that do not cannot hear each other")
+                message = "gossipEncryption cannot be changed: agents with and without encryption"
+                        + " cannot communicate")
         Boolean gossipEncryption,
 
         @JsonPropertyDescription(
@@ -30,7 +30,7 @@ public record SecuritySpec(
         @Default("true")
         @ValidationRule(
                 value = Rules.UNCHANGED,
-                message = "tls cannot be changed: agents with and without TLS cannot hear each other")
+                message = "tls cannot be changed: agents with and without TLS cannot communicate")
         Boolean tls,
 
         @JsonPropertyDescription(

@@ -12,13 +12,13 @@ public record SoakStatus(
         @JsonPropertyDescription("The latest incidents, oldest first. Only those after healthySince count.")
         List<Entry> incidents,
 
-        @JsonPropertyDescription("For how many milliseconds in total the gates did not hold.")
+        @JsonPropertyDescription("The total time in which the gates did not pass, in milliseconds.")
         Long unhealthyMillis,
 
-        @JsonPropertyDescription("When the first trouble in that total began.")
+        @JsonPropertyDescription("When the first unhealthy period in that total began.")
         String unhealthyFrom,
 
-        @JsonPropertyDescription("Until when nothing counts, because of a replaced pod or a drill.")
+        @JsonPropertyDescription("Problems are ignored until this time, because of a pod replacement or a drill.")
         String plannedUntil) {
     public SoakStatus {
         incidents = incidents == null ? List.of() : List.copyOf(incidents);
@@ -30,8 +30,7 @@ public record SoakStatus(
             @JsonPropertyDescription("declared-dead, leadership-lost, fallback or crashed.")
             String kind,
 
-            @JsonPropertyDescription("The member to which it happened.")
-            String member,
+            @JsonPropertyDescription("The affected member.") String member,
 
             @JsonPropertyDescription("When the incident happened.")
             String time) {}

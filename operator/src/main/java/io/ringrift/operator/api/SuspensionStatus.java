@@ -35,7 +35,7 @@ public record SuspensionStatus(
         @JsonPropertyDescription("The pods and outside workers that held work. At most 1000.")
         List<BusyPod> busy,
 
-        @JsonPropertyDescription("The number of work items that wait.")
+        @JsonPropertyDescription("The number of pending work items.")
         Long pending)
         implements SuspensionStatusBuilder.With {
 
@@ -77,6 +77,6 @@ public record SuspensionStatus(
             @JsonPropertyDescription("The number of work items that it holds.")
             Integer held,
 
-            @JsonPropertyDescription("Since when it has held that item.")
+            @JsonPropertyDescription("When it claimed that item.")
             String since) {}
 }

@@ -29,19 +29,21 @@ public record WorkSpec(
         @Size(max = 24) @ValidationRule(value = Rules.FINISH_WITHIN, message = Rules.FINISH_WITHIN_MESSAGE)
         String finishWithin,
 
-        @JsonPropertyDescription(
-                "Annotate a pod that has held a work item for 10 seconds, so that Karpenter and the cluster autoscaler leave its node alone. Your own values of these annotations win.")
+        @JsonPropertyDescription("Annotate a pod that has held a work item for 10 seconds, so that Karpenter and the"
+                + " cluster autoscaler leave its node alone. Your own values for these annotations"
+                + " take precedence.")
         @Default("false")
         Boolean protect,
 
-        @JsonPropertyDescription(
-                "Make evictions wait for running work. Pods on an unschedulable node get no new work, and go when they are idle or finishWithin is over.")
+        @JsonPropertyDescription("Make evictions wait for running work. Pods on an unschedulable node get no new work,"
+                + " and are evicted when they are idle or finishWithin has passed.")
         Boolean holdDrains,
 
-        @JsonPropertyDescription("What the voters keep of the output of jobs. A change restarts nothing.")
+        @JsonPropertyDescription("Storage of job output on the voters. A change restarts nothing.")
         OutputSpec output,
 
-        @JsonPropertyDescription("How long finished work items stay, if there is space. A change restarts nothing.")
+        @JsonPropertyDescription(
+                "How long finished work items are retained, if there is space. A change restarts nothing.")
         KeepSpec keep) {
     static final WorkSpec UNSET = new WorkSpec(null, null, null, null, null);
 

@@ -18,7 +18,7 @@ public record WorkStatus(
                 "Number of members that are kept: more than spec.replicas while a scale-in waits for work.")
         Integer members,
 
-        @JsonPropertyDescription("Pods that get no new work because they are about to go.")
+        @JsonPropertyDescription("Pods that get no new work because they are about to be removed.")
         List<DrainingPod> draining) {
     public WorkStatus {
         draining = draining == null ? List.of() : List.copyOf(draining);

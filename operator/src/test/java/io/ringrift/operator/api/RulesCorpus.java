@@ -128,7 +128,8 @@ public final class RulesCorpus {
     public static Stream<Bad> bad() {
         String time = "must be a time greater than 0 and at most 10m, such as 500ms, 5s or 2m";
         String suspicion = "swim.suspicionTimeout must be less than swim.failureTimeout";
-        String polling = "http.pollInterval must be less than http.suspectAfter, and that less than http.failedAfter";
+        String polling =
+                "http.pollInterval must be less than http.suspectAfter, which must be less than http.failedAfter";
         String ports = "must be three different ports";
         String steps = "spec.rollout.steps[0] in body should";
         return Stream.of(
