@@ -152,7 +152,7 @@ class BusyPodsIT {
                         PodDisruptionBudget.class))
                 .create();
         cluster.edit(NEW_TEMPLATE);
-        awaitMessage("the disruption budget keeps w-2");
+        awaitMessage("the disruption budget blocks the eviction of w-2");
         assertThat(queue.cordons()).containsKey("w-2");
 
         clockAhead = Duration.ofMinutes(6);

@@ -55,7 +55,7 @@ class NeighboursIT {
                 .run(3)) {
             cluster.awaitCondition("Ready", "True");
             assertThat(cluster.condition("ObjectsApplied").getMessage())
-                    .startsWith("Service shop was not made by RingRift.");
+                    .startsWith("Service shop was not created by RingRift.");
             assertThat(cluster.condition("Degraded").getReason()).isEqualTo("NameTaken");
             await("the event")
                     .atMost(PATIENCE)
@@ -75,7 +75,7 @@ class NeighboursIT {
                 .create("{stage: 0, replicas: 3, security: {tls: true}}")) {
             cluster.awaitCondition("ObjectsApplied", "False");
             assertThat(cluster.condition("ObjectsApplied").getMessage())
-                    .contains("Secret ingress-tls was not made by RingRift");
+                    .contains("Secret ingress-tls was not created by RingRift");
             assertThat(cluster.workload().get()).isNull();
             assertThat(cluster.condition("Ready").getMessage()).contains("Secret ingress-tls");
             assertUnchanged(certificate);
@@ -91,7 +91,7 @@ class NeighboursIT {
                 new TestCluster(client, namespace, "store").create("{stage: 0, replicas: 3, storage: {size: 10Mi}}")) {
             cluster.awaitCondition("ObjectsApplied", "False");
             assertThat(cluster.condition("ObjectsApplied").getMessage())
-                    .contains("PersistentVolumeClaim ringrift-data-store-1 was not made by RingRift");
+                    .contains("PersistentVolumeClaim ringrift-data-store-1 was not created by RingRift");
             assertThat(cluster.workload().get()).isNull();
 
             // What keeps volumes that are in use is a controller, which does not run here.
@@ -115,7 +115,7 @@ class NeighboursIT {
                             () -> cluster.status().conditions().isEmpty()
                                     ? ""
                                     : cluster.condition("Degraded").getMessage(),
-                            words -> words.contains("web-1: has no pod: another one has its name"));
+                            words -> words.contains("web-1: has no pod: a pod with that name exists"));
         }
     }
 
@@ -162,7 +162,7 @@ class NeighboursIT {
                 .run(1)) {
             cluster.awaitCondition("Ready", "True");
             assertThat(cluster.condition("Degraded").getMessage())
-                    .contains("Secret flux-credential, key token: has white space");
+                    .contains("Secret flux-credential, key token: has leading or trailing white space");
             assertUnchanged(kept);
         }
     }

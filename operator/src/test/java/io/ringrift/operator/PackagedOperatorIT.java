@@ -352,7 +352,7 @@ class PackagedOperatorIT {
                 .until(() -> operator.code("/q/health/ready") == 200
                         && Files.readString(operator.log)
                                 .contains("RingRiftClusters of namespace " + namespace
-                                        + " are not looked after now: ConfigMap, NetworkPolicy, Pod,"));
+                                        + " are not being reconciled: cannot watch ConfigMap, NetworkPolicy, Pod,"));
     }
 
     private static void awaitLog(PackagedOperator operator, String words) {

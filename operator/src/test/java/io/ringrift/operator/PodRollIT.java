@@ -62,7 +62,9 @@ class PodRollIT {
             cluster.awaitCondition("Ready", "True");
 
             cluster.edit(MORE_MEMORY);
-            awaitMessage(cluster, "Rolling pods: 0 of 3 run the new template; the disruption budget keeps bully-2");
+            awaitMessage(
+                    cluster,
+                    "Rolling pods: 0 of 3 run the new template; the disruption budget blocks the eviction of bully-2");
             assertThat(cluster.condition("Progressing").getReason()).isEqualTo("RollingPods");
             assertThat(cluster.nodes.replaced()).isEmpty();
 
@@ -156,7 +158,7 @@ class PodRollIT {
 
             cluster.annotate("ringrift.io/rollout", "pause");
             cluster.edit(MORE_MEMORY);
-            awaitMessage(cluster, "0 of 3 run the new template; the annotation ringrift.io/rollout holds it");
+            awaitMessage(cluster, "0 of 3 run the new template; paused by the annotation ringrift.io/rollout");
             assertThat(cluster.nodes.replaced()).isEmpty();
 
             cluster.annotate("ringrift.io/rollout", null);
@@ -182,7 +184,7 @@ class PodRollIT {
             await().atMost(PATIENCE)
                     .untilAsserted(
                             () -> assertThat(cluster.condition("Degraded").getMessage())
-                                    .contains("node node does not say that it has ended", "hanging-2 --force"));
+                                    .contains("node node has not confirmed its termination", "hanging-2 --force"));
         }
     }
 
@@ -223,7 +225,7 @@ class PodRollIT {
             cluster.awaitCondition("Ready", "True");
 
             cluster.edit(MORE_MEMORY);
-            awaitMessage(cluster, "raft-2 may not go while raft-1 does not keep up with Raft's leader");
+            awaitMessage(cluster, "raft-2 cannot be evicted while raft-1 does not keep up with Raft's leader");
             assertThat(cluster.nodes.replaced()).as("who has no vote").containsExactly("raft-3");
 
             cluster.nodes.agent(1).behind(false);

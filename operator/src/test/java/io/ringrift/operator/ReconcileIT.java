@@ -76,7 +76,7 @@ class ReconcileIT {
             assertThat(status.conditions())
                     .allSatisfy(condition ->
                             assertThat(condition.getObservedGeneration()).isEqualTo(1));
-            assertThat(cluster.condition("DataDurable").getMessage()).contains("does not outlive its pods");
+            assertThat(cluster.condition("DataDurable").getMessage()).contains("is lost with the voters' pods");
 
             assertThat(objects(cluster)).allSatisfy(object -> {
                 assertThat(object.getMetadata().getOwnerReferences())
@@ -186,7 +186,7 @@ class ReconcileIT {
             assertThat(cluster.condition("Degraded").getMessage())
                     .contains("refused-2 refused its configuration")
                     .contains("RINGRIFT_SWIM_PORT 7947: taken by another process")
-                    .contains("not tried again");
+                    .contains("will not be retried");
             assertThat(cluster.status().stage()).isZero();
             assertThat(cluster.nodes.agents())
                     .allSatisfy(agent ->

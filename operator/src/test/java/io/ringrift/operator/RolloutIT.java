@@ -68,7 +68,8 @@ class RolloutIT {
             assertThat(modes(cluster)).containsOnly("http");
             assertThat(cluster.nodes.mounted()).doesNotContainKey("canary.nodes");
             assertThat(cluster.status().stage()).isZero();
-            assertThat(cluster.condition("Degraded").getMessage()).contains("UDP 7947 is blocked", "not tried again");
+            assertThat(cluster.condition("Degraded").getMessage())
+                    .contains("UDP 7947 is blocked", "will not be retried");
             assertThat(cluster.status().history())
                     .first()
                     .extracting(HistoryEntry::result)
@@ -407,7 +408,7 @@ class RolloutIT {
 
             cluster.annotate("ringrift.io/rollout", "faster");
             cluster.awaitCondition("Degraded", "True");
-            assertThat(cluster.condition("Degraded").getMessage()).contains("faster", "pause, promote and abort");
+            assertThat(cluster.condition("Degraded").getMessage()).contains("faster", "pause, promote or abort");
         }
     }
 

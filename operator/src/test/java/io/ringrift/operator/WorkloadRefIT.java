@@ -136,14 +136,14 @@ class WorkloadRefIT {
                     .atMost(PATIENCE)
                     .until(
                             () -> cluster.condition("Degraded").getMessage(),
-                            words -> words.contains("The agent cannot be taken out of StatefulSet clung")
+                            words -> words.contains("The agent cannot be removed from StatefulSet clung")
                                     && words.contains("ringrift-config"));
 
             cluster.resource().delete();
             await("the event")
                     .atMost(PATIENCE)
                     .until(() -> cluster.events("WorkloadKeepsAgent").size() == 1);
-            assertThat(cluster.condition("Degraded").getMessage()).contains("is deleted once", "ringrift-config");
+            assertThat(cluster.condition("Degraded").getMessage()).contains("will be deleted once", "ringrift-config");
 
             StatefulSet free = workload("clung");
             free.getSpec()

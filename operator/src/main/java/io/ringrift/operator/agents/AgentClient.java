@@ -122,7 +122,8 @@ final class AgentClient {
                     case HttpURLConnection.HTTP_OK -> Future.succeededFuture();
                     case HttpURLConnection.HTTP_NOT_FOUND ->
                         Future.failedFuture(new AgentException(
-                                "it is too old to do so below stage 3; set spec.agent.image to 0.4.0 or later"));
+                                "its version does not support this below stage 3; set spec.agent.image"
+                                        + " to 0.4.0 or later"));
                     default -> unexpected(answer.status(), options);
                 });
     }

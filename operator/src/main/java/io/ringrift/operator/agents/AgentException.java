@@ -27,12 +27,12 @@ public final class AgentException extends Exception {
             // Nothing was sent yet.
             case SSLException tls -> new AgentException(TlsFailure.describe(tls));
             case HttpClosedException closed -> new AgentException("it closed the connection");
-            case IOException broken when !isTimeout(broken) -> new AgentException("the connection to it broke");
+            case IOException broken when !isTimeout(broken) -> new AgentException("the connection was lost");
             default ->
                 isTimeout(cause)
                         ? late()
-                        : new AgentException("the request could not be made ("
-                                + cause.getClass().getSimpleName() + ")");
+                        : new AgentException(
+                                "the request failed (" + cause.getClass().getSimpleName() + ")");
         };
     }
 

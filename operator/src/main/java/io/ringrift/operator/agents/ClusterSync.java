@@ -548,7 +548,7 @@ final class ClusterSync {
         long wait = again(failedPushes.merge(endpoint.member(), 1, Integer::sum));
         LOG.log(
                 System.Logger.Level.INFO,
-                "{0}: configuration {1} did not reach {2}, tried again in {3} s at the latest: {4}",
+                "{0}: failed to send configuration {1} to {2}, retrying within {3} s: {4}",
                 cluster,
                 document.generation(),
                 endpoint.member(),

@@ -56,7 +56,7 @@ final class ClusterTrust extends X509ExtendedTrustManager {
         String label = host.substring(host.lastIndexOf('.') + 1);
         Authority authority = authorities.get(label);
         if (authority == null) {
-            throw new CertificateException("the cluster is not looked after any more");
+            throw new CertificateException("the cluster is no longer managed");
         }
         String shown = digest(chain[0]);
         if (authority.known().equals(shown)) {
@@ -108,7 +108,7 @@ final class ClusterTrust extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        throw new CertificateException("it is not known which cluster's agent this is");
+        throw new CertificateException("cannot determine the agent's cluster");
     }
 
     @Override

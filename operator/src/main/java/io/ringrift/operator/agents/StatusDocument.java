@@ -58,7 +58,7 @@ final class StatusDocument {
             JsonObject status = new JsonObject(body);
             return new Answer(report(status), figures(status));
         } catch (DecodeException | ClassCastException e) {
-            throw new IllegalArgumentException("the agent's status is not what agents send: " + e.getMessage(), e);
+            throw new IllegalArgumentException("the agent's status is invalid: " + e.getMessage(), e);
         }
     }
 
@@ -76,7 +76,7 @@ final class StatusDocument {
                     number(status, "applied_index"),
                     array(status, "voters").stream().map(String::valueOf).collect(Collectors.toUnmodifiableSet()));
         } catch (DecodeException | ClassCastException e) {
-            throw new IllegalArgumentException("the agent's Raft status is not what agents send: " + e.getMessage(), e);
+            throw new IllegalArgumentException("the agent's Raft status is invalid: " + e.getMessage(), e);
         }
     }
 
@@ -89,7 +89,7 @@ final class StatusDocument {
         JsonObject config = object(status, "config");
         String nodeId = shared(status.getString("node_id"));
         if (nodeId == null) {
-            throw new IllegalArgumentException("the agent's status names no node_id");
+            throw new IllegalArgumentException("the agent's status has no node_id");
         }
         long poolMembers = livingPoolMembers(status);
         return new AgentReport(

@@ -150,7 +150,7 @@ public final class BackupPlanner {
                     recheck());
         }
         if (status.lastSuccess() == null) {
-            return unknown(status, "NoBackupYet", "No backup has ended yet.");
+            return unknown(status, "NoBackupYet", "No backup has finished yet.");
         }
         String result = last.flatMap(JobRun::result).map(text -> " " + text).orElse("");
         return new BackupReport(
@@ -173,7 +173,8 @@ public final class BackupPlanner {
                         status,
                         Optional.of(false),
                         "RestoreFailed",
-                        waits + ". To start empty instead, set spec.backup.restore to Never. The Job fails: " + why,
+                        waits + ". To start empty instead, set spec.backup.restore to Never. The Job is failing: "
+                                + why,
                         WHILE_RUNNING))
                 .orElseGet(() -> unknown(status, "Restoring", waits + "."));
     }

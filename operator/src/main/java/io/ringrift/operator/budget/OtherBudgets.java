@@ -26,14 +26,13 @@ public final class OtherBudgets {
                 .filter(budget -> pods.stream().anyMatch(pod -> selects(budget, pod)))
                 .map(budget -> budget.getMetadata().getName())
                 .sorted()
-                .map(name ->
-                        "PodDisruptionBudget " + name + " selects pods of this cluster beside the operator's own, and"
-                                + " Kubernetes evicts no pod that two budgets select: "
-                                + (model.spec().disruptionBudget()
-                                        ? "set spec.disruptionBudget to false"
-                                        : "remove spec.work.holdDrains")
-                                + ", or have "
-                                + name + " select others")
+                .map(name -> "PodDisruptionBudget " + name
+                        + " overlaps with the operator's own, and Kubernetes cannot evict a pod that two"
+                        + " budgets select: "
+                        + (model.spec().disruptionBudget()
+                                ? "set spec.disruptionBudget to false"
+                                : "remove spec.work.holdDrains")
+                        + ", or change the selector of " + name)
                 .toList();
     }
 

@@ -38,7 +38,7 @@ final class DrillAdmission {
         }
         if (Duration.between(request.at(), view.now()).abs().compareTo(REQUEST_LIFETIME) > 0) {
             return Optional.of("the request is dated " + request.at() + ", more than " + REQUEST_LIFETIME.toMinutes()
-                    + " minutes from the operator's time " + view.now() + "; check your clock, and ask again");
+                    + " minutes from the operator's time " + view.now() + "; check your clock, and try again");
         }
         return previous.filter(drill -> !request.at().isAfter(Instant.parse(drill.requested())))
                 .map(drill -> "the request is not newer than the one of " + drill.requested() + ", which has run");
@@ -49,14 +49,14 @@ final class DrillAdmission {
             return Optional.of("the annotation ringrift.io/rollout pauses the cluster; resume it first");
         }
         if (view.decision().phase() != Phase.STABLE) {
-            return Optional.of("the cluster is not at rest: " + view.decision().message());
+            return Optional.of("the cluster is not stable: " + view.decision().message());
         }
         if (!view.cluster().getMetadata().getGeneration().equals(status.observedGeneration())) {
             return Optional.of("the spec has just changed; wait for the condition RolledOut");
         }
         return status.work() == null || status.work().draining().isEmpty()
                 ? Optional.empty()
-                : Optional.of("pods are finishing their work before they go; see status.work.draining");
+                : Optional.of("pods are finishing their work before they are removed; see status.work.draining");
     }
 
     private Optional<String> unhealthy() {
@@ -73,7 +73,7 @@ final class DrillAdmission {
             return Optional.of(
                     stage == 0
                             ? "there is no stage below 0"
-                            : "stage " + to + " is not below stage " + stage + "; allowed are 0 to " + (stage - 1));
+                            : "stage " + to + " is not below stage " + stage + "; it must be 0 to " + (stage - 1));
         }
         if (view.spec().modesAt(to).equals(view.spec().modesAt(stage))) {
             return Optional.of("spec.membership.mode or spec.consensus.mode makes stage " + to + " the same as stage "

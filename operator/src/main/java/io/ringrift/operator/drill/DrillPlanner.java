@@ -91,15 +91,16 @@ public final class DrillPlanner {
         if (parsed.isEmpty()) {
             refuse(
                     text,
-                    "the annotation " + DrillRequest.ANNOTATION + " is \"" + text + "\", but allowed are "
+                    "the annotation " + DrillRequest.ANNOTATION + " is \"" + text + "\", but the valid forms are "
                             + DrillRequest.FORMS + "; kubectl ringrift drill writes them");
             return;
         }
         DrillRequest request = parsed.get();
         Optional<DrillStatus> previous =
                 Optional.ofNullable(request.to().isPresent() ? drills.rollback() : drills.failover());
-        Optional<String> refusal =
-                busy ? Optional.of("another drill is under way") : new DrillAdmission(view).refusal(request, previous);
+        Optional<String> refusal = busy
+                ? Optional.of("another drill is in progress")
+                : new DrillAdmission(view).refusal(request, previous);
         // The hook is asked only now, so that it cannot keep the cluster at the lower stage.
         Optional<HookVerdict> verdict =
                 view.verdict().filter(any -> request.to().isPresent());
@@ -136,10 +137,10 @@ public final class DrillPlanner {
                         .map(Instant::toString)
                         .orElse(null));
         DrillStatus started = request.to()
-                .map(to -> drill.phase(DrillStatus.LOWERING).to(to).message("Goes down to stage " + to + "."))
+                .map(to -> drill.phase(DrillStatus.LOWERING).to(to).message("Rolling back to stage " + to + "."))
                 .orElseGet(() -> drill.phase(DrillStatus.FAILING_OVER)
                         .restarts(view.restarts().getOrDefault(leader, 0))
-                        .message("Crashes the agent of " + leader + "."))
+                        .message("Crashing the agent of " + leader + "."))
                 .build();
         drills = drills.withRequest(text).withRefusal(null);
         store(started);

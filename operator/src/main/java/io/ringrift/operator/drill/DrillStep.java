@@ -75,7 +75,7 @@ record DrillStep(DrillStatus drill, Probe probe) {
 
     /** @param why a clause */
     DrillStep aborted(String why, Instant now) {
-        return of(ended(DrillStatus.ABORTED, "It was given up: " + why + ".", now));
+        return of(ended(DrillStatus.ABORTED, "The drill was aborted: " + why + ".", now));
     }
 
     private DrillStatus ended(String phase, String message, Instant now) {

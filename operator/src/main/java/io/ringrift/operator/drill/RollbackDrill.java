@@ -104,7 +104,7 @@ final class RollbackDrill {
         return DrillStep.of(drill.with()
                 .phase(DrillStatus.RETURNING)
                 .since(now.toString())
-                .message("Returns to stage " + drill.stage() + ".")
+                .message("Returning to stage " + drill.stage() + ".")
                 .build());
     }
 }

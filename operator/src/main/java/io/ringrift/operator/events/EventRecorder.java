@@ -67,7 +67,7 @@ public final class EventRecorder {
         var key = new Key(cluster.getMetadata().getUid(), transition);
         Event event = event(cluster, transition);
         if (!queue.offer(cluster.getMetadata().getNamespace(), () -> send(key, event))) {
-            dropped(event, "too many wait for the API server");
+            dropped(event, "too many Events are queued");
         }
     }
 

@@ -129,7 +129,7 @@ public final class PodFailures {
                                 .map(words -> "not scheduled: claim " + claim + " gets no volume: "
                                         + words.replaceFirst("\\.$", "")
                                         + (claim.equals(ClusterModel.claim(pod))
-                                                ? ". Make what is missing, or correct spec.storage"
+                                                ? ". Create the missing object, or correct spec.storage"
                                                 : ""))
                                 .stream())
                         .findFirst());
@@ -154,8 +154,8 @@ public final class PodFailures {
 
     /** Kubernetes makes no other pod of that name before it knows that this one has ended: two could write to one disk. */
     private static String silence(String namespace, PodObservation pod) {
-        return "its pod was deleted, and node " + pod.node().orElse("?")
-                + " does not say that it has ended; where that node is gone for good, run kubectl delete pod -n "
+        return "its pod was deleted, but node " + pod.node().orElse("?")
+                + " has not confirmed its termination; if that node is permanently lost, run kubectl delete pod -n "
                 + namespace + " " + pod.name() + " --force";
     }
 

@@ -34,8 +34,8 @@ final class PodLookup {
             return Optional.empty();
         }
         if (pod != null && !isOf(name, pod)) {
-            return Optional.of("has no pod: another one has its name, and was not made by StatefulSet " + name
-                    + "; delete that one, or rename this RingRiftCluster");
+            return Optional.of("has no pod: a pod with that name exists, but does not belong to StatefulSet " + name
+                    + "; delete that pod, or rename this RingRiftCluster");
         }
         if (pod == null) {
             return Integer.valueOf(0).equals(workload.getSpec().getReplicas())
@@ -63,7 +63,7 @@ final class PodLookup {
         return Optional.ofNullable(pod(namespace, name))
                 .filter(pod -> pod.getStatus().getConditions().stream()
                         .noneMatch(condition -> "PodScheduled".equals(condition.getType())))
-                .map(pod -> "not scheduled: no scheduler has looked at it; its spec.schedulerName is "
+                .map(pod -> "not scheduled: no scheduler has processed it; its spec.schedulerName is "
                         + pod.getSpec().getSchedulerName());
     }
 

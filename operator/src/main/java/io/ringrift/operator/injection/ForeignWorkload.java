@@ -57,13 +57,14 @@ public final class ForeignWorkload {
         if (workload.getMetadata().getOwnerReferences().stream()
                 .anyMatch(owner -> owner.getKind().equals(RingRiftCluster.KIND))) {
             return new State.NotPossible(
-                    "HasAgent", "StatefulSet " + name + " was made for a RingRiftCluster and has the agent already.");
+                    "HasAgent", "StatefulSet " + name + " belongs to a RingRiftCluster and already has the agent.");
         }
         if (!cause.equals(entries(workload.getMetadata().getAnnotations()).get(INVITATION))) {
             return new State.NotPossible(
                     "NotInvited",
-                    "StatefulSet " + name + " does not ask for the agent of this resource. Whoever owns it agrees with:"
-                            + " kubectl annotate statefulset -n "
+                    "StatefulSet " + name
+                            + " has not enabled agent injection for this resource. To enable it, run: kubectl"
+                            + " annotate statefulset -n "
                             + cluster.getMetadata().getNamespace() + " " + name + " "
                             + INVITATION + "=" + cause);
         }
@@ -73,8 +74,7 @@ public final class ForeignWorkload {
         if (first != null && first != 0) {
             return new State.NotPossible(
                     "OrdinalsNotFromZero",
-                    "StatefulSet " + name + " has spec.ordinals.start " + first
-                            + ": the agents' names need it to be 0.");
+                    "StatefulSet " + name + " has spec.ordinals.start " + first + ": it must be 0.");
         }
         return new State.Invited(workload);
     }

@@ -50,7 +50,7 @@ public final class AnswerCache<T> {
         try {
             answer = new Answer<>(read.get(), now.plus(ASK_AGAIN));
         } catch (KubernetesClientException refused) {
-            LOG.log(System.Logger.Level.INFO, "Not known {0}: {1}", question, Refusals.words(refused));
+            LOG.log(System.Logger.Level.INFO, "Cannot determine {0}: {1}", question, Refusals.words(refused));
             answer = new Answer<>(Optional.empty(), now.plus(WITHOUT_THE_RIGHT));
         }
         synchronized (known) {

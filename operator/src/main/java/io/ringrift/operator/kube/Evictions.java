@@ -65,7 +65,7 @@ public final class Evictions {
                 return pod;
             });
             String why = requests.hasWaited(key, SlowRequests.WORTH_TELLING) ? ": " + SlowRequests.SILENCE : "";
-            return answered.isPresent() ? Optional.empty() : Optional.of(pod + " is to be evicted" + why);
+            return answered.isPresent() ? Optional.empty() : Optional.of("evicting " + pod + why);
         } catch (KubernetesClientException e) {
             return Optional.of(refusal(pod, e));
         }
@@ -73,13 +73,14 @@ public final class Evictions {
 
     private static String refusal(String pod, KubernetesClientException answer) {
         return switch (answer.getCode()) {
-            case HttpURLConnection.HTTP_NOT_FOUND, HttpURLConnection.HTTP_CONFLICT -> pod + " has gone by itself";
-            case TOO_MANY_REQUESTS -> "the disruption budget keeps " + pod + ": " + Refusals.words(answer);
+            case HttpURLConnection.HTTP_NOT_FOUND, HttpURLConnection.HTTP_CONFLICT -> pod + " is already deleted";
+            case TOO_MANY_REQUESTS ->
+                "the disruption budget blocks the eviction of " + pod + ": " + Refusals.words(answer);
             default -> {
                 if (!Refusals.isRefusal(answer)) {
                     throw answer;
                 }
-                yield "the API server does not evict " + pod + ": " + Refusals.words(answer);
+                yield "the API server refused to evict " + pod + ": " + Refusals.words(answer);
             }
         };
     }

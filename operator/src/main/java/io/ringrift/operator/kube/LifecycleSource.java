@@ -53,7 +53,7 @@ public abstract class LifecycleSource extends AbstractEventSource<RingRiftCluste
         try {
             var _ = thread.schedule(task, seconds, TimeUnit.SECONDS);
         } catch (RejectedExecutionException ended) {
-            log.log(Level.DEBUG, "The operator ends; the next one goes on");
+            log.log(Level.DEBUG, "The operator is shutting down; the next instance will continue");
         }
     }
 }

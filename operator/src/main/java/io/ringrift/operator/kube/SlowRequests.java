@@ -24,7 +24,8 @@ public final class SlowRequests {
     static final Duration WORTH_TELLING = Duration.ofSeconds(10);
 
     static final String SILENCE =
-            "the API server leaves the request unanswered; an admission webhook may hang: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations";
+            "the API server has not answered the request; an admission webhook may be hanging: kubectl"
+                    + " get validatingwebhookconfigurations,mutatingwebhookconfigurations";
 
     /** Beyond this, only a namespace in which none hangs may make a request. */
     private static final int MOST = 512;

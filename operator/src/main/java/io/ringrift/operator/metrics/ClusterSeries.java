@@ -22,25 +22,25 @@ final class ClusterSeries {
 
     /** In the order of docs/reference/metrics.md. */
     enum Family {
-        STAGE("stage", "The stage that runs."),
-        WANTED_STAGE("wanted_stage", "The stage that the resource asks for."),
-        ROLLOUT("rollout", "state", "1: where the cluster is on the way to the wanted stage."),
-        PHASE("phase", "phase", "1: what goes on, as status.phase."),
+        STAGE("stage", "The current stage."),
+        WANTED_STAGE("wanted_stage", "The target stage in spec.stage."),
+        ROLLOUT("rollout", "state", "1 for the current state of the roll-out."),
+        PHASE("phase", "phase", "1 for the current status.phase."),
         CONDITION("condition", "condition", "1 while the condition is True, 0 while it is False."),
         MEMBERS("members", "state", "Members by state, as most agents see them."),
-        WANTED_MEMBERS("wanted_members", "The members that there should be."),
+        WANTED_MEMBERS("wanted_members", "The desired number of members."),
         SILENT("agents_silent", "Agents that do not answer the operator though their pods are ready."),
         EPOCH("leader_epoch", "The highest epoch of a leader."),
-        WORK("work", "status", "Pieces of work by status."),
-        STATE("state_bytes", "What the replicated state takes of its limit."),
-        STATE_LIMIT("state_limit_bytes", "What the replicated state may take."),
-        DISKS("disks", "room", "Disks with Raft's log by the room that is left for it."),
-        DISK_USED("disk_used_bytes", "What Raft takes of the disk where it takes most."),
-        DISK_FREE("disk_free_bytes", "What can still be written to the disk that has the least room."),
-        CERTIFICATE("certificate_not_after_seconds", "When the first certificate in use expires, since 1970."),
-        BACKUP("backup_last_success_seconds", "When a scheduled backup last succeeded, since 1970."),
+        WORK("work", "status", "Work items by status."),
+        STATE("state_bytes", "The size of the replicated state that counts towards its limit."),
+        STATE_LIMIT("state_limit_bytes", "The size limit of the replicated state."),
+        DISKS("disks", "room", "Raft disks by level of free space."),
+        DISK_USED("disk_used_bytes", "The highest Raft disk usage of any agent."),
+        DISK_FREE("disk_free_bytes", "The lowest free space on any Raft disk."),
+        CERTIFICATE("certificate_not_after_seconds", "The earliest expiry of a certificate in use, as Unix time."),
+        BACKUP("backup_last_success_seconds", "When a scheduled backup last succeeded, as Unix time."),
         NO_BACKUP("backup_never_succeeded", "1 while backups are due and none has succeeded."),
-        FAILING("reconcile_failing", "1 while the operator cannot look after the cluster.");
+        FAILING("reconcile_failing", "1 while the operator cannot reconcile the cluster.");
 
         private final String metric;
         private final List<String> labels;

@@ -21,7 +21,7 @@ public final class PoolMetrics extends Collector {
     @Override
     public List<MetricFamilySamples> collect() {
         var pods = family("pods", "Pods of the pool by state.", "state");
-        var desired = family("desired_pods", "The pods that the pool wants.");
+        var desired = family("desired_pods", "The desired number of pods in the pool.");
         var claimable = family("claimable", "Items of the pool's work types that could be claimed now.");
         var state = family("status", "1, with the reason of the pool's condition Ready.", "reason");
         var degraded = family("degraded", "1 while the pool's condition Degraded is true, otherwise 0.");

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** Whose an object is that stands under a name that a cluster needs. What a cluster did not make is neither changed nor deleted. */
 public final class Ownership {
-    private static final String STRANGER = "was not made by RingRift";
+    private static final String STRANGER = "was not created by RingRift";
 
     private Ownership() {}
 

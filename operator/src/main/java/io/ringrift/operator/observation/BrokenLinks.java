@@ -63,7 +63,7 @@ public record BrokenLinks(List<Link> links) {
                 .stream()
                 .map(from -> "from " + from.getKey() + " to " + from.getValue())
                 .collect(Collectors.joining(", "));
-        return "Raft does not get through on TCP " + ports + " " + directions;
+        return "Raft traffic is blocked on TCP " + ports + " " + directions;
     }
 
     /**

@@ -106,7 +106,7 @@ public record ClusterObservation(
             return Optional.of(missing.getOrDefault(member, "has no pod with an agent"));
         }
         if (pod.leaving()) {
-            return pod.trouble().or(() -> Optional.of("its pod is on its way out"));
+            return pod.trouble().or(() -> Optional.of("its pod is terminating"));
         }
         return pod.ready()
                 ? Optional.empty()
@@ -160,7 +160,7 @@ public record ClusterObservation(
                 .collect(Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting()));
         String some = readers.entrySet().stream()
                 .filter(feature -> feature.getValue() < reports.size())
-                .map(feature -> feature.getValue() + " of " + reports.size() + " agents read " + feature.getKey())
+                .map(feature -> feature.getValue() + " of " + reports.size() + " agents support " + feature.getKey())
                 .collect(Collectors.joining("; "));
         return some.isEmpty() ? Optional.empty() : Optional.of(some);
     }
@@ -252,7 +252,7 @@ public record ClusterObservation(
                 .forEach(report -> report.raft()
                         .filter(peer -> !peer.available())
                         .ifPresent(peer ->
-                                idle.put(report.nodeId(), peer.message().orElse("its agent does not say why"))));
+                                idle.put(report.nodeId(), peer.message().orElse("its agent reported no reason"))));
         return idle;
     }
 

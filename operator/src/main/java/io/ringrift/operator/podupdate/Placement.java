@@ -82,10 +82,10 @@ public record Placement(Map<String, String> nodes, Map<String, String> zones, bo
     public Spread spread() {
         Map<String, List<String>> byNode = together(nodes);
         if (!byNode.isEmpty()) {
-            return new Spread(false, "NodeShared", shared("node", byNode) + ": they are lost together.");
+            return new Spread(false, "NodeShared", shared("node", byNode) + ": one node failure stops them together.");
         }
         Map<String, List<String>> byZone = together(zones);
-        String apart = "No two of Raft's voters share a node.";
+        String apart = "No two Raft voters share a node.";
         if (zonesHidden) {
             return new Spread(
                     null,
@@ -109,7 +109,7 @@ public record Placement(Map<String, String> nodes, Map<String, String> zones, bo
         return majorityStays
                 ? new Spread(
                         true, "NodesOfTheirOwn", apart + " " + shared("zone", byZone) + ": the others are a majority.")
-                : new Spread(false, "ZoneShared", shared("zone", byZone) + ": the others are no majority.");
+                : new Spread(false, "ZoneShared", shared("zone", byZone) + ": the others are not a majority.");
     }
 
     private String shared(String what, Map<String, List<String>> byPlace) {
@@ -158,7 +158,7 @@ public record Placement(Map<String, String> nodes, Map<String, String> zones, bo
             return new MisplacedVoter(
                     mover,
                     "it shares " + what + " " + entry.getKey() + " with " + other
-                            + ", which votes too, and there is room elsewhere");
+                            + ", which is also a voter, and there is capacity elsewhere");
         });
     }
 

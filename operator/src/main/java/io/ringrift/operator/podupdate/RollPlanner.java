@@ -31,7 +31,7 @@ public final class RollPlanner {
 
     private static final int MOST_NAMES = 5;
 
-    private static final String OUTDATED = "it was made from an older template";
+    private static final String OUTDATED = "its template is outdated";
 
     private RollPlanner() {}
 
@@ -134,7 +134,7 @@ public final class RollPlanner {
         }
         RollPod pod = found.get();
         if (pod.leaving()) {
-            return Optional.of(waitFor(member + " is on its way out"));
+            return Optional.of(waitFor(member + " is terminating"));
         }
         if (pod.outdated()) {
             return Optional.empty();
@@ -145,7 +145,7 @@ public final class RollPlanner {
         Duration left = MIN_READY.minus(Duration.between(pod.readySince().get(), now));
         if (left.isPositive()) {
             return Optional.of(
-                    new RollStep.Wait(member + " has to stay ready for a moment", Optional.of(atMostMinReady(left))));
+                    new RollStep.Wait("waiting for " + member + " to stay ready", Optional.of(atMostMinReady(left))));
         }
         return pod.answers() ? Optional.empty() : Optional.of(waitFor("the agent of " + member + " does not answer"));
     }
@@ -188,7 +188,7 @@ public final class RollPlanner {
         }
         Duration left = HAND_OVER.minus(Duration.between(view.handOverAsked().get(), now));
         return left.isPositive()
-                ? new RollStep.Wait(leader.name() + " is to hand over leadership", Optional.of(left))
+                ? new RollStep.Wait("waiting for " + leader.name() + " to hand over leadership", Optional.of(left))
                 : new RollStep.Evict(List.of(leader), why);
     }
 
@@ -209,8 +209,9 @@ public final class RollPlanner {
                 others(view, pod).filter(elector -> !works(view, elector)).toList();
         if (lacking.isEmpty()) {
             return view.holdsOnlyCopy(pod)
-                    ? Optional.of(pod.name() + " is the only voter and its log lies in an emptyDir, so that evicting it"
-                            + " would lose the state: have three voters, or delete the pod by hand")
+                    ? Optional.of(pod.name()
+                            + " is the only voter and its log is in an emptyDir, so evicting it would lose the"
+                            + " state: use three voters, or delete the pod manually")
                     : Optional.empty();
         }
         // What was acknowledged has to lie on a majority without this one's disk.
@@ -220,7 +221,8 @@ public final class RollPlanner {
             return Optional.empty();
         }
         return lacking.stream().anyMatch(view::isCutOff)
-                ? Optional.of(pod.name() + " may not go while " + view.broken().describe())
+                ? Optional.of(
+                        pod.name() + " cannot be evicted while " + view.broken().describe())
                 : Optional.of(endangered(pod, lacking, "keep up with Raft's leader"));
     }
 
@@ -237,8 +239,8 @@ public final class RollPlanner {
     private static String endangered(RollPod pod, List<String> lacking, String whatTheyFailTo) {
         String names = String.join(", ", lacking.subList(0, Math.min(MOST_NAMES, lacking.size())))
                 + (lacking.size() > MOST_NAMES ? " and others" : "");
-        return pod.name() + " may not go while " + names + (lacking.size() == 1 ? " does not " : " do not ")
-                + whatTheyFailTo + ", for the majority would be at risk";
+        return pod.name() + " cannot be evicted while " + names + (lacking.size() == 1 ? " does not " : " do not ")
+                + whatTheyFailTo + ", because the majority would be at risk";
     }
 
     private static Stream<String> others(RollView view, RollPod pod) {

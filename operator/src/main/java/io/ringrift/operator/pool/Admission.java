@@ -49,7 +49,7 @@ public sealed interface Admission {
             return new Revoked(new Reason("ClusterNotFound", name + " does not exist in this namespace: create it."));
         }
         if (!SpecValidator.problems(cluster.get()).isEmpty()) {
-            return held("ClusterInvalid", name + " has an invalid spec: its status says what to correct.");
+            return held("ClusterInvalid", name + " has an invalid spec: see its status for details.");
         }
         List<AgentReport> reports = replies.orElse(Map.of()).values().stream()
                 .flatMap(reply ->
@@ -92,15 +92,14 @@ public sealed interface Admission {
                         && !other.isMarkedForDeletion()
                         && byAge.compare(other, pool) < 0)
                 .sorted(byAge)
-                .flatMap(
-                        other -> workTypes(other).stream()
-                                .filter(workTypes(pool)::contains)
-                                .map(
-                                        type -> held(
-                                                "WorkTypeTaken",
-                                                "spec.scaling.workTypes has " + type + ", which the pool "
-                                                        + other.getMetadata().getName()
-                                                        + " follows already: remove it from one of them, or give one of them replicas.")))
+                .flatMap(other -> workTypes(other).stream()
+                        .filter(workTypes(pool)::contains)
+                        .map(type -> held(
+                                "WorkTypeTaken",
+                                "spec.scaling.workTypes has " + type + ", which the pool "
+                                        + other.getMetadata().getName()
+                                        + " already scales on: remove it from one of them, or give one"
+                                        + " of them replicas.")))
                 .findFirst();
     }
 

@@ -107,11 +107,11 @@ public final class NodeDrains {
                         "BudgetConflict",
                         "PodDisruptionBudget " + budget.name()
                                 + (budget.failing()
-                                        ? " allows no eviction, because Kubernetes cannot compute it. Over a pool with"
-                                                + " scaling only a whole number in minAvailable works: use that, or"
-                                                + " delete it and set spec.work.holdDrains."
-                                        : " selects pods of this pool beside the budget of spec.work.holdDrains, so"
-                                                + " kubectl drain fails at a busy pod instead of waiting: remove one of"
-                                                + " the two.")));
+                                        ? " allows no eviction, because Kubernetes cannot compute it. For"
+                                                + " a pool with scaling, only a whole number in minAvailable"
+                                                + " works: use that, or delete it and set spec.work.holdDrains."
+                                        : " selects pods of this pool in addition to the budget of"
+                                                + " spec.work.holdDrains, so kubectl drain fails at a busy pod"
+                                                + " instead of waiting: remove one of the two.")));
     }
 }

@@ -95,14 +95,14 @@ final class PoolConditions {
                         () -> uncertainty()
                                 .ifPresentOrElse(
                                         why -> conditions.put(DEGRADED, null, why.reason(), why.message()),
-                                        () -> conditions.put(DEGRADED, false, "AsExpected", "Nothing is wrong.")));
+                                        () -> conditions.put(DEGRADED, false, "AsExpected", "No problems detected.")));
         queueTrouble()
                 .ifPresentOrElse(
                         why -> conditions.put(QUEUE_READABLE, false, why.reason(), why.message()),
                         () -> conditions.put(QUEUE_READABLE, true, "Read", "The work queue can be read."));
         putPodsUpdated(conditions);
         conditions.putAllOf(
-                RolledOutCondition.TYPE, List.of(PODS_UPDATED, READY), "All desired pods run the present template.");
+                RolledOutCondition.TYPE, List.of(PODS_UPDATED, READY), "All desired pods run the current template.");
         return conditions.list();
     }
 
@@ -112,13 +112,13 @@ final class PoolConditions {
                 : count(pods, pod -> !pod.template().equals(goal.template()));
         String left = "Still to be replaced: " + pods(outdated) + ".";
         if (outdated == 0) {
-            conditions.put(PODS_UPDATED, true, "AllUpdated", "Every pod was made from the present template.");
+            conditions.put(PODS_UPDATED, true, "AllUpdated", "All pods use the current template.");
         } else if (goal.paused()) {
             conditions.put(
                     PODS_UPDATED,
                     false,
                     "Paused",
-                    left + " The cluster's annotation ringrift.io/rollout holds the roll.");
+                    left + " Pod replacement is paused by the cluster's annotation ringrift.io/rollout.");
         } else {
             conditions.put(PODS_UPDATED, false, "Rolling", left + waitsFor(plan.draining()));
         }
@@ -133,11 +133,13 @@ final class PoolConditions {
             return Optional.of(new Reason(
                     "Draining", "The pool is deleted once its pods are gone." + waitsFor(plan.draining()) + wayOut));
         }
-        return uncertainty().or(() -> waiting(Cause.ABOVE_MAXIMUM, "ScalingIn", "Pods go once they hold no work."));
+        return uncertainty()
+                .or(() -> waiting(Cause.ABOVE_MAXIMUM, "ScalingIn", "Pods are removed once they hold no work."));
     }
 
     private Optional<Reason> drainHeld() {
-        return waiting(Cause.NODE_DRAIN, "DrainHeld", "Pods on unschedulable nodes go once they hold no work.");
+        return waiting(
+                Cause.NODE_DRAIN, "DrainHeld", "Pods on unschedulable nodes are removed once they hold no work.");
     }
 
     private Optional<Reason> waiting(Cause cause, String reason, String message) {
@@ -160,7 +162,7 @@ final class PoolConditions {
     private Optional<Reason> queueTrouble() {
         if (queue instanceof QueueObservation.Unreadable(String reason)) {
             return Optional.of(new Reason(
-                    "QueueUnreadable", "The work queue cannot be read (" + reason + "), so the size stays."));
+                    "QueueUnreadable", "The work queue cannot be read (" + reason + "), so the pool keeps its size."));
         }
         if (queue instanceof QueueObservation.Suspended suspended) {
             return Optional.of(
@@ -213,9 +215,8 @@ final class PoolConditions {
                                 .isBefore(now))
                         .map(pod -> new Reason(
                                 "PodsTerminating",
-                                size() + " " + pod.name()
-                                        + " does not finish terminating, and counts against max until " + pod.until()
-                                        + ". " + forceDeletion(pod))))
+                                size() + " " + pod.name() + " is stuck terminating, and counts against max until "
+                                        + pod.until() + ". " + forceDeletion(pod))))
                 .or(() -> first(pod -> pod.counts()
                                 && !pod.isReady()
                                 && pod.created().plus(READY_WITHIN).isBefore(now))
@@ -236,7 +237,7 @@ final class PoolConditions {
     }
 
     private String forceDeletion(PoolPod pod) {
-        return "If its node is gone for good: kubectl delete pod -n "
+        return "If its node is permanently lost, run: kubectl delete pod -n "
                 + report.pool().getMetadata().getNamespace() + " " + pod.name() + " --force";
     }
 

@@ -154,10 +154,10 @@ public record PoolReport(
         String forWork = wanted + " for " + claimable + " claimable and " + held + " held work items";
         long needed = sizing.podsFor(claimable + held);
         if (needed > sizing.max()) {
-            return new Reason("AtMax", forWork + "; max allows no more.");
+            return new Reason("AtMax", forWork + "; limited by scaling.max.");
         }
         return needed < sizing.min()
-                ? new Reason("AtMin", forWork + "; min allows no fewer.")
+                ? new Reason("AtMin", forWork + "; kept at scaling.min.")
                 : new Reason("Queue", forWork + ".");
     }
 
@@ -172,9 +172,9 @@ public record PoolReport(
         return switch (cause) {
             case IDLE ->
                 new Reason("Idle", what + ": idle for " + sizing.idleFor().toSeconds() + " s.");
-            case ABOVE_MAXIMUM -> new Reason("AboveMax", what + ": the pool may have " + pods(sizing.max()) + ".");
+            case ABOVE_MAXIMUM -> new Reason("AboveMax", what + ": the pool is limited to " + pods(sizing.max()) + ".");
             case OUTDATED -> new Reason("Outdated", what + ": the template has changed.");
-            case ENDED -> new Reason("Ended", what + ": ended by the kubelet.");
+            case ENDED -> new Reason("Ended", what + ": terminated by the kubelet.");
             case LOST -> new Reason("Lost", what + ": the node does not answer.");
             case CRASHING -> new Reason("Crashing", what + ": the kubelet would be slow to restart the worker.");
             case NODE_DRAIN -> new Reason("NodeDrain", what + ": the node is unschedulable.");

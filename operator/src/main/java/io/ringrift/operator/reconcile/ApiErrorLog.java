@@ -34,7 +34,7 @@ final class ApiErrorLog {
         ResourceID id = ResourceID.fromResource(cluster);
         Trouble before = known.get(id);
         if (before == null || !before.words().equals(words)) {
-            LOG.log(System.Logger.Level.WARNING, "{0} has to wait: {1}", name(id), words);
+            LOG.log(System.Logger.Level.WARNING, "Cannot reconcile {0}, retrying: {1}", name(id), words);
         }
         Duration wait = before == null ? FIRST : before.pause().multipliedBy(2);
         Duration bounded = wait.compareTo(LONGEST) < 0 ? wait : LONGEST;
@@ -46,7 +46,7 @@ final class ApiErrorLog {
     synchronized void over(RingRiftCluster cluster) {
         ResourceID id = ResourceID.fromResource(cluster);
         if (known.remove(id) != null) {
-            LOG.log(System.Logger.Level.INFO, "{0} is looked after again.", name(id));
+            LOG.log(System.Logger.Level.INFO, "Reconciliation of {0} has resumed.", name(id));
         }
     }
 

@@ -98,7 +98,7 @@ final class Gates {
                 report.modes()
                         .ifPresentOrElse(
                                 runs -> wrong.add(
-                                        report.node() + " runs " + describe(runs) + ", wanted is " + describe(wanted)),
+                                        report.node() + " runs " + describe(runs) + ", expected " + describe(wanted)),
                                 () -> unknown.add(report.node()));
             }
         }
@@ -107,7 +107,7 @@ final class Gates {
         }
         return unknown.isEmpty()
                 ? Gate.pass(Name.MODES)
-                : Gate.wait(Name.MODES, "modes not known of " + String.join(", ", unknown));
+                : Gate.wait(Name.MODES, "the modes of " + String.join(", ", unknown) + " are unknown");
     }
 
     private static String describe(Modes modes) {
@@ -128,7 +128,7 @@ final class Gates {
                         NodeReport::viewHash, TreeMap::new, Collectors.mapping(NodeReport::node, Collectors.toList())));
         return byHash.size() <= 1
                 ? Gate.pass(Name.VIEWS_AGREE)
-                : Gate.fail(Name.VIEWS_AGREE, "different views are held by " + byHash.values());
+                : Gate.fail(Name.VIEWS_AGREE, "membership views differ between " + byHash.values());
     }
 
     private Gate oneLeader() {
@@ -136,7 +136,7 @@ final class Gates {
                 .map(report -> report.leader().orElse("none") + " (epoch " + report.epoch() + ")")
                 .toList()));
         if (answers.size() > 1) {
-            return Gate.fail(Name.ONE_LEADER, "the agents name different leaders: " + String.join(", ", answers));
+            return Gate.fail(Name.ONE_LEADER, "the agents report different leaders: " + String.join(", ", answers));
         }
         boolean none =
                 reports.values().stream().anyMatch(report -> report.leader().isEmpty());
@@ -147,7 +147,7 @@ final class Gates {
         return fell
                 ? Gate.fail(
                         Name.ONE_LEADER,
-                        answers.getFirst() + " leads under an epoch of the past: " + spec.epoch() + " was seen before")
+                        answers.getFirst() + " leads under a stale epoch: " + spec.epoch() + " was seen before")
                 : Gate.pass(Name.ONE_LEADER);
     }
 
@@ -155,7 +155,7 @@ final class Gates {
         List<String> wrong = reports.values().stream()
                 .flatMap(report -> report.notAlive().stream()
                         .filter(reports::containsKey)
-                        .map(victim -> report.node() + " holds " + victim + " to be dead, which answers"))
+                        .map(victim -> report.node() + " considers " + victim + " dead, but it answers"))
                 .toList();
         return wrong.isEmpty()
                 ? Gate.pass(Name.NO_FALSE_FAILURE)

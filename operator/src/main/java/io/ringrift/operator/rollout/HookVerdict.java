@@ -21,7 +21,7 @@ public record HookVerdict(String question, Optional<String> objection) {
     /** The gate that this is for the next step. */
     Gate gate(RolloutState state) {
         if (!question.equals(question(state))) {
-            return Gate.wait(Gate.Name.CONSENT, "spec.rollout.hooks.gate is being asked");
+            return Gate.wait(Gate.Name.CONSENT, "waiting for a response from spec.rollout.hooks.gate");
         }
         return objection.map(why -> Gate.wait(Gate.Name.CONSENT, why)).orElse(Gate.pass(Gate.Name.CONSENT));
     }

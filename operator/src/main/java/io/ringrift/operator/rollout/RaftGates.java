@@ -43,7 +43,7 @@ final class RaftGates {
         List<String> unknown =
                 asked.stream().filter(node -> !peers.containsKey(node)).toList();
         if (!unknown.isEmpty()) {
-            return Gate.wait(Name.RAFT_AVAILABLE, "no word of Raft yet from " + String.join(", ", unknown));
+            return Gate.wait(Name.RAFT_AVAILABLE, "no Raft status yet from " + String.join(", ", unknown));
         }
         List<String> without =
                 asked.stream().filter(node -> !peers.get(node).available()).toList();
@@ -61,7 +61,7 @@ final class RaftGates {
         return leaders.size() <= 1
                 ? Gate.pass(Name.RAFT_AVAILABLE)
                 : Gate.fail(
-                        Name.RAFT_AVAILABLE, "the voters name different Raft leaders: " + String.join(", ", leaders));
+                        Name.RAFT_AVAILABLE, "the voters report different Raft leaders: " + String.join(", ", leaders));
     }
 
     private Gate caughtUp() {
@@ -78,8 +78,8 @@ final class RaftGates {
             if (!voter.getValue().voters().equals(wanted)) {
                 return Gate.wait(
                         Name.VOTERS_CAUGHT_UP,
-                        voter.getKey() + " knows the voters "
-                                + new TreeSet<>(voter.getValue().voters()) + ", wanted are " + new TreeSet<>(wanted));
+                        voter.getKey() + " reports the voters "
+                                + new TreeSet<>(voter.getValue().voters()) + ", expected " + new TreeSet<>(wanted));
             }
         }
         long end = voters.values().stream()
@@ -92,7 +92,7 @@ final class RaftGates {
                 .map(voter -> voter.getValue().appliedIndex().isPresent()
                         ? voter.getKey() + " is "
                                 + (end - voter.getValue().appliedIndex().getAsLong()) + " entries behind"
-                        : voter.getKey() + (voter.getValue().available() ? " holds no log yet" : " takes no part"))
+                        : voter.getKey() + (voter.getValue().available() ? " has no log yet" : " is not participating"))
                 .collect(Collectors.joining("; "));
         String missing = behind.isEmpty() ? unproven(evidence, voters.keySet()) : behind;
         return missing.isEmpty() ? Gate.pass(Name.VOTERS_CAUGHT_UP) : Gate.wait(Name.VOTERS_CAUGHT_UP, missing);

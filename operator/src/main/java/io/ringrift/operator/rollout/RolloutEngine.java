@@ -76,7 +76,7 @@ public final class RolloutEngine {
                 current,
                 engine.assignment(current),
                 Phase.PENDING,
-                "the agents are being asked",
+                "waiting for the agents' status",
                 new Answers(List.of(), false),
                 Optional.empty());
     }
@@ -154,12 +154,12 @@ public final class RolloutEngine {
     private RolloutState followPause(RolloutState state) {
         boolean paused = spec.directive() == Directive.PAUSE;
         if (paused && state.pausedSince().isEmpty()) {
-            transitions.add(progress("RolloutPaused", "held by annotation", state.stage(), spec.targetStage()));
+            transitions.add(progress("RolloutPaused", "paused by annotation", state.stage(), spec.targetStage()));
             return state.withPausedSince(Optional.of(now));
         }
         if (!paused && state.pausedSince().isPresent()) {
             Duration held = Duration.between(state.pausedSince().get(), now);
-            transitions.add(progress("RolloutResumed", "goes on", state.stage(), spec.targetStage()));
+            transitions.add(progress("RolloutResumed", "resumed", state.stage(), spec.targetStage()));
             RolloutState resumed = state.withPausedSince(Optional.empty());
             return resumed.withMove(state.move().map(move -> move.resumedAfter(held)));
         }
@@ -233,8 +233,8 @@ public final class RolloutEngine {
                                 ? "the cluster is healthy, or "
                                 : "");
         String message = state.failure().orElse("it failed") + "; stage " + spec.targetStage()
-                + " is not tried again until " + byItself
-                + "the resource changes, or its annotation ringrift.io/rollout is promote";
+                + " will not be retried until " + byItself
+                + "the resource changes, or its annotation ringrift.io/rollout is set to promote";
         Optional<Duration> recheck = due.map(time -> now.isBefore(time) ? Duration.between(now, time) : WATCHFUL);
         return decision(state, assignment(state), Phase.DEGRADED, message, shown, recheck);
     }
@@ -295,7 +295,7 @@ public final class RolloutEngine {
                 : Optional.empty();
         RolloutState state = before;
         if (target != before.heading() && obstacle.isEmpty()) {
-            transitions.add(progress("StageStarted", "starts at stage " + target, 0, target));
+            transitions.add(progress("StageStarted", "starting at stage " + target, 0, target));
             state = begin(before, Direction.START, target, Optional.empty(), before.voters());
         }
         Answers answers = ask(assignment(state));
@@ -338,7 +338,7 @@ public final class RolloutEngine {
     // ---------------------------------------------------------------- up
 
     private RolloutState goUp(RolloutState state, int to) {
-        transitions.add(progress("StageStarted", "walks to stage " + to, state.stage(), to));
+        transitions.add(progress("StageStarted", "rolling out stage " + to, state.stage(), to));
         return begin(state, Direction.UP, to, Optional.empty(), state.voters());
     }
 
@@ -397,7 +397,7 @@ public final class RolloutEngine {
 
     private String describe(Move move, Answers answers, Duration verify) {
         return ascent.describe(move) + ": "
-                + answers.complaint().orElse("every gate holds; verifying for " + verify.toSeconds() + " s");
+                + answers.complaint().orElse("all gates pass; verifying for " + verify.toSeconds() + " s");
     }
 
     private Decision fail(RolloutState state, String why, Answers answers) {
@@ -440,13 +440,13 @@ public final class RolloutEngine {
         return late
                 ? Optional.of(ascent.describe(move) + ": no progress within "
                         + spec.progressDeadline().toSeconds() + " s: "
-                        + answers.complaint().orElse("the gates do not hold long enough"))
+                        + answers.complaint().orElse("the gates did not pass for long enough"))
                 : Optional.empty();
     }
 
     private Decision advance(RolloutState state, Move move) {
         if (!ascent.isLast(move)) {
-            transitions.add(progress("StepVerified", ascent.describe(move) + " holds", move.from(), move.to()));
+            transitions.add(progress("StepVerified", ascent.describe(move) + " passed", move.from(), move.to()));
             return climb(ascent.nextStep(state, move, now));
         }
         return arrive(state, move);
@@ -458,7 +458,7 @@ public final class RolloutEngine {
                 Kind.SUCCEEDED,
                 voters ? "VotersChanged" : "StageReached",
                 voters
-                        ? String.join(", ", move.voters()) + " vote in Raft"
+                        ? "the Raft voters are " + String.join(", ", move.voters())
                         : UnreachableMembers.whoRuns(move.to(), spec),
                 move.from(),
                 move.to()));
@@ -471,7 +471,7 @@ public final class RolloutEngine {
         boolean lowered = to < state.heading();
         transitions.add(progress(
                 lowered ? "StageLowered" : "VotersSuperseded",
-                "goes to stage " + to + " at once: " + reason,
+                "switching to stage " + to + " immediately: " + reason,
                 state.heading(),
                 to));
         return begin(state, Direction.DOWN, to, Optional.of(reason), state.voters());
@@ -500,7 +500,7 @@ public final class RolloutEngine {
                 rolledBack ? "RolledBack" : "StageReached",
                 (answers.reached()
                                 ? UnreachableMembers.whoRuns(move.to(), spec)
-                                : "stage " + move.to() + " was handed out, and not everybody says to run it")
+                                : "stage " + move.to() + " was sent, but not all agents have confirmed it")
                         + " (" + move.reason().orElse("") + ")",
                 move.from(),
                 move.to()));
@@ -530,7 +530,7 @@ public final class RolloutEngine {
     }
 
     private Decision held(RolloutState state, Assignment assignment) {
-        return decision(state, assignment, Phase.PAUSED, "held by annotation", ask(assignment), Optional.empty());
+        return decision(state, assignment, Phase.PAUSED, "paused by annotation", ask(assignment), Optional.empty());
     }
 
     private Decision decision(

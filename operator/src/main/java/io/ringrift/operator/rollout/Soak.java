@@ -65,7 +65,7 @@ final class Soak {
         List<Incident> incidents = incidents(state);
         return (incidents.isEmpty() ? "" : "; " + SoakLedger.describe(incidents))
                 + state.soakRestarted()
-                        .map(why -> "; the soak began anew: " + why)
+                        .map(why -> "; the soak restarted: " + why)
                         .orElse("");
     }
 

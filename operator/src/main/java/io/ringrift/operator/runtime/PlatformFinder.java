@@ -68,7 +68,7 @@ final class PlatformFinder implements Supplier<Platform> {
     private static ImagePullPolicy pullPolicy(Optional<String> wanted) {
         return wanted.map(word -> Optional.ofNullable(ImagePullPolicy.of(word))
                         .orElseThrow(() -> new IllegalArgumentException("RINGRIFT_AGENT_IMAGE_PULL_POLICY is " + word
-                                + ": Always, IfNotPresent and Never are allowed")))
+                                + ": it must be Always, IfNotPresent or Never")))
                 .orElse(ImagePullPolicy.IF_NOT_PRESENT);
     }
 

@@ -51,7 +51,7 @@ final class ShutdownHandover {
         try {
             awaitSuccessor(config.podName().get());
         } catch (KubernetesClientException e) {
-            LOG.log(System.Logger.Level.INFO, "Ends without looking for a successor: {0}", Refusals.words(e));
+            LOG.log(System.Logger.Level.INFO, "Shutting down without waiting for a successor: {0}", Refusals.words(e));
         }
     }
 
@@ -66,7 +66,7 @@ final class ShutdownHandover {
         boolean told = false;
         while (waits(pods(labels), self, Duration.ofNanos(System.nanoTime() - start))) {
             if (!told) {
-                LOG.log(System.Logger.Level.INFO, "Works on until the next operator is ready.");
+                LOG.log(System.Logger.Level.INFO, "Delaying shutdown until the next operator is ready.");
                 told = true;
             }
             Thread.sleep(LOOK_AGAIN);

@@ -102,14 +102,15 @@ class WatchedNamespaces implements HealthCheck {
                 .filter(namespace -> !warnedOf.contains(namespace))
                 .forEach(namespace -> LOG.log(
                         System.Logger.Level.WARNING,
-                        "RingRiftClusters of {0} are not looked after now: {1} cannot be watched there. Either it is gone, or this operator has no"
-                                + " rights there; `helm upgrade` gives them. It goes on trying.",
+                        "RingRiftClusters of {0} are not being reconciled: cannot watch {1}. The"
+                                + " namespace may be deleted, or the operator lacks permissions, which `helm"
+                                + " upgrade` grants. Retrying.",
                         namespace,
                         String.join(", ", unseen.get(namespace))));
         warnedOf.stream()
                 .filter(namespace -> !lasting.contains(namespace))
                 .forEach(namespace -> LOG.log(
-                        System.Logger.Level.INFO, "RingRiftClusters of {0} are looked after again.", namespace));
+                        System.Logger.Level.INFO, "RingRiftClusters of {0} are being reconciled again.", namespace));
         before = unseen;
         warnedOf = lasting;
     }

@@ -81,14 +81,14 @@ final class SecretsDecision {
             if (isInTheWay(name, ClusterSecrets.TOKEN)) {
                 return "";
             }
-            changes.add("Made a credential: Secret " + name + " had no " + ClusterSecrets.TOKEN + ".");
+            changes.add("Generated a credential: Secret " + name + " had no " + ClusterSecrets.TOKEN + ".");
             return RandomSecrets.token(random);
         }
         if (token.length() < SHORTEST_TOKEN) {
             problems.add("Secret " + name + ", key " + ClusterSecrets.TOKEN + ": has " + token.length()
-                    + " characters, at least " + SHORTEST_TOKEN + " are needed; empty it to have a new one made");
+                    + " characters, at least " + SHORTEST_TOKEN + " are needed; empty it to generate a new one");
         } else if (!TokenRing.isToken(token)) {
-            problems.add("Secret " + name + ", key " + ClusterSecrets.TOKEN + ": is not a token; allowed are "
+            problems.add("Secret " + name + ", key " + ClusterSecrets.TOKEN + ": is not a valid token; it must be "
                     + SHORTEST_TOKEN + " to 4096 visible ASCII characters without spaces");
         }
         boolean users = isGiven(name);
@@ -119,12 +119,12 @@ final class SecretsDecision {
     private void trim(String name, String token, boolean users) {
         if (users && !stored.isLeftToPeople(name)) {
             problems.add("Secret " + name + ", key " + ClusterSecrets.TOKEN
-                    + ": has white space around it, such as the end of a line, so that workloads cannot send it in a header;"
-                    + " store it without");
+                    + ": has leading or trailing white space, such as a newline, which is invalid in an HTTP"
+                    + " header; remove it");
             return;
         }
-        changes.add("Took the white space around " + ClusterSecrets.TOKEN + " out of Secret " + name
-                + ": no header can carry it.");
+        changes.add("Removed the white space around " + ClusterSecrets.TOKEN + " in Secret " + name
+                + ": it is invalid in an HTTP header.");
         if (users) {
             corrections.add(new SecretBuilder()
                     .withNewMetadata()
@@ -145,7 +145,7 @@ final class SecretsDecision {
             if (isInTheWay(name, ClusterSecrets.GOSSIP_KEYS)) {
                 return Optional.empty();
             }
-            changes.add("Made a key for gossip: Secret " + name + " had none.");
+            changes.add("Generated a gossip key: Secret " + name + " had none.");
             return Optional.of(GossipRing.create(now, random));
         }
         GossipRing found =
@@ -153,10 +153,9 @@ final class SecretsDecision {
         GossipRing ring = found;
         if (isGiven(name)) {
             occasion.request()
-                    .ifPresent(
-                            asked -> problems.add(
-                                    "Secret " + name
-                                            + " was not made by the operator, which therefore rotates no key in it: change it by hand"));
+                    .ifPresent(asked -> problems.add(
+                            "Secret " + name + " was not created by the operator, so its keys are not rotated:"
+                                    + " rotate them manually"));
         } else {
             GossipRing.Outcome outcome = found.next(occasion, now, random);
             outcome.change().ifPresent(changes::add);
@@ -164,7 +163,7 @@ final class SecretsDecision {
         }
         ring.unusable()
                 .forEach(line -> problems.add("Secret " + name + ", key " + ClusterSecrets.GOSSIP_KEYS + ", line "
-                        + line + ": is not 32 bytes in base64; put the right key back, agents cannot use this one"));
+                        + line + ": is not 32 bytes in base64; agents cannot use it, so restore the correct key"));
         return Optional.of(ring);
     }
 
@@ -190,8 +189,8 @@ final class SecretsDecision {
             case ClusterTls.Outcome.Ready ready
             when users && !ready.authority().equals(authority) -> {
                 problems.add("Secret " + authoritySecret
-                        + " was not made by the operator, which therefore does not renew the certificate authority in it:"
-                        + " two thirds of its life are over, put a newer certificate of the same key there");
+                        + " was not created by the operator, so its certificate authority is not renewed: two"
+                        + " thirds of its lifetime have passed; store a newer certificate for the same key");
                 yield new Certificates(authority, agents, Optional.empty());
             }
             case ClusterTls.Outcome.Ready ready -> {

@@ -83,7 +83,8 @@ public record TokenRotation(
             if (isRevoking() && hasSpread()) {
                 return standing(
                         ring.with(List.of(credential), now).fulfilling(holders.revocation()),
-                        Optional.of("Revoked the old tokens, as the annotation " + TokenHolders.REVOKE + " asks."));
+                        Optional.of(
+                                "Revoked the old tokens, as requested by the annotation " + TokenHolders.REVOKE + "."));
             }
             List<String> kept = IntStream.range(0, ring.tokens().size())
                     .filter(position -> position == 0 || !isUnused(position))
@@ -91,7 +92,7 @@ public record TokenRotation(
                     .toList();
             return kept.equals(ring.tokens())
                     ? standing(ring, Optional.empty())
-                    : changed(kept, "Ended an old token: no client sends it any more.");
+                    : changed(kept, "Revoked an old token: no client uses it any more.");
         }
 
         private TokenRotation introduce() {
@@ -118,7 +119,8 @@ public record TokenRotation(
             }
             return changed(
                     tokens.subList(0, TokenRing.MAX_TOKENS),
-                    change + " The oldest token has ended, because at most " + TokenRing.MAX_TOKENS + " can hold.");
+                    change + " The oldest token was revoked, because at most " + TokenRing.MAX_TOKENS
+                            + " can be valid.");
         }
 
         private boolean isRevoking() {

@@ -72,7 +72,7 @@ final class ClusterConditions {
 
     /** Where the resource itself cannot be acted on. */
     static List<Condition> refused(List<Condition> previous, long generation, List<String> problems, Instant now) {
-        String message = sentence(String.join("; ", problems)) + " What runs stays as it is.";
+        String message = sentence(String.join("; ", problems)) + " The running cluster is unchanged.";
         var conditions = new Conditions(previous, generation, now);
         conditions.put(READY, false, "SpecRefused", message);
         conditions.put(RolledOutCondition.TYPE, false, "SpecRefused", message);
@@ -125,14 +125,14 @@ final class ClusterConditions {
                 DEGRADED,
                 true,
                 "ReconcileFailed",
-                "The operator failed and tries again: " + sentence(String.valueOf(words)));
+                "Reconciliation failed and will be retried: " + sentence(String.valueOf(words)));
         return conditions.list();
     }
 
     private void collectTroubles() {
         templateRefusal()
                 .ifPresent(words -> troubles.add(
-                        new Reason("TemplateRefused", sentence(words) + " The pods that run stay as they are.")));
+                        new Reason("TemplateRefused", sentence(words) + " The running pods are unchanged.")));
         objectsMissing().ifPresent(troubles::add);
         blocked().ifPresent(reason -> troubles.add(new Reason("Workload" + reason.word(), reason.sentence())));
         ForeignDisks.advice(facts.cluster(), seen)
@@ -154,7 +154,7 @@ final class ClusterConditions {
         List<String> failed = inState("FAILED");
         if (!failed.isEmpty()) {
             troubles.add(new Reason(
-                    "MembersFailed", UnreachableMembers.names(failed) + " failed, as the other members see it."));
+                    "MembersFailed", UnreachableMembers.names(failed) + " failed, according to the other members."));
         }
         if (!seen.silent().isEmpty()) {
             troubles.add(new Reason(
@@ -246,14 +246,14 @@ final class ClusterConditions {
         } else if (facts.roll().scaleIn().isPresent()) {
             conditions.put(PROGRESSING, true, "ScalingIn", facts.roll().sentence());
         } else if (blocked || pending.isEmpty()) {
-            conditions.put(PROGRESSING, false, "Settled", "Nothing is under way.");
+            conditions.put(PROGRESSING, false, "Settled", "No change is in progress.");
         } else {
             conditions.put(PROGRESSING, true, pending.getFirst().word(), all(pending));
         }
         if (troubles.isEmpty()) {
             String message = SoakedCondition.hasFailed(facts)
-                    ? "Nothing is wrong at the moment, but the soak has restarted; see the condition Soaked."
-                    : slowedDown.orElse("No trouble is known.");
+                    ? "The cluster is healthy now, but the soak has restarted; see the condition Soaked."
+                    : slowedDown.orElse("No problems detected.");
             conditions.put(DEGRADED, false, "AsExpected", message);
         } else {
             conditions.put(DEGRADED, true, troubles.getFirst().word(), all(troubles));
@@ -274,15 +274,13 @@ final class ClusterConditions {
         templateRefusal()
                 .ifPresentOrElse(
                         words -> conditions.put(TEMPLATE_ACCEPTED, false, "Refused", sentence(words)),
-                        () -> conditions.put(TEMPLATE_ACCEPTED, true, "Applied", "The API server took the workload."));
+                        () -> conditions.put(
+                                TEMPLATE_ACCEPTED, true, "Applied", "The API server accepted the workload."));
         objectsMissing()
                 .ifPresentOrElse(
                         reason -> conditions.put(OBJECTS_APPLIED, false, reason.word(), reason.sentence()),
                         () -> conditions.put(
-                                OBJECTS_APPLIED,
-                                true,
-                                "AllApplied",
-                                "All objects of this cluster are as they should be."));
+                                OBJECTS_APPLIED, true, "AllApplied", "All objects of this cluster are up to date."));
         if (raftDecides()) {
             votersSpread();
             VotersCondition.put(conditions, seen);
@@ -293,9 +291,10 @@ final class ClusterConditions {
                                 AGENTS_CURRENT,
                                 false,
                                 "OlderAgents",
-                                words + ". Until all do, the API answers 503 UPGRADE_PENDING to what needs it."),
+                                words + ". Until all do, the API answers 503 UPGRADE_PENDING to"
+                                        + " requests that need it."),
                         () -> conditions.put(
-                                AGENTS_CURRENT, true, "NoneOlder", "No agent is known to be older than another."));
+                                AGENTS_CURRENT, true, "NoneOlder", "No version skew detected between the agents."));
         refusals()
                 .ifPresentOrElse(
                         words -> conditions.put(CONFIG_ACCEPTED, false, "Refused", words),
@@ -358,7 +357,10 @@ final class ClusterConditions {
                 others.stream().map(obstacle -> sentence(obstacle.sentence())).collect(Collectors.joining(" "));
         return Optional.of(new Reason(
                 taken ? "NameTaken" : "ObjectRefused",
-                sentences + (taken ? " What is there stays as it is: rename it, or this RingRiftCluster." : "")));
+                sentences
+                        + (taken
+                                ? " The existing object is unchanged: rename it, or rename this RingRiftCluster."
+                                : "")));
     }
 
     /** Which pods do not come or do not start, and why, those with the same reason together. */
@@ -392,7 +394,7 @@ final class ClusterConditions {
         } else if (seen.podCount() == 0) {
             conditions.put(PODS_UPDATED, false, "NoPods", "There are no pods yet.");
         } else {
-            conditions.put(PODS_UPDATED, true, "AllUpdated", "Every pod was made from the present template.");
+            conditions.put(PODS_UPDATED, true, "AllUpdated", "All pods use the current template.");
         }
     }
 
@@ -441,7 +443,7 @@ final class ClusterConditions {
                                 .source()
                                 .map(source -> " (" + source + ").")
                                 .orElse("."))
-                .orElse("nobody leads.");
+                .orElse("there is no leader.");
     }
 
     private Optional<String> fallenEpoch() {

@@ -42,8 +42,8 @@ final class DataLossCondition {
                     TYPE,
                     false,
                     STATE_RECOVERED,
-                    "After a majority of Raft's disks was lost the replicated state went on from "
-                            + seen.recovered().get() + ": what was acknowledged later is lost.");
+                    "A majority of the Raft disks was lost, and the replicated state was recovered from "
+                            + seen.recovered().get() + ": later writes are lost.");
         } else {
             put(conditions, cluster, lost);
         }
@@ -86,8 +86,8 @@ final class DataLossCondition {
         String said = losses.values().iterator().next().split("\\. ", 2)[0];
         return Optional.of(UnreachableMembers.names(List.copyOf(losses.keySet())) + ": "
                 + ClusterConditions.sentence(said)
-                + " Bring the old disks back if they exist; else raise spec.consensus.recoveryGeneration to " + next
-                + ", which goes on from the newest log that is left.");
+                + " Restore the old disks if they exist; otherwise raise spec.consensus.recoveryGeneration to " + next
+                + ", which recovers from the newest remaining log.");
     }
 
     private static void put(Conditions conditions, RingRiftCluster cluster, Optional<LostState> state) {
@@ -97,7 +97,8 @@ final class DataLossCondition {
                         true,
                         STATE_IS_NEW,
                         lostStateSentence(cluster, cluster.knownStatus().backup(), lost)),
-                () -> conditions.put(TYPE, false, "NoneKnown", "No agent finds a majority of Raft's disks gone."));
+                () -> conditions.put(
+                        TYPE, false, "NoneKnown", "No agent reports the loss of a majority of the Raft disks."));
     }
 
     private static Optional<LostState> lostState(ReplicatedStateStatus state) {
@@ -114,15 +115,17 @@ final class DataLossCondition {
         }
         return spec != null && spec.restore() == RestorePolicy.IF_EMPTY
                 ? "spec.backup.restore brings back the newest backup unless the new state is in use; see the condition BackedUp."
-                : "what is there now is new. Restore a backup, or repeat what your own records show.";
+                : "the cluster started with a new state. Restore a backup, or replay the changes from"
+                        + " your own records.";
     }
 
     private static String lostStateSentence(RingRiftCluster cluster, BackupStatus backup, LostState lost) {
         String group = lost.group() == null ? "" : " of Raft group " + lost.group();
-        return "The replicated state" + group + " is lost, for no disk held it any more at " + lost.since()
-                + ": " + successor(cluster.getSpec().backup(), backup, lost)
-                + " This is shown until the new state is an hour old, or until: kubectl annotate --overwrite rrc -n "
-                + cluster.getMetadata().getNamespace() + " "
-                + cluster.getMetadata().getName() + " " + RingRiftCluster.LOSS_ACKNOWLEDGED + "=" + lost.since();
+        return "The replicated state" + group + " is lost, because no disk had a copy at " + lost.since() + ": "
+                + successor(cluster.getSpec().backup(), backup, lost)
+                + " This is shown until the new state is an hour old, or until you run: kubectl annotate"
+                + " --overwrite rrc -n " + cluster.getMetadata().getNamespace() + " "
+                + cluster.getMetadata().getName() + " "
+                + RingRiftCluster.LOSS_ACKNOWLEDGED + "=" + lost.since();
     }
 }

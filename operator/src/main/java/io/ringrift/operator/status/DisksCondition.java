@@ -20,10 +20,7 @@ final class DisksCondition {
                                 .ifPresentOrElse(
                                         words -> conditions.put(TYPE, false, "Low", words),
                                         () -> conditions.put(
-                                                TYPE,
-                                                true,
-                                                "Enough",
-                                                "No agent says that Raft lacks room on its disk.")));
+                                                TYPE, true, "Enough", "No agent reports low disk space for Raft.")));
     }
 
     /** Of whom there is no room any more, and what follows. */
@@ -31,11 +28,11 @@ final class DisksCondition {
         return words(
                 seen,
                 List.of("short", "none"),
-                "full. Where a majority of the voters' disks is, changes of the replicated state are refused with 507");
+                "full. If a majority of the voters' disks are full, writes are rejected with 507");
     }
 
     private static Optional<String> low(ClusterObservation seen) {
-        return words(seen, List.of("low"), "nearly full. Nothing is refused yet");
+        return words(seen, List.of("low"), "nearly full. Writes are still accepted");
     }
 
     private static Optional<String> words(ClusterObservation seen, List<String> rooms, String what) {
@@ -45,8 +42,8 @@ final class DisksCondition {
                 .toList();
         return affected.isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                        "The disk with Raft's log is " + what + ": " + UnreachableMembers.names(affected)
-                                + ". Enlarge the volumes (spec.storage.size), or remove what else lies on them; no restart is needed.");
+                : Optional.of("The Raft disk is " + what + ": " + UnreachableMembers.names(affected)
+                        + ". Expand the volumes (spec.storage.size), or delete other files on them; no"
+                        + " restart is needed.");
     }
 }

@@ -14,11 +14,9 @@ final class Isolation {
     static Optional<String> advice(ClusterObservation seen, PortsSpec ports) {
         List<AgentReport> reports = seen.reports();
         return reports.size() > 1 && reports.stream().allMatch(Isolation::isAlone)
-                ? Optional.of(
-                        "No agent hears another. If that lasts, see that DNS works, and that no NetworkPolicy keeps these pods"
-                                + " from sending to it, or to each other on TCP " + ports.http() + " and "
-                                + ports.raft()
-                                + " and UDP " + ports.swim() + ".")
+                ? Optional.of("No agent can reach another. If this persists, check that DNS works, and that no"
+                        + " NetworkPolicy blocks DNS or traffic between these pods on TCP " + ports.http()
+                        + " and " + ports.raft() + " and UDP " + ports.swim() + ".")
                 : Optional.empty();
     }
 

@@ -39,7 +39,7 @@ public final class QueueConditions {
                     Cause.of(suspension).word(),
                     SuspensionMessages.describe(recorded, suspension, pods.kept()));
         } else if (!pods.raft()) {
-            conditions.put(SUSPENDED, false, "NoQueue", "Raft does not decide, and nothing waits for it.");
+            conditions.put(SUSPENDED, false, "NoQueue", "The queue is off, and nothing is waiting for it.");
         } else {
             conditions.put(SUSPENDED, false, "QueueOn", "Keys, locks and the work queue are switched on.");
         }

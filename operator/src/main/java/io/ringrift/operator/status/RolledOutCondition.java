@@ -52,7 +52,7 @@ public final class RolledOutCondition {
                                 TYPE,
                                 true,
                                 "AsSpecified",
-                                "All " + facts.replicas() + " pods run the present template at stage " + status.stage()
+                                "All " + facts.replicas() + " pods run the current template at stage " + status.stage()
                                         + "."));
         return status.withConditions(Stream.concat(status.conditions().stream(), added.list().stream())
                 .toList());

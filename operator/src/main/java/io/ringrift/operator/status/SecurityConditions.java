@@ -81,7 +81,7 @@ public final class SecurityConditions {
                     CREDENTIAL_CURRENT,
                     false,
                     "Revoking",
-                    "The old tokens are being revoked, and end by about "
+                    "The old tokens are being revoked, and expire by about "
                             + rotation.revokedBy().get() + " at the latest. " + waiting);
             return;
         }
@@ -93,7 +93,7 @@ public final class SecurityConditions {
         if (!rotation.senders().isEmpty()) {
             dependants.add("Clients last sent an old token at " + UnreachableMembers.names(rotation.senders()) + ".");
         }
-        String revoke = " To end the old tokens now: kubectl annotate rrc " + cluster + " --overwrite "
+        String revoke = " To revoke the old tokens now: kubectl annotate rrc " + cluster + " --overwrite "
                 + TokenHolders.REVOKE + "=$(date +%s)";
         if (!dependants.isEmpty()) {
             conditions.put(
@@ -114,16 +114,17 @@ public final class SecurityConditions {
                     CREDENTIAL_CURRENT,
                     false,
                     "PoolsMayUseOldToken",
-                    "Old tokens hold while pool members run, because the operator cannot see which token their"
-                            + " workloads send. Those that read the token from its file have the new one." + revoke);
+                    "Old tokens stay valid while pool members run, because the operator cannot see which"
+                            + " token their workloads send. Those that read the token from its file have the new one."
+                            + revoke);
         } else if (rotation.overlaps()) {
             conditions.put(
                     CREDENTIAL_CURRENT,
                     false,
                     "OldTokenHolds",
-                    "An old token holds until no client has sent it for five minutes." + revoke);
+                    "An old token stays valid until no client has sent it for five minutes." + revoke);
         } else {
-            conditions.put(CREDENTIAL_CURRENT, true, "OneToken", "The old tokens have ended.");
+            conditions.put(CREDENTIAL_CURRENT, true, "OneToken", "The old tokens are no longer valid.");
         }
     }
 }

@@ -84,7 +84,8 @@ public final class Transitions {
         if (leaderAfter == null) {
             return leaderBefore == null
                     ? Optional.empty()
-                    : Optional.of(new Transition(true, "LeaderLost", leaderBefore + " leads no more; nobody does."));
+                    : Optional.of(
+                            new Transition(true, "LeaderLost", leaderBefore + " lost leadership; there is no leader."));
         }
         if (leaderAfter.equals(leaderBefore) && Objects.equals(epochBefore, after.epoch())) {
             return Optional.empty();
@@ -113,8 +114,8 @@ public final class Transitions {
                     false,
                     "MembersRecovered",
                     failedAfter == 0
-                            ? "No member is failed any more."
-                            : failedAfter + " members are still failed, " + failedBefore + " were."));
+                            ? "No failed members remain."
+                            : failedAfter + " members are still failed (previously " + failedBefore + ")."));
         }
         return Optional.empty();
     }

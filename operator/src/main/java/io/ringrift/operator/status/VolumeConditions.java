@@ -42,9 +42,10 @@ public final class VolumeConditions {
                     ClusterConditions.DATA_DURABLE,
                     false,
                     "NoStorage",
-                    "spec.storage is not set: what Raft acknowledges lies in emptyDirs and does not outlive its pods.");
+                    "spec.storage is not set: the replicated state is stored in emptyDirs, and is lost"
+                            + " with the voters' pods.");
         } else if (waiting.isEmpty()) {
-            conditions.put(ClusterConditions.DATA_DURABLE, true, "Volumes", "Each member has a volume of its own.");
+            conditions.put(ClusterConditions.DATA_DURABLE, true, "Volumes", "Each member has its own volume.");
         } else {
             conditions.put(
                     ClusterConditions.DATA_DURABLE,

@@ -28,7 +28,7 @@ final class VotersCondition {
                 .ifPresentOrElse(
                         words -> conditions.put(
                                 TYPE, conditions.lasts(TYPE, PATIENCE) ? false : null, "NotRunning", words),
-                        () -> conditions.put(TYPE, true, "AllRun", "Raft runs at every voter that answers."));
+                        () -> conditions.put(TYPE, true, "AllRun", "Raft is running on every reachable voter."));
     }
 
     /** Where Raft has not run for a while, and why. */
@@ -53,9 +53,9 @@ final class VotersCondition {
         Map<String, String> reasons = seen.idleVoters();
         return reasons.isEmpty()
                 ? Optional.empty()
-                : Optional.of("Raft does not run at "
+                : Optional.of("Raft is not running on "
                         + ClusterConditions.sentence(
                                 UnreachableMembers.describe(List.copyOf(reasons.keySet()), reasons))
-                        + " The other voters go on as long as they are a majority.");
+                        + " The other voters continue as long as they are a majority.");
     }
 }

@@ -51,9 +51,10 @@ public final class ClaimChanges {
                     + " PersistentVolumeClaims " + names(claims) + ", or remove spec.storage");
         }
         if (!raftRuns && ReplicatedStateStatus.isHeld(model.state())) {
-            return Optional.of("spec.storage cannot be added while Raft is off, because nobody would copy the"
-                    + " replicated state out of the emptyDirs: set spec.stage to 3 or 4, set spec.consensus.shadow to"
-                    + " true, or remove spec.storage");
+            return Optional.of(
+                    "spec.storage cannot be added while Raft is off, because the replicated state would not be"
+                            + " copied out of the emptyDirs: set spec.stage to 3 or 4, set spec.consensus.shadow to true,"
+                            + " or remove spec.storage");
         }
         return Optional.empty();
     }

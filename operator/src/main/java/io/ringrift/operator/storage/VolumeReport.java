@@ -16,7 +16,7 @@ public record VolumeReport(State state, String message, boolean storageTooSmall)
     public static final String CONDITION = "VolumesCurrent";
 
     public static final VolumeReport CURRENT =
-            new VolumeReport(State.CURRENT, "No change of the volumes is under way.", false);
+            new VolumeReport(State.CURRENT, "No volume change is in progress.", false);
 
     /** The states, with the reason that the condition gives. */
     public enum State {
@@ -54,7 +54,7 @@ public record VolumeReport(State state, String message, boolean storageTooSmall)
     public static VolumeReport refused(List<String> refusals) {
         return new VolumeReport(
                 State.CHANGE_REFUSED,
-                "The StatefulSet takes no change, because " + String.join("; and ", refusals),
+                "The StatefulSet cannot be updated, because " + String.join("; and ", refusals),
                 false);
     }
 
@@ -82,7 +82,7 @@ public record VolumeReport(State state, String message, boolean storageTooSmall)
                 .orElse("kubectl describe pvc shows the progress");
         return new VolumeReport(
                 State.GROWING,
-                "The storage driver has yet to enlarge "
+                "The storage driver has not yet expanded "
                         + ClaimChanges.names(growths.stream().map(Growth::claim).toList()) + "; " + driver,
                 tooSmall);
     }

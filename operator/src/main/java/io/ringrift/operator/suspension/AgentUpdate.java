@@ -52,7 +52,7 @@ public sealed interface AgentUpdate {
     record Wait(String pod) implements AgentUpdate {
         @Override
         public String describe() {
-            return "the agent of " + pod + " has to restart in place with the new image, and to stay up for a moment";
+            return "waiting for the agent of " + pod + " to restart in place with the new image and stay up";
         }
     }
 

@@ -10,16 +10,13 @@ import java.util.Arrays;
 /** Why the queue is suspended, and what brings it back. */
 public enum Cause {
     STAGE("Stage", "spec.stage is below 3", "Set spec.stage to 3 or 4 to bring it back."),
-    MODE_OVERRIDE("ModeOverride", "spec.consensus.mode is bully", "It needs that field removed, and stage 3 or 4."),
-    DRILL("Drill", "a rollback drill is under way", "The drill brings it back."),
+    MODE_OVERRIDE("ModeOverride", "spec.consensus.mode is bully", "Remove that field, and use stage 3 or 4."),
+    DRILL("Drill", "a rollback drill is in progress", "The drill brings it back."),
     ROLLBACK(
             "Rollback",
             "the roll-out has failed",
             "It comes back when a retry reaches stage 3; see the condition Degraded."),
-    ROLLING_OUT(
-            "RollingOut",
-            "the roll-out has not reached stage 3 yet",
-            "See status.rollout.message for what that waits for."),
+    ROLLING_OUT("RollingOut", "the roll-out has not reached stage 3 yet", "See status.rollout.message for details."),
     RESUMING("Resuming", "Raft has no leader yet", "It comes back with the leader.");
 
     private final String word;

@@ -27,7 +27,7 @@ public final class SuspensionMessages {
             sentences.add(copies(cluster, kept));
         }
         if (cluster.givesUp(suspension)) {
-            sentences.add("The state is given up, so no pod is kept for it.");
+            sentences.add("The state was abandoned, so no pod is kept for it.");
         } else {
             cluster.givenUp()
                     .ifPresent(value -> sentences.add("The annotation " + SuspensionStatus.GIVE_UP + " has no effect:"
@@ -44,13 +44,13 @@ public final class SuspensionMessages {
 
     private static Optional<String> waiting(SuspensionStatus suspension) {
         if (!suspension.wasRead()) {
-            return Optional.of("No voter has said who held work, so every older pod counts as busy.")
+            return Optional.of("No voter has reported which pods held work, so every older pod counts as busy.")
                     .filter(any -> Cause.of(suspension) != Cause.RESUMING);
         }
         int running = suspension.busy().stream().mapToInt(BusyPod::held).sum();
         String where = UnreachableMembers.names(
                 suspension.busy().stream().map(BusyPod::pod).toList());
-        return Optional.of("Work items that wait for it: " + suspension.pending() + " pending, " + running + " running"
+        return Optional.of("Affected work items: " + suspension.pending() + " pending, " + running + " running"
                 + (running > 0 ? " on " + where : "") + ".");
     }
 
@@ -73,7 +73,7 @@ public final class SuspensionMessages {
                         ? "wait until Raft runs at every voter, "
                         : "set spec.consensus.shadow to true to keep Raft's log alive, ";
         return "the replicated state is only in the emptyDirs of " + UnreachableMembers.names(names)
-                + ". To go on, bring the queue back, " + shadow + "or give the state up with: "
+                + ". To continue, bring the queue back, " + shadow + "or abandon the state with: "
                 + giveUp(cluster, suspension);
     }
 
@@ -86,8 +86,8 @@ public final class SuspensionMessages {
         return surplus.isEmpty() || cluster.givesUp(suspension)
                 ? Optional.empty()
                 : Optional.of("the suspended state needs its voters, which keeps " + UnreachableMembers.names(surplus)
-                        + ". To go on, bring the queue back, set spec.consensus.shadow to true so that Raft can change"
-                        + " its voters, or give the state up with: " + giveUp(cluster, suspension));
+                        + ". To continue, bring the queue back, set spec.consensus.shadow to true so that Raft can"
+                        + " change its voters, or abandon the state with: " + giveUp(cluster, suspension));
     }
 
     private static String giveUp(RingRiftCluster cluster, SuspensionStatus suspension) {
@@ -98,10 +98,10 @@ public final class SuspensionMessages {
     static String majorityGone(RingRiftCluster cluster, SuspensionStatus suspension) {
         return "Of " + suspension.voters() + " voters, the replicated state is left only at "
                 + UnreachableMembers.names(pods(suspension))
-                + ", because the other pods ended while Raft was off. Its last changes may be lost. Before you bring"
-                + " the queue back, raise spec.consensus.recoveryGeneration to "
+                + ", because the other pods ended while Raft was off. Its last changes may be lost. Before you"
+                + " bring the queue back, raise spec.consensus.recoveryGeneration to "
                 + (cluster.getSpec().consensus().recoveryGeneration() + 1)
-                + ", which goes on from the newest log that is left.";
+                + ", which recovers from the newest remaining log.";
     }
 
     /** The Events for a suspension that begins, loses a copy or ends. */

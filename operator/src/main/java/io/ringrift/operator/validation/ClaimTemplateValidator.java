@@ -50,8 +50,8 @@ final class ClaimTemplateValidator {
         }
         Stream.concat(metadata.getLabels().keySet().stream(), metadata.getAnnotations().keySet().stream())
                 .filter(key -> key.startsWith(Labels.PREFIX))
-                .forEach(key -> problems.add(path + ".metadata has " + key + ": what begins with " + Labels.PREFIX
-                        + " is set by the operator"));
+                .forEach(key -> problems.add(path + ".metadata has " + key + ": the prefix " + Labels.PREFIX
+                        + " is reserved for the operator"));
     }
 
     private static void spec(String path, PersistentVolumeClaimSpec spec, List<String> problems) {

@@ -70,7 +70,8 @@ public final class SpecValidator {
                 "spec.template and spec.workloadRef are both set: set one of them");
         require(
                 spec.storage() == null || spec.workloadRef() == null,
-                "spec.storage and spec.workloadRef are both set: the claims of a StatefulSet that exists cannot be changed");
+                "spec.storage and spec.workloadRef are both set: the claims of an existing StatefulSet"
+                        + " cannot be changed");
         require(
                 spec.takeOverDisksOf() == null || spec.storage() != null,
                 "spec.takeOverDisksOf is set and spec.storage is not: remove it, since there are no volumes");
@@ -161,7 +162,7 @@ public final class SpecValidator {
             require(
                     names.isEmpty() || names.size() == voters,
                     "spec.consensus.voters is " + voters + " and spec.consensus.voterNames names " + names.size()
-                            + ": leave one of them out");
+                            + ": remove one of them");
         }
         require(
                 names.isEmpty() || names.size() % 2 == 1,
@@ -173,8 +174,9 @@ public final class SpecValidator {
             List<String> members = cluster.memberNames();
             names.stream()
                     .filter(name -> !members.contains(name))
-                    .forEach(name -> problems.add("spec.consensus.voterNames names " + name
-                            + ", which is no member: members are " + members.getFirst() + " to " + members.getLast()));
+                    .forEach(name -> problems.add(
+                            "spec.consensus.voterNames names " + name + ", which is not a member: members are "
+                                    + members.getFirst() + " to " + members.getLast()));
         }
         require(
                 consensus.recoveryGeneration() >= 0,
@@ -220,8 +222,7 @@ public final class SpecValidator {
     private void hook(String path, String url) {
         require(
                 url == null || HOOK.matcher(url).matches(),
-                path
-                        + " must be a URL such as https://ci.example.com/gate, without a user's name and without a fragment");
+                path + " must be a URL such as https://ci.example.com/gate, without a user name or fragment");
     }
 
     private void keep(String path, String time) {
@@ -292,7 +293,7 @@ public final class SpecValidator {
                 .forEach(name -> require(
                         OutsideSpec.isHostName(name),
                         "spec.outside.hostNames has " + name
-                                + ": allowed are DNS names in lower case and IPv4 addresses, without scheme or port"));
+                                + ": it must be a lower-case DNS name or an IPv4 address, without scheme or port"));
     }
 
     private void agentTime(String path, String text) {
@@ -327,8 +328,9 @@ public final class SpecValidator {
             var earlier = times[i - 1];
             var later = times[i];
             if (earlier.isPresent() && later.isPresent() && earlier.get().compareTo(later.get()) >= 0) {
-                problems.add(what + " must rise: " + earlier.get().toMillis() + " ms is not less than "
-                        + later.get().toMillis() + " ms");
+                problems.add(
+                        what + " must be in increasing order: " + earlier.get().toMillis() + " ms is not less than "
+                                + later.get().toMillis() + " ms");
             }
         }
     }

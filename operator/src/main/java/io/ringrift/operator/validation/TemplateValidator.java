@@ -39,8 +39,8 @@ final class TemplateValidator {
         keys.stream()
                 .filter(key -> key.startsWith(Labels.PREFIX))
                 .sorted()
-                .forEach(key -> problems.add("spec.template.metadata." + what + " has " + key + ": what begins with "
-                        + Labels.PREFIX + " is set by the operator"));
+                .forEach(key -> problems.add("spec.template.metadata." + what + " has " + key + ": the prefix "
+                        + Labels.PREFIX + " is reserved for the operator"));
     }
 
     private static void names(PodSpec pod, List<String> problems) {

@@ -105,12 +105,14 @@ record Drain(DrainView view, RollPod pod, String reason, Instant since, Optional
             return Optional.empty();
         }
         String why = deadline()
-                .map(time -> "spec.work.finishWithin ran out at " + time + ".")
+                .map(time -> "spec.work.finishWithin expired at " + time + ".")
                 .orElse("set spec.work.finishWithin to let work finish.");
         return view.queue()
                 .heldBy(pod.name())
                 .map(work -> new Transition(
-                        true, "WorkInterrupted", pod.name() + " goes while it holds " + work.describe() + ": " + why));
+                        true,
+                        "WorkInterrupted",
+                        pod.name() + " is being removed while it holds " + work.describe() + ": " + why));
     }
 
     /** The Event for a node drain that has to wait, when that is first seen. */

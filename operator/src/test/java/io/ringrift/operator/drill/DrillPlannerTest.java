@@ -153,10 +153,10 @@ class DrillPlannerTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {stage: 0, replicas: 3}                           | rollback to=0 | no stage below 0
-            {stage: 2, replicas: 3}                           | rollback to=3 | allowed are 0 to 1
+            {stage: 2, replicas: 3}                           | rollback to=3 | it must be 0 to 1
             {stage: 4, replicas: 3, consensus: {mode: raft}}  | rollback to=2 | nothing would be tested
             {stage: 4, replicas: 2}                           | failover      | at least 3 voters
-            {stage: 4, replicas: 3}                           | fire          | allowed are "rollback to=STAGE
+            {stage: 4, replicas: 3}                           | fire          | valid forms are "rollback to=STAGE
             """)
     void aDrillThatMakesNoSenseIsRefused(String spec, String request, String why) {
         demo = new DrilledCluster(spec);
@@ -200,7 +200,7 @@ class DrillPlannerTest {
         demo.request("rollback to=3");
         String first = demo.drills().request();
         demo.request("failover");
-        assertThat(demo.drills().refusal()).contains("another drill is under way");
+        assertThat(demo.drills().refusal()).contains("another drill is in progress");
         demo.finish();
         demo.annotate(first);
         assertThat(demo.drills().refusal()).contains("not newer");

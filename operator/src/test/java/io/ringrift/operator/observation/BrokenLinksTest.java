@@ -29,7 +29,7 @@ class BrokenLinksTest {
     @Test
     void namesThePortAndEveryDirection() {
         assertThat(Reports.blocked("0>1", "0>2", "2>0").brokenLinks().describe())
-                .isEqualTo("Raft does not get through on TCP 4321 from demo-0 to demo-1 and demo-2,"
+                .isEqualTo("Raft traffic is blocked on TCP 4321 from demo-0 to demo-1 and demo-2,"
                         + " from demo-2 to demo-0");
     }
 

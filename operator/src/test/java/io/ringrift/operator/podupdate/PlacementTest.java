@@ -30,7 +30,9 @@ class PlacementTest {
         var placement = new Placement(Map.of("demo-0", "n1", "demo-1", "n2", "demo-2", "n1"), Map.of());
         assertThat(placement.spread())
                 .isEqualTo(new Placement.Spread(
-                        false, "NodeShared", "Of 3 voters demo-0 and demo-2 share node n1: they are lost together."));
+                        false,
+                        "NodeShared",
+                        "Of 3 voters demo-0 and demo-2 share node n1: one node failure stops them together."));
     }
 
     @Test
@@ -40,7 +42,7 @@ class PlacementTest {
                 .isEqualTo(new Placement.Spread(
                         false,
                         "ZoneShared",
-                        "Of 3 voters demo-0 and demo-2 share zone a: the others are no majority."));
+                        "Of 3 voters demo-0 and demo-2 share zone a: the others are not a majority."));
     }
 
     @Test
@@ -50,7 +52,7 @@ class PlacementTest {
                 new Placement(nodes, Map.of("demo-0", "a", "demo-1", "a", "demo-2", "b", "demo-3", "b", "demo-4", "c"));
         assertThat(placement.spread().apart()).isTrue();
         assertThat(placement.spread().words())
-                .isEqualTo("No two of Raft's voters share a node. Of 5 voters demo-0 and demo-1 share zone a;"
+                .isEqualTo("No two Raft voters share a node. Of 5 voters demo-0 and demo-1 share zone a;"
                         + " demo-2 and demo-3 share zone b: the others are a majority.");
     }
 
@@ -59,7 +61,7 @@ class PlacementTest {
         var placement = new Placement(APART, Map.of("demo-0", "a", "demo-1", "a", "demo-2", "a"));
         assertThat(placement.spread().apart()).isTrue();
         assertThat(placement.spread().words()).endsWith("All of them run in zone a.");
-        assertThat(new Placement(APART, Map.of()).spread().words()).isEqualTo("No two of Raft's voters share a node.");
+        assertThat(new Placement(APART, Map.of()).spread().words()).isEqualTo("No two Raft voters share a node.");
     }
 
     @Test

@@ -55,7 +55,7 @@ class RollPlannerTest {
         broken = new BrokenLinks(List.of(new BrokenLinks.Link("demo-2", "demo-0", 4321)));
         assertThat(order()).containsExactly("demo-0", "demo-3");
         assertThat(reason())
-                .isEqualTo("demo-2 may not go while Raft does not get through on TCP 4321 from demo-2 to demo-0");
+                .isEqualTo("demo-2 cannot be evicted while Raft traffic is blocked on TCP 4321 from demo-2 to demo-0");
     }
 
     @Test
@@ -77,7 +77,7 @@ class RollPlannerTest {
         assertThat(reason()).isEqualTo("demo-3 has no pod yet");
 
         pods.put("demo-3", new RollPod("demo-3", "uid", true, true, Optional.empty(), true, true, true));
-        assertThat(reason()).isEqualTo("demo-3 is on its way out");
+        assertThat(reason()).isEqualTo("demo-3 is terminating");
 
         pods.put("demo-3", new RollPod("demo-3", "uid", false, false, Optional.empty(), true, true, true));
         assertThat(reason()).isEqualTo("demo-3 is not ready with the new template");
@@ -92,8 +92,7 @@ class RollPlannerTest {
                 "demo-3",
                 new RollPod("demo-3", "uid", false, false, Optional.of(NOW.minusSeconds(4)), true, true, true));
         assertThat(next())
-                .isEqualTo(
-                        new RollStep.Wait("demo-3 has to stay ready for a moment", Optional.of(Duration.ofSeconds(6))));
+                .isEqualTo(new RollStep.Wait("waiting for demo-3 to stay ready", Optional.of(Duration.ofSeconds(6))));
 
         pods.put(
                 "demo-3",
@@ -115,8 +114,9 @@ class RollPlannerTest {
         fresh("demo-3");
         applied.put("demo-0", 8L);
         assertThat(reason())
-                .isEqualTo("demo-2 may not go while demo-0 does not keep up with Raft's leader, for the majority would"
-                        + " be at risk");
+                .isEqualTo(
+                        "demo-2 cannot be evicted while demo-0 does not keep up with Raft's leader, because the majority would"
+                                + " be at risk");
         applied.remove("demo-0");
         applied.remove("demo-1");
         assertThat(reason()).contains("demo-0, demo-1 do not keep up");
@@ -137,7 +137,7 @@ class RollPlannerTest {
         down("demo-2");
         down("demo-0");
         applied.keySet().retainAll(Set.of("demo-1"));
-        assertThat(reason()).startsWith("demo-2 may not go while demo-0 does not");
+        assertThat(reason()).startsWith("demo-2 cannot be evicted while demo-0 does not");
 
         durable = true;
         assertThat(evicted()).isEqualTo("demo-2");
@@ -148,7 +148,7 @@ class RollPlannerTest {
         members.stream().skip(1).forEach(this::fresh);
         electors = Set.of("demo-0");
         voters = electors;
-        assertThat(reason()).contains("only voter", "emptyDir", "by hand");
+        assertThat(reason()).contains("only voter", "emptyDir", "manually");
 
         durable = true;
         assertThat(evicted()).isEqualTo("demo-0");
@@ -161,7 +161,7 @@ class RollPlannerTest {
         List.of("demo-0", "demo-1")
                 .forEach(member -> pods.put(
                         member, new RollPod(member, "uid", true, false, Optional.of(LONG_AGO), false, true, true)));
-        assertThat(reason()).startsWith("demo-3 may not go while demo-0, demo-1 do not answer");
+        assertThat(reason()).startsWith("demo-3 cannot be evicted while demo-0, demo-1 do not answer");
     }
 
     @Test
@@ -171,7 +171,8 @@ class RollPlannerTest {
 
         asked = Optional.of(NOW.minusSeconds(5));
         assertThat(next())
-                .isEqualTo(new RollStep.Wait("demo-1 is to hand over leadership", Optional.of(Duration.ofSeconds(10))));
+                .isEqualTo(new RollStep.Wait(
+                        "waiting for demo-1 to hand over leadership", Optional.of(Duration.ofSeconds(10))));
         asked = Optional.of(NOW.minusSeconds(15));
         assertThat(evicted()).isEqualTo("demo-1");
     }
@@ -186,8 +187,8 @@ class RollPlannerTest {
 
     @Test
     void nothingGoesWhileItIsHeld() {
-        held = Optional.of("the change of the stage comes first");
-        assertThat(reason()).isEqualTo("the change of the stage comes first");
+        held = Optional.of("waiting for the stage change to finish");
+        assertThat(reason()).isEqualTo("waiting for the stage change to finish");
         members.forEach(this::fresh);
         assertThat(next()).isInstanceOf(RollStep.Done.class);
     }
@@ -202,7 +203,7 @@ class RollPlannerTest {
         stranded = Set.of("demo-0", "demo-3");
         pods.remove("demo-0");
         applied.remove("demo-0");
-        assertThat(reason()).as("it votes").startsWith("demo-2 may not go while demo-0 does not");
+        assertThat(reason()).as("it votes").startsWith("demo-2 cannot be evicted while demo-0 does not");
     }
 
     @Test
@@ -215,7 +216,7 @@ class RollPlannerTest {
         applied.remove("demo-0");
         assertThat(evicted()).isEqualTo("demo-4");
         applied.remove("demo-2");
-        assertThat(reason()).startsWith("demo-4 may not go while demo-0, demo-2 do not");
+        assertThat(reason()).startsWith("demo-4 cannot be evicted while demo-0, demo-2 do not");
     }
 
     @Test
@@ -224,7 +225,7 @@ class RollPlannerTest {
                 .forEach(member -> pods.put(
                         member, new RollPod(member, "uid", true, false, Optional.empty(), false, false, false)));
         pods.remove("demo-0");
-        held = Optional.of("the change of the stage comes first");
+        held = Optional.of("waiting for the stage change to finish");
         assertThat(evicted()).isEqualTo("demo-1, demo-3");
         assertThat(RollPlanner.next(view(Optional.empty()).withPaused(true), NOW))
                 .as("only a pause keeps them")
@@ -260,9 +261,9 @@ class RollPlannerTest {
             assertThat(evict.why()).isEqualTo("it shares node a with demo-0");
         });
         applied.put("demo-0", 8L);
-        assertThat(reason()).contains("demo-2 may not go while demo-0 does not keep up");
+        assertThat(reason()).contains("demo-2 cannot be evicted while demo-0 does not keep up");
         applied.put("demo-0", 9L);
-        held = Optional.of("the change of the stage comes first");
+        held = Optional.of("waiting for the stage change to finish");
         assertThat(next()).isInstanceOf(RollStep.Done.class);
     }
 

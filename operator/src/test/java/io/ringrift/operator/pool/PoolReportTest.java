@@ -77,7 +77,7 @@ class PoolReportTest {
                         1,
                         0,
                         1,
-                        "Wants 1 pod for 3 claimable and 0 held work items; max allows no more.",
+                        "Wants 1 pod for 3 claimable and 0 held work items; limited by scaling.max.",
                         null));
     }
 
@@ -88,7 +88,7 @@ class PoolReportTest {
         report(301, State.STARTING, Optional.empty());
         assertThat(degraded()).startsWith("True PodsNotReady").contains("p is not ready");
         report(302, State.READY, Optional.empty());
-        assertThat(degraded()).isEqualTo("False AsExpected: Nothing is wrong.");
+        assertThat(degraded()).isEqualTo("False AsExpected: No problems detected.");
     }
 
     @Test

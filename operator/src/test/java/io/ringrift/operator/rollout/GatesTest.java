@@ -60,16 +60,16 @@ class GatesTest {
         expect(
                 Name.MODES,
                 Verdict.FAIL,
-                "b runs swim with SWIM, hybrid with Raft, wanted is swim with SWIM, raft with Raft",
+                "b runs swim with SWIM, hybrid with Raft, expected swim with SWIM, raft with Raft",
                 modes("b", Optional.of(other)));
-        expect(Name.MODES, Verdict.WAIT, "modes not known of b", modes("b", Optional.empty()));
+        expect(Name.MODES, Verdict.WAIT, "the modes of b are unknown", modes("b", Optional.empty()));
     }
 
     @Test
     void raftHasToBeAvailableOnVotersAndOnceItDecidesOnEverybody() {
         expect(Name.RAFT_AVAILABLE, Verdict.FAIL, "b: port taken", raft("b", broken("port taken")));
         expect(Name.RAFT_AVAILABLE, Verdict.FAIL, "c: port taken", raft("c", broken("port taken")));
-        expect(Name.RAFT_AVAILABLE, Verdict.WAIT, "no word of Raft yet from b", raft("b", null));
+        expect(Name.RAFT_AVAILABLE, Verdict.WAIT, "no Raft status yet from b", raft("b", null));
         expect(Name.RAFT_AVAILABLE, Verdict.FAIL, "different Raft leaders: a, b", raft("b", leads("b")));
         setting = Setting.prepared(3, VOTERS);
         expect(Name.RAFT_AVAILABLE, Verdict.PASS, "", raft("c", broken("nothing heard of a leader")));
@@ -83,12 +83,12 @@ class GatesTest {
         expect(
                 Name.VOTERS_CAUGHT_UP,
                 Verdict.WAIT,
-                "b knows the voters [a], wanted are [a, b]",
+                "b reports the voters [a], expected [a, b]",
                 raft("b", log(Set.of("a"), OptionalLong.of(9_000))));
         expect(
                 Name.VOTERS_CAUGHT_UP,
                 Verdict.WAIT,
-                "b holds no log yet",
+                "b has no log yet",
                 raft("b", log(Set.of("a", "b"), OptionalLong.empty())));
         expect(
                 Name.VOTERS_CAUGHT_UP,
@@ -109,7 +109,7 @@ class GatesTest {
         expect(
                 Name.VOTERS_CAUGHT_UP,
                 Verdict.FAIL,
-                "Raft does not get through on TCP 4321 from b to a",
+                "Raft traffic is blocked on TCP 4321 from b to a",
                 raft("b", linked(Set.of(), Set.of("a"))));
         // A voter whose pod is being replaced must not restart a soak.
         expect(Name.VOTERS_CAUGHT_UP, Verdict.PASS, "", raft("b", linked(Set.of("a"), Set.of("gone"))));
@@ -151,7 +151,7 @@ class GatesTest {
                                 report -> leader(report.node(), Optional.of("a"), 4)
                                         .apply(report))
                         .evidence())
-                .contains("a (epoch 4) leads under an epoch of the past: 5 was seen before");
+                .contains("a (epoch 4) leads under a stale epoch: 5 was seen before");
     }
 
     private void expect(Name name, Verdict verdict, String evidence, UnaryOperator<NodeReport> change) {

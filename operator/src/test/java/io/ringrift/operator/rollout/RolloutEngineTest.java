@@ -80,7 +80,8 @@ class RolloutEngineTest {
         script.settle();
         script.target = 1;
         script.consent = Optional.of(HookVerdict.UNASKED);
-        assertThat(script.step().message()).isEqualTo("stage 1 waits: spec.rollout.hooks.gate is being asked");
+        assertThat(script.step().message())
+                .isEqualTo("stage 1 waits: waiting for a response from spec.rollout.hooks.gate");
 
         for (int switched : List.of(1, 3, 5)) {
             String question = HookVerdict.question(script.last.state());
@@ -139,7 +140,7 @@ class RolloutEngineTest {
         script.agents.fallbacks.clear();
         Instant mended = script.now;
         script.step();
-        assertThat(script.step().message()).contains("the soak began anew: n-2: SWIM is not available");
+        assertThat(script.step().message()).contains("the soak restarted: n-2: SWIM is not available");
         script.until(Phase.CANARY);
         assertThat(Duration.between(mended, script.now)).isGreaterThanOrEqualTo(script.soak);
     }
@@ -177,12 +178,12 @@ class RolloutEngineTest {
     @Test
     void raftBeginsWhenEveryVoterIsThere() {
         script.settleAt(2);
-        script.absent = Map.of("n-1", "its pod is on its way out");
+        script.absent = Map.of("n-1", "its pod is terminating");
         script.target = 3;
         for (int i = 0; i < 100; i++) {
             assertThat(script.step().phase()).isEqualTo(Phase.SOAKING);
         }
-        assertThat(script.last.message()).contains("Raft needs every voter to begin; n-1: its pod is on its way out");
+        assertThat(script.last.message()).contains("Raft needs every voter to begin; n-1: its pod is terminating");
         script.absent = Map.of();
         script.settleAt(3);
     }

@@ -161,7 +161,7 @@ class SoakTest {
         pass(10);
         abort();
         assertThat(script.story).containsExactly("RolloutAborted");
-        assertThat(script.last.message()).startsWith("aborted by annotation; stage 1 is not tried again");
+        assertThat(script.last.message()).startsWith("aborted by annotation; stage 1 will not be retried");
 
         script.directive = Directive.PROMOTE;
         assertThat(script.step().phase()).isEqualTo(Phase.CANARY);

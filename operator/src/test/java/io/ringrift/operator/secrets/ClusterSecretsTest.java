@@ -200,7 +200,7 @@ class ClusterSecretsTest {
                         "demo-credential",
                         new SecretBuilder(given).withImmutable(true).build()));
         assertThat(unchangeable.corrections()).isEmpty();
-        assertThat(unchangeable.problems()).singleElement().asString().contains("store it without");
+        assertThat(unchangeable.problems()).singleElement().asString().contains("remove it");
 
         ClusterSecrets ours = decide(model, Map.of("demo-credential", secret("token", "db154ff348fee242\n")));
         assertThat(stored(ours).get("demo-credential").getData()).containsEntry("token", base64("db154ff348fee242"));
@@ -217,8 +217,8 @@ class ClusterSecretsTest {
         assertThat(blocked.obstacles())
                 .extracting(Obstacle::sentence)
                 .containsExactly(
-                        "Secret demo-credential was not made by RingRift and has no key token",
-                        "Secret demo-tls was not made by RingRift");
+                        "Secret demo-credential was not created by RingRift and has no key token",
+                        "Secret demo-tls was not created by RingRift");
         assertThat(stored(blocked)).doesNotContainKeys("demo-credential", "demo-tls");
     }
 

@@ -73,7 +73,7 @@ class OwnAuthorityTest {
         key("ca", EC);
         String certificate = certificate("ca", "");
         Map<String, String> problems = Map.of(
-                key("other", "genrsa 2048"), "does not belong to the private key",
+                key("other", "genrsa 2048"), "does not match the private key",
                 key("locked", "genrsa -traditional -aes128 -passout pass:secret 2048"), "not encrypted",
                 key("edwards", "genpkey -algorithm ed25519"), "RSA or EC");
 

@@ -251,7 +251,7 @@ class StatusReportTest {
                 healthy("demo-2", 1, "demo-2", 4).withReads(Set.of("work leases")));
         RingRiftClusterStatus status = report(cluster("{stage: 0}", null), upgraded, NOW);
         assertThat(condition(status, "AgentsCurrent").getStatus()).isEqualTo("False");
-        assertThat(condition(status, "AgentsCurrent").getMessage()).startsWith("2 of 3 agents read work leases.");
+        assertThat(condition(status, "AgentsCurrent").getMessage()).startsWith("2 of 3 agents support work leases.");
         assertThat(condition(status, "Ready").getStatus()).isEqualTo("True");
         assertThat(condition(report(cluster("{stage: 0}", status), allHealthy(), LATER), "AgentsCurrent")
                         .getStatus())
@@ -320,7 +320,7 @@ class StatusReportTest {
         RingRiftClusterStatus after = report(cluster, seen, LATER);
         assertThat(condition(after, "DataLoss").getStatus()).isEqualTo("True");
         assertThat(condition(after, "DataLoss").getMessage())
-                .contains("demo-0: Data loss", "Bring the old disks back", "recoveryGeneration to 3");
+                .contains("demo-0: Data loss", "Restore the old disks", "recoveryGeneration to 3");
         assertThat(condition(after, "Degraded").getReason()).isEqualTo("DataLoss");
         assertThat(Transitions.between(before, after))
                 .extracting(Transition::reason)
@@ -349,7 +349,7 @@ class StatusReportTest {
                         healthy("demo-2", 1, "demo-2", 4)),
                 LATER);
         assertThat(condition(after, "DataLoss").getStatus()).isEqualTo("False");
-        assertThat(condition(after, "DataLoss").getMessage()).contains(log, "what was acknowledged later is lost");
+        assertThat(condition(after, "DataLoss").getMessage()).contains(log, "later writes are lost");
         assertThat(Transitions.between(before, after))
                 .extracting(Transition::reason)
                 .containsExactly("DataRecovered");
@@ -364,7 +364,7 @@ class StatusReportTest {
 
         RingRiftClusterStatus low = report(cluster, withRoom("low"), LATER);
         assertThat(condition(low, "DisksHaveRoom").getReason()).isEqualTo("Low");
-        assertThat(condition(low, "DisksHaveRoom").getMessage()).contains("demo-0", "Enlarge the volumes");
+        assertThat(condition(low, "DisksHaveRoom").getMessage()).contains("demo-0", "Expand the volumes");
         assertThat(condition(low, "Degraded").getStatus()).isEqualTo("False");
         assertThat(Transitions.between(before, low))
                 .extracting(Transition::reason)
@@ -394,8 +394,8 @@ class StatusReportTest {
         RingRiftClusterStatus lasting =
                 report(cluster("{stage: 4}", first), withVoter(false), NOW.plusSeconds(90), rest(4, 1));
         assertThat(condition(lasting, "VotersRunning").getMessage())
-                .isEqualTo("Raft does not run at demo-0: Raft's peer does not start: Log entry corrupted. "
-                        + "The other voters go on as long as they are a majority.");
+                .isEqualTo("Raft is not running on demo-0: Raft's peer does not start: Log entry corrupted. "
+                        + "The other voters continue as long as they are a majority.");
         assertThat(condition(lasting, "Degraded").getReason()).isEqualTo("VotersNotRunning");
         assertThat(Transitions.between(first, lasting))
                 .extracting(Transition::reason)
@@ -535,7 +535,8 @@ class StatusReportTest {
         RingRiftClusterStatus status = report(cluster("{stage: 0}", null), seen, NOW);
         assertThat(status.membership().failed()).isEqualTo(1);
         assertThat(status.summary().alive()).isEqualTo("2/3");
-        assertThat(condition(status, "Degraded").getMessage()).contains("demo-2 failed, as the other members see it.");
+        assertThat(condition(status, "Degraded").getMessage())
+                .contains("demo-2 failed, according to the other members.");
     }
 
     @Test
@@ -559,7 +560,7 @@ class StatusReportTest {
 
     @Test
     void whatIsInTheWayIsNamedAndLeavesWhatRunsReady() {
-        Obstacle service = new Obstacle("Service", "demo", true, "was not made by RingRift");
+        Obstacle service = new Obstacle("Service", "demo", true, "was not created by RingRift");
         RingRiftClusterStatus status = StatusReport.of(new Facts(
                 cluster("{stage: 0}", null),
                 allHealthy(),
@@ -574,7 +575,7 @@ class StatusReportTest {
                 NOW));
         assertThat(condition(status, "ObjectsApplied").getReason()).isEqualTo("NameTaken");
         assertThat(condition(status, "ObjectsApplied").getMessage())
-                .startsWith("Service demo was not made by RingRift. What is there stays as it is");
+                .startsWith("Service demo was not created by RingRift. The existing object is unchanged");
         assertThat(condition(status, "Degraded").getReason()).isEqualTo("NameTaken");
         assertThat(condition(status, "TemplateAccepted").getStatus()).isEqualTo("True");
         assertThat(condition(status, "Ready").getStatus()).isEqualTo("True");
@@ -608,7 +609,7 @@ class StatusReportTest {
         assertThat(status.stage()).isZero();
         assertThat(status.consensus()).isEqualTo(before.consensus());
         assertThat(condition(status, "SpecAccepted").getMessage())
-                .isEqualTo("spec.stage is 7; and more. What runs stays as it is.");
+                .isEqualTo("spec.stage is 7; and more. The running cluster is unchanged.");
         assertThat(condition(status, "Ready").getStatus()).isEqualTo("False");
     }
 
@@ -659,10 +660,10 @@ class StatusReportTest {
 
         assertThat(condition(report(cluster("{stage: 0, ports: {swim: 7000}}", null), alone, NOW), "Ready")
                         .getMessage())
-                .contains("No agent hears another", "DNS", "NetworkPolicy", "UDP 7000");
+                .contains("No agent can reach another", "DNS", "NetworkPolicy", "UDP 7000");
         assertThat(condition(report(cluster("{stage: 0}", null), heard, NOW), "Ready")
                         .getMessage())
-                .doesNotContain("No agent hears another");
+                .doesNotContain("No agent can reach another");
     }
 
     @Test
@@ -746,7 +747,7 @@ class StatusReportTest {
         RingRiftClusterStatus third = report(cluster("{stage: 0}", second), allHealthy(), LATER);
         assertThat(Transitions.between(second, third))
                 .extracting(Transition::message)
-                .containsExactly("demo-2 leads under epoch 4 (bully).", "No member is failed any more.");
+                .containsExactly("demo-2 leads under epoch 4 (bully).", "No failed members remain.");
     }
 
     private static RingRiftClusterStatus decided(

@@ -337,7 +337,7 @@ public final class FakeAgent implements AutoCloseable {
                 .put("commit_index", voters.contains(nodeId) ? 42 : null)
                 .put("applied_index", voters.contains(nodeId) ? 42 : null);
         raft.mergeIn(raftState);
-        return works ? raft : raft.put("message", raftTrouble.orElse("No voter says who leads Raft."));
+        return works ? raft : raft.put("message", raftTrouble.orElse("No voter reports a Raft leader."));
     }
 
     private JsonObject config() {

@@ -64,7 +64,7 @@ class DrainPlannerTest {
         assertThat(cluster.interrupted).containsExactly("train-7");
         assertThat(cluster.events)
                 .singleElement()
-                .satisfies(event -> assertThat(event.message()).contains("w-4", "train-7", "ran out"));
+                .satisfies(event -> assertThat(event.message()).contains("w-4", "train-7", "expired"));
     }
 
     @Test
@@ -113,7 +113,7 @@ class DrainPlannerTest {
     void aPauseReleasesTheCordonsOfBusyPodsAndAChangeOfStageDoesNot() {
         busyAndWaitedFor();
 
-        cluster.held = Optional.of("the change of the stage comes first");
+        cluster.held = Optional.of("waiting for the stage change to finish");
         cluster.run(2);
         assertThat(cluster.cordoned()).isNotEmpty();
 

@@ -98,7 +98,7 @@ public final class BudgetGuard {
             // The reconciliation that follows writes the same, and tells what stands in the way.
             log.log(
                     Level.DEBUG,
-                    "{0}/{1}: the budget was not rewritten: {2}",
+                    "{0}/{1}: failed to update the PodDisruptionBudget: {2}",
                     namespace,
                     name,
                     Refusals.words(refused));

@@ -205,7 +205,7 @@ public final class SidecarInjector {
                 .filter(found ->
                         ForeignWorkload.hasAgentOf(cluster.getMetadata().getName(), found))
                 .flatMap(found -> patch(ForeignWorkload.without(found)))
-                .map(obstacle -> obstacle.prefaced("The agent cannot be taken out of StatefulSet " + obstacle.name()));
+                .map(obstacle -> obstacle.prefaced("The agent cannot be removed from StatefulSet " + obstacle.name()));
     }
 
     /**

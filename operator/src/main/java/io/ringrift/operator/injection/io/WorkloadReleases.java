@@ -90,7 +90,7 @@ public final class WorkloadReleases extends LifecycleSource {
             leaving.remove(id, resource);
             return;
         }
-        tell(resource, "This resource is deleted once its workload has no agent. " + failure.get());
+        tell(resource, "This resource will be deleted once the agent is removed from its workload. " + failure.get());
         long wait = Math.min(LONGEST_WAIT_SECONDS, Math.max(1, 2 * waited));
         later(() -> release(id, wait, 0), wait);
     }
@@ -99,11 +99,11 @@ public final class WorkloadReleases extends LifecycleSource {
         try {
             statusRecorder.failed(resource, new Transition(true, "WorkloadKeepsAgent", words));
         } catch (StaleException | UnansweredException changed) {
-            log.log(Level.DEBUG, "The next attempt tells it of the resource as it is by then");
+            log.log(Level.DEBUG, "The next attempt will update the resource's status");
         } catch (KubernetesClientException unwell) {
             log.log(
                     Level.WARNING,
-                    "{0}/{1}: {2} Nor can that be said in the resource: {3}",
+                    "{0}/{1}: {2} The status update also failed: {3}",
                     resource.getMetadata().getNamespace(),
                     resource.getMetadata().getName(),
                     words,

@@ -81,8 +81,9 @@ final class PageRoutes {
                 refuse(
                         context,
                         403,
-                        "This is for whoever may forward a port to the operator: kubectl port-forward deployment/NAME 8080, then"
-                                + " http://localhost:8080/ui. The chart's value page.access opens it to the network.");
+                        "This page is only available through a port-forward: kubectl port-forward"
+                                + " deployment/NAME 8080, then open http://localhost:8080/ui. The chart's value"
+                                + " page.access opens it to the network.");
             }
         };
     }
@@ -100,7 +101,10 @@ final class PageRoutes {
                                         agents.replies(id).orElse(Map.of()),
                                         agents.figures(id),
                                         pools.pools()))),
-                        () -> refuse(context, 404, "This operator looks after no RingRiftCluster of this name there."));
+                        () -> refuse(
+                                context,
+                                404,
+                                "This operator manages no RingRiftCluster with that namespace and name."));
     }
 
     private synchronized String list() {

@@ -44,7 +44,7 @@ public final class LeaderDrainer {
                     if (failure != null) {
                         LOG.log(
                                 System.Logger.Level.INFO,
-                                "{0} could not be asked to hand leadership over, and does so when it is told to end: {1}",
+                                "Failed to ask {0} to hand over leadership; it will do so when it terminates: {1}",
                                 name,
                                 failure.getMessage());
                     }

@@ -158,7 +158,7 @@ final class NodeDirectory {
     private void note(KubernetesClientException refused) {
         LOG.log(
                 System.Logger.Level.INFO,
-                "Nodes cannot be listed, so voters that share one stay where they are and zones may be unknown: {0}",
+                "Cannot list nodes, so voters that share a node are not moved, and zones may be unknown: {0}",
                 Refusals.words(refused));
         if (refused.getCode() == HttpURLConnection.HTTP_FORBIDDEN) {
             forbiddenUntil = clock.instant().plus(SELDOM);

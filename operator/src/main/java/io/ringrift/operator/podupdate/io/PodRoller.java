@@ -90,7 +90,7 @@ public final class PodRoller {
         RollStep step = view.pods().values().stream()
                 .filter(pod -> !pod.leaving() && gone.when(pod.uid()).isPresent())
                 .findFirst()
-                .<RollStep>map(pod -> new RollStep.Wait(pod.name() + " is on its way out", Optional.empty()))
+                .<RollStep>map(pod -> new RollStep.Wait(pod.name() + " is terminating", Optional.empty()))
                 .orElseGet(() -> RollPlanner.next(known, clock.instant()));
         return act(cluster, known, step, news);
     }
@@ -143,7 +143,7 @@ public final class PodRoller {
                 asked.remember(handOver.leader().uid(), clock.instant());
                 news.accept(handOver(cluster, handOver));
                 yield new Outcome(
-                        progress.doing(handOver.leader().name() + " is to hand over leadership"),
+                        progress.doing("waiting for " + handOver.leader().name() + " to hand over leadership"),
                         Optional.of(Duration.ofSeconds(1)));
             }
             case RollStep.Evict evict ->
@@ -185,13 +185,13 @@ public final class PodRoller {
                     false,
                     "LeadershipHandOver",
                     "Asked " + leader + " to hand leadership over to " + step.successor()
-                            + ", because its pod is to be replaced.");
+                            + ", because its pod will be replaced.");
         } catch (ExecutionException | TimeoutException e) {
             return new Transition(
                     true,
                     "LeadershipHandOverFailed",
                     leader + " did not hand leadership over to " + step.successor() + ": " + phrase(e)
-                            + ". It hands over when its pod is told to end.");
+                            + ". It will do so when its pod terminates.");
         }
     }
 
@@ -225,7 +225,7 @@ public final class PodRoller {
             return answer.toCompletableFuture().get(LONGEST_ANSWER.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while an agent was asked", e);
+            throw new IllegalStateException("interrupted while waiting for an agent", e);
         }
     }
 

@@ -18,9 +18,9 @@ public final class PodRolls {
     /** Why no pod may be evicted now, as the end of a sentence. A pause also counts at rest, when no phase shows it. */
     public static Optional<String> held(Decision decision) {
         if (decision.isPaused()) {
-            return Optional.of("the annotation " + RolloutAnnotation.NAME + " holds it");
+            return Optional.of("paused by the annotation " + RolloutAnnotation.NAME);
         }
-        return decision.phase().isJudged() ? Optional.of("the change of the stage comes first") : Optional.empty();
+        return decision.phase().isJudged() ? Optional.of("waiting for the stage change to finish") : Optional.empty();
     }
 
     /** The decision, telling of the roll where the stage itself gives nothing to tell. */

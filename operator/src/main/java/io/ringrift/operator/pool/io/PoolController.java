@@ -117,7 +117,7 @@ public final class PoolController implements AutoCloseable {
         for (boolean warned = false; ; warned = true) {
             try {
                 PoolWatch watch = PoolWatch.open(client, scope);
-                LOG.log(warned ? Level.INFO : Level.DEBUG, "RingRiftPools of {0} are looked after.", place);
+                LOG.log(warned ? Level.INFO : Level.DEBUG, "Watching RingRiftPools of {0}.", place);
                 return watch;
             } catch (RuntimeException e) {
                 LOG.log(

@@ -77,7 +77,7 @@ final class QueueActor {
                                 view,
                                 at -> at.report(pod.name(), failure),
                                 "ReportRefused",
-                                "The end of " + pod.name() + " cannot be reported: ")
+                                "Cannot report the termination of " + pod.name() + ": ")
                         .ifPresent(items -> {
                             reported.put(pod.name(), failure);
                             Interruptions.charged(pod.name(), failure, items).ifPresent(events::add);

@@ -90,14 +90,12 @@ final class HookCalls {
     private Future<Optional<String>> call(HttpMethod method, String url, Buffer body) {
         Optional<String> named = host(url);
         if (named.isEmpty()) {
-            return Future.succeededFuture(Optional.of("it is no URL with a host that can be called"));
+            return Future.succeededFuture(Optional.of("the URL has no valid host"));
         }
         String host = named.get();
         if (!hosts.contains(host)) {
             return Future.succeededFuture(
-                    Optional.of(
-                            host
-                                    + " is not among the hosts that the operator may call; its administrator adds it to the chart's hooks.hosts"));
+                    Optional.of(host + " is not an allowed host; add it to the chart's hooks.hosts"));
         }
         return Future.succeededFuture(new RequestOptions())
                 .map(options -> options.setAbsoluteURI(url)

@@ -120,7 +120,7 @@ public final class Hooks {
     public synchronized Optional<String> trouble(ResourceID cluster, HooksSpec hooks) {
         return Optional.ofNullable(hooks.events())
                 .flatMap(url -> Optional.ofNullable(troubles.get(cluster)))
-                .map(why -> "spec.rollout.hooks.events did not take the last Event: " + why);
+                .map(why -> "spec.rollout.hooks.events did not accept the last Event: " + why);
     }
 
     /** A map that forgets its oldest entries. */

@@ -59,7 +59,7 @@ public final class PrometheusQueries {
 
     private Result result(PrometheusQuery query) {
         if (server.isEmpty()) {
-            return query.error("the operator knows no Prometheus; its administrator sets the chart's prometheus.url");
+            return query.error("no Prometheus server is configured; set the chart's prometheus.url");
         }
         return Optional.ofNullable(answers.get(query))
                 .filter(answer -> clock.instant().isBefore(answer.at().plus(VALID)))

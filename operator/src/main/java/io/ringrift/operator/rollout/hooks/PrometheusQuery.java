@@ -29,7 +29,7 @@ record PrometheusQuery(String field, String expression) {
     }
 
     Result pending() {
-        return result(Outcome.PENDING, "is being asked");
+        return result(Outcome.PENDING, "is being evaluated");
     }
 
     Result error(String why) {

@@ -53,8 +53,9 @@ public final class Remains {
                 .orElse(0);
         return reached <= wanted
                 ? Optional.empty()
-                : Optional.of("spec.consensus.recoveryGeneration is " + wanted + ", but the cluster of this name has"
-                        + " already reached " + reached + " and it is never lowered: set it to " + reached);
+                : Optional.of("spec.consensus.recoveryGeneration is " + wanted
+                        + ", but the cluster of this name has already reached " + reached
+                        + " and it cannot be lowered: set it to " + reached);
     }
 
     /**
@@ -68,12 +69,12 @@ public final class Remains {
             return Optional.of(resumption.from(shown));
         }
         if (seen.readyPods() > 0) {
-            return Optional.of(resumption.atTarget("its pods run already and their agents do not answer"));
+            return Optional.of(resumption.atTarget("its pods are already running and their agents do not answer"));
         }
         // A volume keeps a Raft log, but no stage.
         boolean raft = model.spec().modesAt(model.spec().stage()).raftEnabled();
         return raft && model.spec().storage() != null && hasVolumes.getAsBoolean()
-                ? Optional.of(resumption.atTarget("its volumes exist already"))
+                ? Optional.of(resumption.atTarget("its volumes already exist"))
                 : Optional.empty();
     }
 

@@ -53,8 +53,8 @@ public final class RolloutAnnotation {
     public static Optional<String> problem(RingRiftCluster cluster) {
         return word(cluster)
                 .filter(text -> directive(text) == Directive.NONE)
-                .map(text -> "Annotation " + NAME + ": \"" + text
-                        + "\" means nothing; allowed are pause, promote and abort.");
+                .map(text ->
+                        "Annotation " + NAME + ": \"" + text + "\" is invalid; it must be pause, promote or abort.");
     }
 
     /** The same record, which also holds the text that was acted on, for as long as it stands there. */

@@ -190,7 +190,7 @@ public final class RolloutPlanner {
     private static NodeReport.Raft raft(AgentReport.RaftPeer peer) {
         return new NodeReport.Raft(
                 peer.available(),
-                peer.message().orElse("it does not say why"),
+                peer.message().orElse("no reason was reported"),
                 peer.leader(),
                 peer.voters(),
                 peer.commitIndex(),

@@ -72,10 +72,10 @@ public final class CertificateAuthority {
     static CertificateAuthority parse(String certificatePem, String privateKeyPem) throws InvalidPemException {
         var authority = new CertificateAuthority(Pem.certificate(certificatePem), Pem.privateKey(privateKeyPem));
         if (authority.certificate.getBasicConstraints() < 0) {
-            throw new InvalidPemException("is not the certificate of an authority (CA:TRUE)");
+            throw new InvalidPemException("is not a CA certificate (CA:TRUE)");
         }
         if (!matches(authority.certificate.getPublicKey(), authority.key)) {
-            throw new InvalidPemException("does not belong to the private key beside it");
+            throw new InvalidPemException("does not match the private key");
         }
         return authority;
     }

@@ -109,9 +109,9 @@ public final class ClusterTls {
         try {
             authority = authority(namespace, name, storedAuthority, now, random, changes);
         } catch (InvalidPemException e) {
-            return new Outcome.Blocked(
-                    "Secret " + name + "-ca: " + e.getMessage()
-                            + "; put the right content back, or delete the Secret to have every certificate of the cluster made anew");
+            return new Outcome.Blocked("Secret " + name + "-ca: " + e.getMessage()
+                    + "; restore the correct content, or delete the Secret to regenerate all"
+                    + " certificates of the cluster");
         }
         // A user's authority may be in another format, which is no reason to write it again.
         Map<String, String> authorityText = changes.isEmpty()
@@ -120,7 +120,7 @@ public final class ClusterTls {
         HostNames names = HostNames.of(namespace, name, domain).plus(moreNames);
         Optional<String> reason = reasonToReplace(storedAgents, authority, names, now);
         Identity identity = reason.isPresent() ? authority.issue(names, now, random) : stored(storedAgents);
-        reason.ifPresent(why -> changes.add("Made a certificate for the agents: " + why + "."));
+        reason.ifPresent(why -> changes.add("Issued a certificate for the agents: " + why + "."));
         Instant renewAt =
                 earlier(identity.validity().renewAt(), authority.validity().renewAt());
         return new Outcome.Ready(
@@ -144,7 +144,7 @@ public final class ClusterTls {
         String certificate = stored.get(AUTHORITY_CERTIFICATE);
         String key = stored.get(AUTHORITY_KEY);
         if (certificate == null && key == null) {
-            changes.add("Made a certificate authority: there was none.");
+            changes.add("Created a certificate authority: there was none.");
             return CertificateAuthority.create(namespace, name, now, random);
         }
         if (certificate == null || key == null) {
@@ -153,7 +153,7 @@ public final class ClusterTls {
         }
         CertificateAuthority authority = CertificateAuthority.parse(certificate, key);
         if (authority.validity().renewalDue(now)) {
-            changes.add("Renewed the certificate authority with the same key: two thirds of its life are over.");
+            changes.add("Renewed the certificate authority with the same key: two thirds of its lifetime have passed.");
             return authority.renew(now, random);
         }
         return authority;
@@ -170,7 +170,7 @@ public final class ClusterTls {
             X509Certificate certificate = Pem.certificate(certificatePem);
             PrivateKey key = Pem.privateKey(keyPem);
             if (!CertificateAuthority.matches(certificate.getPublicKey(), key)) {
-                return Optional.of("the stored one did not fit its key");
+                return Optional.of("the stored one did not match its key");
             }
             if (!authority.signed(certificate)) {
                 return Optional.of("the stored one was not from the cluster's authority");
@@ -179,7 +179,7 @@ public final class ClusterTls {
                 return Optional.of("the stored one had other names");
             }
             if (Validity.of(certificate).renewalDue(now)) {
-                return Optional.of("two thirds of the life of the stored one are over");
+                return Optional.of("two thirds of the stored one's lifetime have passed");
             }
             return Optional.empty();
         } catch (InvalidPemException | CertificateParsingException e) {

@@ -86,8 +86,10 @@ public record GossipRing(String text, Step step, Instant since, Optional<String>
                 lines(key, RandomSecrets.gossipKey(random)), Step.ADDED, now, asked ? occasion.request() : fulfilled);
         return new Outcome(
                 added,
-                Optional.of("Added a new gossip key, which will seal in " + SPREADING.toMinutes() + " minutes: "
-                        + (asked ? "it was asked for." : "the present one is " + LIFE.toDays() + " days old.")));
+                Optional.of("Added a new gossip key, which becomes active in " + SPREADING.toMinutes() + " minutes: "
+                        + (asked
+                                ? "a rotation was requested."
+                                : "the current one is " + LIFE.toDays() + " days old.")));
     }
 
     private Outcome goOn(List<String> keys, Occasion occasion, Instant now) {
@@ -97,7 +99,7 @@ public record GossipRing(String text, Step step, Instant since, Optional<String>
         return step == Step.ADDED
                 ? new Outcome(
                         new GossipRing(lines(keys.get(1), keys.get(0)), Step.PROMOTED, now, fulfilled),
-                        Optional.of("The new gossip key seals now; the old one will be removed in "
+                        Optional.of("The new gossip key is now active; the old one will be removed in "
                                 + SPREADING.toMinutes() + " minutes."))
                 : new Outcome(
                         new GossipRing(lines(keys.getFirst()), Step.REST, now, fulfilled),
@@ -107,7 +109,7 @@ public record GossipRing(String text, Step step, Instant since, Optional<String>
     private Outcome changedByHand(Instant now) {
         return new Outcome(
                 new GossipRing(text, Step.REST, now, fulfilled),
-                Optional.of("The rotation of the gossip key ends here: somebody has changed the keys by hand."));
+                Optional.of("Stopped the gossip key rotation: the keys were changed manually."));
     }
 
     private Outcome unchanged() {

@@ -104,7 +104,7 @@ public final class FormerClusters extends LifecycleSource {
                 unsaved.remove(key);
             }
         } catch (RuntimeException edited) {
-            log.log(Level.WARNING, "ConfigMap {0}/{1}: {2} cannot be read and is passed over", namespace, name, key);
+            log.log(Level.WARNING, "ConfigMap {0}/{1}: {2} cannot be read and is ignored", namespace, name, key);
         }
     }
 
@@ -200,7 +200,8 @@ public final class FormerClusters extends LifecycleSource {
     private void complain(KubernetesClientException refused) {
         log.log(
                 Level.WARNING,
-                "ConfigMap {0}/{1}: {2} What deleted clusters leave to the next ones of their names is known only until this operator ends.",
+                "ConfigMap {0}/{1}: {2} The records of deleted clusters are kept only in memory, until"
+                        + " this operator restarts.",
                 namespace,
                 name,
                 Refusals.words(refused));

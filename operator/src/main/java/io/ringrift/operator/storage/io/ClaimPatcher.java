@@ -54,7 +54,7 @@ public final class ClaimPatcher {
             Optional<Obstacle> obstacle = ClaimMetadata.change(model, templates, claim)
                     .flatMap(change -> writes.send(claim, () -> send(claim, change)));
             if (obstacle.isPresent()) {
-                return obstacle.map(found -> found.prefaced("it cannot get spec.commonMetadata"));
+                return obstacle.map(found -> found.prefaced("cannot apply spec.commonMetadata to it"));
             }
         }
         if (done.size() >= MAX_REMEMBERED) {

@@ -80,7 +80,7 @@ public final class Claims {
             }
             LOG.log(
                     System.Logger.Level.INFO,
-                    "Whether others have claims under the names of new pods is not known: {0}",
+                    "Cannot check for conflicting volume claims of new pods: {0}",
                     Refusals.words(e));
         }
     }

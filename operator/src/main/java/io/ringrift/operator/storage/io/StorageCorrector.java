@@ -111,8 +111,8 @@ public final class StorageCorrector {
                 .flatMap(workload -> delete(
                         workload,
                         "Deleted StatefulSet " + model.name()
-                                + " without its pods, to make it anew: its claim templates"
-                                + " have changed. Members that have a volume keep it.",
+                                + " without its pods, to recreate it: its claim templates have changed. Members"
+                                + " that have a volume keep it.",
                         news));
         if (kept.isPresent()) {
             // It would make the same claims again.

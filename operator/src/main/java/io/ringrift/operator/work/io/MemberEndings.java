@@ -106,7 +106,7 @@ public final class MemberEndings {
                     } else {
                         LOG.log(
                                 Level.WARNING,
-                                "{0}/{1} was evicted, and the work queue could not be told: {2}",
+                                "{0}/{1} was evicted, and the work queue could not be notified: {2}",
                                 cluster.getMetadata().getNamespace(),
                                 member,
                                 refusal.getMessage());

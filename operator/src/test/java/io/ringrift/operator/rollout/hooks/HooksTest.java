@@ -137,10 +137,9 @@ class HooksTest {
         assertThat(asked).containsExactly("/secret-token");
 
         HooksSpec inside = new HooksSpec("http://127.0.0.1:" + server.actualPort() + "/", null);
-        assertThat(answer(inside, "1").objection().orElseThrow())
-                .startsWith("127.0.0.1 is not among the hosts that the operator may call");
+        assertThat(answer(inside, "1").objection().orElseThrow()).startsWith("127.0.0.1 is not an allowed host");
         assertThat(answer(new HooksSpec("http://localhost/%zz", null), "1").objection())
-                .contains("it is no URL with a host that can be called");
+                .contains("the URL has no valid host");
         assertThat(asked).hasSize(1);
     }
 
@@ -167,7 +166,7 @@ class HooksTest {
         hooks.tell(cluster, new Transition(true, "RollbackStarted", "why"));
         await().until(() -> hooks.trouble(DEMO, named).isPresent());
         assertThat(hooks.trouble(DEMO, named))
-                .contains("spec.rollout.hooks.events did not take the last Event: localhost answered 500");
+                .contains("spec.rollout.hooks.events did not accept the last Event: localhost answered 500");
 
         codes.clear();
         hooks.tell(cluster, new Transition(false, "StageReached", "well"));

@@ -133,7 +133,7 @@ class ClusterTlsTest {
         mixed.put(KEY, foreign.agents().get(KEY));
 
         assertThat(ready(decide(made.authority(), mixed, NOW)).changes().getFirst())
-                .contains("did not fit its key");
+                .contains("did not match its key");
         assertThat(ready(decide(made.authority(), foreign.agents(), NOW))
                         .changes()
                         .getFirst())
@@ -180,14 +180,14 @@ class ClusterTlsTest {
                         certificate,
                         AUTHORITY_KEY,
                         foreign.authority().get(AUTHORITY_KEY)),
-                "does not belong to the private key");
+                "does not match the private key");
         assertBlocked(
                 Map.of(
                         AUTHORITY_CERTIFICATE,
                         made.agents().get(CERTIFICATE),
                         AUTHORITY_KEY,
                         made.agents().get(KEY)),
-                "is not the certificate of an authority");
+                "is not a CA certificate");
     }
 
     @Test

@@ -74,7 +74,7 @@ class GossipRingTest {
             Outcome ended = ring(fresh.text(), step).next(HEARD, NOW, random);
             assertThat(ended.ring().step()).isEqualTo(Step.REST);
             assertThat(ended.ring().text()).isEqualTo(fresh.text());
-            assertThat(ended.change().orElseThrow()).contains("by hand");
+            assertThat(ended.change().orElseThrow()).contains("manually");
         }
     }
 
