@@ -143,7 +143,7 @@ class RecipesIT {
         shell("kubectl wait --for=condition=RolledOut rrp/spare --timeout=1m").ok();
 
         assertThat(shell("kubectl ringrift status worker || true").ok())
-                .containsPattern("rented--.* heard .* ago .*rented-2")
+                .containsPattern("rented--.* last seen .* ago .*rented-2")
                 .contains("pool spare: 0 of 0 pods");
         shell("timeout 10 kubectl ringrift token revoke worker rented").ok();
         await().atMost(Duration.ofSeconds(30))
