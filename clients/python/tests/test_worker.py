@@ -186,7 +186,8 @@ def test_a_frozen_worker_of_the_same_node_completes_nothing_when_it_wakes(
     frozen.terminate()  # This lets it return its own result as soon as it wakes.
     frozen.send_signal(signal.SIGCONT)
     assert frozen.wait(60) == 0
-    assert "is no longer assigned" in frozen.output()
+    # Its heartbeat or its result is rejected, whichever comes first.
+    assert "is no longer assigned" in frozen.output() or "came too late" in frozen.output()
     assert client.work.get(item.work_id).result == "fresh"
 
 
