@@ -23,7 +23,7 @@ page             quiet  jars node chromium
 releases         quiet  jars linux history
 operator         quiet  jars api-server helm
 operator-oldest  quiet  jars api-server helm
-faults           alone  jars namespaces
+faults           alone  jars namespaces python
 pods             alone  jars kubernetes helm prometheus
 pods-oldest      alone  jars kube helm prometheus
 '

@@ -119,6 +119,11 @@ final class HistoryCluster implements AutoCloseable {
         restart(agent.use(version).configure(modes(stage())));
     }
 
+    /** Agents that restart from now on begin at the present stage, as pods do. */
+    void keepStageAtRestart() {
+        agents.forEach(agent -> agent.configure(modes(stage())));
+    }
+
     /** Whether these are the modes of the wanted stage. */
     boolean runsStage(String membership, String consensus) {
         Map<String, String> modes = modes(stage());

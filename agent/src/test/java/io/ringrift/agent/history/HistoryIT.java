@@ -31,6 +31,18 @@ class HistoryIT {
         run(Long.parseLong(SECONDS), "--seconds", SECONDS);
     }
 
+    /** One shape of each client, and one round of faults. */
+    @Test
+    void programsNeverOverlapAndOneAlwaysRuns() throws Exception {
+        runPrograms(0, "--shapes", "python_to_thread,command_lead,java_executor,python_subprocess");
+    }
+
+    @Tag("long")
+    @Test
+    void programsOfEveryShapeUnderFaults() throws Exception {
+        runPrograms(300);
+    }
+
     /** Once down through the stages; {@code -Dringrift.upgrades=2} goes up again, so that each stage sees both directions. */
     @Tag("long")
     @ParameterizedTest
@@ -59,7 +71,27 @@ class HistoryIT {
                 ReleasedVersion.agentJar(release).toString());
     }
 
+    /** Python is installed first, because the history's network reaches no registry. */
+    private void runPrograms(long seconds, String... arguments) throws IOException, InterruptedException {
+        Process script = new ProcessBuilder("../hack/python", "interpreter")
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        String python = script.inputReader().readLine();
+        assertThat(script.waitFor()).as("the status of hack/python interpreter").isZero();
+        List<String> main = List.of(
+                "-XX:TieredStopAtLevel=1",
+                "-Dringrift.python=" + python,
+                ProgramHistory.class.getName(),
+                "--seconds",
+                Long.toString(seconds));
+        run(main, 2 * seconds, arguments);
+    }
+
     private void run(long seconds, String... arguments) throws IOException, InterruptedException {
+        run(List.of(HistoryRun.class.getName()), seconds, arguments);
+    }
+
+    private void run(List<String> main, long seconds, String... arguments) throws IOException, InterruptedException {
         Path said = directory.resolve("said.txt");
         List<String> command = new ArrayList<>(List.of(
                 "unshare",
@@ -67,10 +99,9 @@ class HistoryIT {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
                 "-cp",
-                System.getProperty("java.class.path"),
-                HistoryRun.class.getName(),
-                "--seed",
-                SEED));
+                System.getProperty("java.class.path")));
+        command.addAll(main);
+        command.addAll(List.of("--seed", SEED));
         command.addAll(List.of(arguments));
         Process run = new ProcessBuilder(command)
                 .redirectErrorStream(true)

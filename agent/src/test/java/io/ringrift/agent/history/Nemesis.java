@@ -41,8 +41,9 @@ final class Nemesis implements Runnable {
         mend();
     }
 
-    private void fault() {
-        switch (random.nextInt(18)) {
+    /** Below stage 3, it chooses among the first ten, which neither need Raft nor start it. */
+    void fault() {
+        switch (random.nextInt(cluster.stage() > 2 ? 18 : 10)) {
             case 0 -> kill("kill", any());
             case 1, 2 -> kill("kill of the leader", leader());
             case 3 -> killAll();
