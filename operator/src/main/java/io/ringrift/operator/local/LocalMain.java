@@ -80,13 +80,7 @@ public final class LocalMain {
 
     private static int session(Options options, LocalCluster cluster, Actions actions, Terminal terminal)
             throws IOException, InterruptedException {
-        actions.until(
-                        "the cluster has not started",
-                        now -> now.hasLeader()
-                                && now.resource().knownStatus().stage() != null
-                                && now.seen().members().stream().allMatch(now::hasJoined))
-                .await();
-        terminal.event("Ready.");
+        new FirstStart(cluster, actions, terminal).await();
         if (options.tour()) {
             new Tour(cluster, actions, terminal).run();
             return 0;
