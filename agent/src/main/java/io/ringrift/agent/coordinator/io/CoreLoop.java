@@ -66,6 +66,7 @@ public final class CoreLoop {
     private final Map<Long, Promise<JsonObject>> exchanges = new HashMap<>();
     private final long startNanos = System.nanoTime();
     private final HybridCoordinator core;
+    private Duration handOverDeadline = Duration.ZERO;
     private Optional<RaftPort> raft = Optional.empty();
     private Consumer<AgentView> viewListener = view -> {};
     private volatile Snapshot snapshot;
@@ -123,7 +124,11 @@ public final class CoreLoop {
         context.runOnContext(run -> {
             boolean handsOver = core.successor().isPresent();
             input(core::retire);
-            Duration latest = handsOver ? now().plus(HAND_OVER) : Duration.ZERO;
+            // SIGTERM may come in the middle of a drain's handover, and must wait for the same successor.
+            if (handsOver) {
+                handOverDeadline = now().plus(HAND_OVER);
+            }
+            Duration latest = handOverDeadline;
             await(done, () -> isHandedOver() || now().compareTo(latest) >= 0);
         });
         return done.future();
