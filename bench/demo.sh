@@ -13,7 +13,7 @@ demo_up() {                                                     # at stage 0, wi
   export KUBECONFIG
   "$ROOT/hack/cluster" load bench "$ROOT"/target/images/{agent,operator}.tar 2>/dev/null
   find_clients
-  helm install ringrift "$ROOT/helm/ringrift" --namespace "$NAMESPACE" --create-namespace --wait --timeout 3m >/dev/null
+  helm install ringrift "$ROOT/helm/ringrift" --namespace "$NAMESPACE" --create-namespace --set replicas=1 --wait --timeout 3m >/dev/null
   kubectl apply -f "$ROOT/samples/demo.yaml" >/dev/null
   kubectl patch rrc demo --type=merge -p '{"spec":{"rollout":{"soak":"0s","verify":"1s"}}}' >/dev/null
   kubectl wait --for=condition=Ready rrc/demo --timeout=180s >/dev/null

@@ -4,8 +4,9 @@
 nameOverride: ""
 fullnameOverride: ""
 
-# How many operators run. One works at a time, the others stand by; a second one shortens the gap when a node dies.
-replicas: 1
+# How many operators run. One works at a time, the others stand by; with only one, no leader's Service
+# follows its leader for about a minute after the operator's node is lost.
+replicas: 2
 
 image:
   registry: ""                      # registry.example.com; empty: the container runtime's default
@@ -106,8 +107,8 @@ podAnnotations: {}
 
 nodeSelector: {}
 tolerations: []                     # added after yours: a node that is unreachable or not ready, for 10 s
-affinity: {}                        # empty: several operators avoid each other's nodes
-topologySpreadConstraints: []
+affinity: {}
+topologySpreadConstraints: []       # operators prefer different nodes, unless you give a constraint for kubernetes.io/hostname
 priorityClassName: ""
 
 podDisruptionBudget:

@@ -90,7 +90,7 @@ function choice(clusters) {
 }
 
 /** @param {any} resource @returns {Cluster} */
-function detail({ namespace, name, stage: wanted, status, members = [], work = null, pools = [] }) {
+function detail({ namespace, name, stage: wanted, status, members = [], work = null, pools = [], notice }) {
   const { rollout = {}, membership = {}, consensus = {}, conditions = [], history = [] } = status;
   return {
     name: `${namespace}/${name}`,
@@ -99,7 +99,7 @@ function detail({ namespace, name, stage: wanted, status, members = [], work = n
     named: members.length > 0,
     explains: false,
     ladder: ladder((stage) => ({ current: stage === status.stage, note: noted(stage, wanted, status) })),
-    progress: [rollout.message, soak(conditions)].filter(Boolean).join(". "),
+    progress: [rollout.message, soak(conditions), notice].filter(Boolean).join(". "),
     gates: gates(status),
     asked: "as reported by the agents to the operator",
     work,

@@ -95,21 +95,11 @@ spec:
           effect: NoExecute
           tolerationSeconds: 10
         {{- end }}
-      {{- if .Values.affinity }}
+      {{- with .Values.affinity }}
       affinity:
-        {{- toYaml .Values.affinity | nindent 8 }}
-      {{- else if gt (int .Values.replicas) 1 }}
-      affinity:
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels:
-                    {{- include "ringrift.selectorLabels" . | nindent 20 }}
+        {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.topologySpreadConstraints }}
+      {{- with include "ringrift.spreading" . | fromYamlArray }}
       topologySpreadConstraints:
         {{- toYaml . | nindent 8 }}
       {{- end }}

@@ -3,6 +3,7 @@ package io.ringrift.e2e;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,6 +53,32 @@ final class Release implements AutoCloseable {
     /** Upgrades the operator with what it was installed with and these settings, and waits until the new one is ready. */
     void upgrade(String... settings) {
         helm("upgrade", chart, "--reuse-values", settings);
+    }
+
+    /** Upgrades to the chart's default values, with a standby operator. The next {@link #upgrade} goes back to one. */
+    void upgradeToDefaults() {
+        String registries = "image.registry=" + REGISTRY + ",agent.image.registry=" + REGISTRY;
+        kubernetes
+                .helm("upgrade", NAME, chart, "-n", NAMESPACE, "--reset-values", "--wait", "--set", registries)
+                .ok();
+    }
+
+    /** The pods of all operators, including those that are terminating. */
+    List<Pod> pods() {
+        return kubernetes
+                .client()
+                .pods()
+                .inNamespace(NAMESPACE)
+                .withLabel("app.kubernetes.io/component", "operator")
+                .list()
+                .getItems();
+    }
+
+    /** The name of the pod that holds the Lease. */
+    String holder() {
+        return kubernetes
+                .kubectl("get", "lease", "-n", NAMESPACE, OPERATOR, "-o", "jsonpath={.spec.holderIdentity}")
+                .ok();
     }
 
     /** Removes this version, with every cluster, and installs the operator and chart of a released one. */
@@ -196,6 +223,9 @@ final class Release implements AutoCloseable {
                 "--wait",
                 "--timeout",
                 "2m",
+                // A standby costs CPU at every restart, and most tests want to know where the one operator is.
+                "--set",
+                "replicas=1",
                 "--set",
                 "image.registry=" + REGISTRY,
                 "--set",

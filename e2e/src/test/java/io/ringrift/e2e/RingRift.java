@@ -216,7 +216,7 @@ final class RingRift implements AutoCloseable {
         return new Worker(forward, pod, token);
     }
 
-    private String credential() {
+    String credential() {
         String encoded = kubernetes
                 .client()
                 .secrets()

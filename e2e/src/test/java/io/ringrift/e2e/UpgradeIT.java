@@ -53,21 +53,15 @@ class UpgradeIT {
 
     @Test
     @Order(3)
-    void oneOfTwoOperatorsWorksAndTheOtherTakesOver(Kubernetes kubernetes) {
-        String holder = holder(kubernetes);
+    void oneOfTwoOperatorsWorksAndTheOtherTakesOver(Kubernetes kubernetes, Release release) {
+        String holder = release.holder();
         kubernetes
                 .kubectl("delete", "pod", "-n", Release.NAMESPACE, holder, "--grace-period=0", "--force")
                 .ok();
         await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(holder(kubernetes)).isNotEqualTo(holder));
+                .untilAsserted(() -> assertThat(release.holder()).isNotEqualTo(holder));
         cluster.kubectl("delete", "service", "steady").ok();
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertThat(cluster.objects()).contains("service/steady"));
-    }
-
-    private static String holder(Kubernetes kubernetes) {
-        return kubernetes
-                .kubectl("get", "leases", "-n", Release.NAMESPACE, "-o", "jsonpath={.items[0].spec.holderIdentity}")
-                .ok();
     }
 }

@@ -75,6 +75,9 @@ class PackagedOperatorIT {
             assertThat(leader.body("/status")).contains("\"name\":\"demo\"", "\"alive\":\"3/3\"");
             assertThat(leader.body("/status/" + namespace + "/demo")).contains("\"stage\":0", "\"conditions\":[");
             assertThat(leader.code("/status/" + namespace + "/other")).isEqualTo(404);
+            await().atMost(START)
+                    .untilAsserted(() -> assertThat(standby.body("/status/" + namespace + "/demo"))
+                            .contains("kubectl port-forward -n " + home + " " + holder));
             String stage = "ringrift_cluster_stage{namespace=\"" + namespace + "\",name=\"demo\"} 0.0";
             assertThat(leader.body("/q/metrics")).contains("operator_sdk_", stage, "ringrift_operator_leads 1.0");
             assertThat(standby.body("/q/metrics"))

@@ -235,13 +235,25 @@ class ChartTest {
     }
 
     @Test
-    void twoOperatorsAvoidEachOthersNode() {
-        var rendered = Rendered.installed("replicas: 2");
-        var term = rendered.operatorPod()
-                .at("/affinity/podAntiAffinity/preferredDuringSchedulingIgnoredDuringExecution/0/podAffinityTerm");
-        assertThat(term.path("topologyKey").asText()).isEqualTo("kubernetes.io/hostname");
-        assertThat(term.path("labelSelector"))
+    void byDefaultTwoOperatorsPreferDifferentNodes() {
+        var rendered = Rendered.installed("");
+        var constraint = rendered.operatorPod().at("/topologySpreadConstraints/0");
+        assertThat(rendered.one("Deployment").at("/spec/replicas").asInt()).isEqualTo(2);
+        assertThat(constraint.path("topologyKey").asText()).isEqualTo("kubernetes.io/hostname");
+        assertThat(constraint.path("whenUnsatisfiable").asText()).isEqualTo("ScheduleAnyway");
+        assertThat(constraint.path("labelSelector"))
                 .isEqualTo(rendered.one("Deployment").at("/spec/selector"));
+    }
+
+    @Test
+    void aUsersConstraintForNodesReplacesTheCharts() {
+        var pod = Rendered.installed("""
+                topologySpreadConstraints:
+                  - {maxSkew: 3, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway}
+                """).operatorPod();
+        assertThat(pod.path("topologySpreadConstraints"))
+                .map(constraint -> constraint.path("maxSkew").asInt())
+                .containsExactly(3);
     }
 
     @Test

@@ -55,6 +55,7 @@ public record ClusterList(List<Brief> clusters, int total) {
      * @param stage the wanted one; null where this operator cannot read the spec
      * @param members nobody before each agent was asked once
      * @param work how many pieces there are, by status; null while there is no replicated state
+     * @param notice why this view is incomplete; null if it is complete
      */
     public record Detail(
             String namespace,
@@ -63,7 +64,8 @@ public record ClusterList(List<Brief> clusters, int total) {
             RingRiftClusterStatus status,
             List<MemberBrief> members,
             Map<String, Long> work,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<PoolBrief> pools) {
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<PoolBrief> pools,
+            @JsonInclude(JsonInclude.Include.NON_NULL) String notice) {
 
         /** Of what the resource says, and the agents. */
         public static Detail of(
@@ -78,7 +80,15 @@ public record ClusterList(List<Brief> clusters, int total) {
                     cluster.knownStatus(),
                     MemberBrief.of(replies),
                     AgentFigures.newest(figures).map(State::work).orElse(null),
-                    PoolBrief.of(cluster, pools));
+                    PoolBrief.of(cluster, pools),
+                    null);
+        }
+
+        /** The view of a standby operator, which polls no agents and watches no pools. */
+        public Detail atStandby(String operatorNamespace, String activePod) {
+            String advice = "This operator is a standby. For members, work and pools, run: kubectl port-forward -n "
+                    + operatorNamespace + " " + activePod + " 8080";
+            return new Detail(namespace, name, stage, status, members, work, pools, advice);
         }
     }
 }

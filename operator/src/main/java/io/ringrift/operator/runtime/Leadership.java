@@ -23,6 +23,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -36,19 +37,20 @@ import java.util.concurrent.Future;
  * second.
  */
 @Singleton
-final class Leadership {
+public final class Leadership {
     private static final System.Logger LOG = System.getLogger(LoggerNames.LEADERSHIP);
 
-    /** A new leader works at the latest so long after the old one died. */
-    private static final Duration LEASE = Duration.ofSeconds(15);
+    /** Shorter than the usual 15 s: if a node takes this operator and a leader with it, that leader's Service is down meanwhile. */
+    private static final Duration LEASE = Duration.ofSeconds(10);
 
-    private static final Duration RENEW_DEADLINE = Duration.ofSeconds(10);
-    private static final Duration RETRY = Duration.ofSeconds(2);
+    private static final Duration RENEW_DEADLINE = Duration.ofSeconds(7);
+    private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final KubernetesClient client;
     private final OperatorConfig config;
     private final String identity;
     private volatile boolean leads;
+    private volatile String holder = "";
     private boolean ending;
     private Future<?> regaining = CompletableFuture.completedFuture(null);
 
@@ -65,6 +67,11 @@ final class Leadership {
     /** Whether this is the one that works. */
     boolean leads() {
         return leads;
+    }
+
+    /** The pod of the active operator, if this one is a standby and knows it. */
+    public Optional<String> activeElsewhere() {
+        return Optional.ofNullable(holder).filter(pod -> !leads && !pod.isEmpty());
     }
 
     /** Runs before the operator is stopped, which ends the election and calls back. */
@@ -96,7 +103,7 @@ final class Leadership {
     }
 
     /** Where the lease lies, beside the operators. */
-    String namespace() {
+    public String namespace() {
         return config.leaseNamespace().orElse(client.getNamespace());
     }
 
@@ -112,7 +119,7 @@ final class Leadership {
                         RENEW_DEADLINE,
                         RETRY,
                         identity,
-                        new LeaderCallbacks(() -> leads = true, () -> notRenewed(name), holder -> {}),
+                        new LeaderCallbacks(() -> leads = true, () -> notRenewed(name), next -> holder = next),
                         false))
                 .orElse(null);
     }

@@ -12,6 +12,7 @@ import io.ringrift.operator.page.ClusterList.Brief;
 import io.ringrift.operator.page.ClusterList.Detail;
 import io.ringrift.operator.page.PageAccess;
 import io.ringrift.operator.pool.io.PoolController;
+import io.ringrift.operator.runtime.Leadership;
 import io.ringrift.operator.runtime.OperatorConfig;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
@@ -46,6 +47,7 @@ final class PageRoutes {
     private final PageAccess access;
     private final AgentSync agents;
     private final PoolController pools;
+    private final Leadership leadership;
     private String list;
     private long listUntil;
 
@@ -54,11 +56,13 @@ final class PageRoutes {
             KubernetesClient client,
             AgentSync agents,
             PoolController pools,
+            Leadership leadership,
             OperatorConfig config) {
         this.operator = operator;
         this.client = client;
         this.agents = agents;
         this.pools = pools;
+        this.leadership = leadership;
         this.access = config.page();
     }
 
@@ -93,18 +97,20 @@ final class PageRoutes {
         clusters()
                 .flatMap(known -> known.get(id))
                 .ifPresentOrElse(
-                        cluster -> PageResponses.json(
-                                context,
-                                200,
-                                written(Detail.of(
-                                        cluster,
-                                        agents.replies(id).orElse(Map.of()),
-                                        agents.figures(id),
-                                        pools.pools()))),
+                        cluster -> PageResponses.json(context, 200, written(detailOf(cluster))),
                         () -> refuse(
                                 context,
                                 404,
                                 "This operator manages no RingRiftCluster with that namespace and name."));
+    }
+
+    private Detail detailOf(RingRiftCluster cluster) {
+        ResourceID id = ResourceID.fromResource(cluster);
+        Detail detail = Detail.of(cluster, agents.replies(id).orElse(Map.of()), agents.figures(id), pools.pools());
+        return leadership
+                .activeElsewhere()
+                .map(pod -> detail.atStandby(leadership.namespace(), pod))
+                .orElse(detail);
     }
 
     private synchronized String list() {
