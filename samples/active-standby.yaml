@@ -5,10 +5,11 @@ kind: RingRiftCluster
 metadata:
   name: server
 spec:
-  stage: 0  # any stage works; stage 4 replaces a lost node's leader soonest
+  stage: 4  # any stage works; stage 4 replaces a lost node's leader soonest
   replicas: 3
   consensus:
     leaderNeeds: ReadyWorkload
+    profile: patient  # a pause or network outage of 1 s does not change the leader
   security:
     protectReads: true  # other pods need the credential to read keys, work and backups
   template:

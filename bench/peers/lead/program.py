@@ -20,4 +20,4 @@ def start(cluster: ringrift.Client) -> None:
         note("end")
 
 
-ringrift.Client().lead(start, fenced=sys.argv[1] == "fenced")
+ringrift.Client().lead(start, fenced=sys.argv[1] == "fenced", release_on_return=True)

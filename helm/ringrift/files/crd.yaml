@@ -319,10 +319,13 @@ spec:
                   profile:
                     default: "default"
                     description: "Raft's election timeouts: default (75-150 ms, rising\
-                      \ to 1 s while heartbeats arrive late), steady (150-300 ms)\
-                      \ or throttled (500-1000 ms)."
+                      \ to 1 s while heartbeats arrive late), steady (150-300 ms),\
+                      \ throttled (500-1000 ms) or patient (2.2 s, so that a pause\
+                      \ of 1 s does not change the leader). Agents before 0.5.0 run\
+                      \ patient as throttled."
                     enum:
                     - "default"
+                    - "patient"
                     - "steady"
                     - "throttled"
                     type: "string"

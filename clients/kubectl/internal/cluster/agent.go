@@ -55,6 +55,16 @@ type AgentStatus struct {
 		} `json:"swim"`
 		Raft Raft `json:"raft"`
 	} `json:"swim_raft"`
+	Incidents struct {
+		Latest []Incident `json:"latest"`
+	} `json:"incidents"`
+}
+
+// Incident is an unplanned event that an agent has seen since it started.
+type Incident struct {
+	Kind       string  `json:"kind"`
+	Shadow     bool    `json:"shadow"`
+	AgeSeconds float64 `json:"age_seconds"`
 }
 
 // Fallback is what an agent falls back to, and why.

@@ -52,6 +52,7 @@ type Spec struct {
 		Shadow      bool     `json:"shadow"`
 		VoterNames  []string `json:"voterNames"`
 		LeaderNeeds string   `json:"leaderNeeds"`
+		Profile     string   `json:"profile"`
 	} `json:"consensus"`
 	Ports struct {
 		HTTP int `json:"http"`

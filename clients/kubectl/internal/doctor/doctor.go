@@ -77,6 +77,7 @@ func Examine(facts Facts) []Finding {
 	e.rollout()
 	e.silent()
 	e.leader()
+	e.elections()
 	e.versions()
 	e.clocks()
 	e.nodes()

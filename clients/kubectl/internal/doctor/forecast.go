@@ -11,7 +11,7 @@ import (
 // The profiles, from the quickest to the most patient.
 var (
 	swimProfiles = []string{"fast", "default", "low-bandwidth"}
-	raftProfiles = []string{"default", "steady", "throttled"}
+	raftProfiles = []string{"default", "steady", "throttled", patientProfile}
 )
 
 // forecast says what the protocols in the shadow would have done, and suggests a more patient profile.
@@ -44,11 +44,14 @@ func (e *examination) predict(stage int, kind, protocol, deed, advice string) {
 		}
 		return
 	}
-	times := fmt.Sprintf("%d times", seen.Count)
-	if seen.Count == 1 {
-		times = "once"
+	e.find(stage, Warning, "forecast", fmt.Sprintf("%s have %s %s (last: %s, %s ago)", begin, deed, howOften(seen.Count), seen.Member, text.Duration(now.Sub(seen.Time))), advice)
+}
+
+func howOften(count int) string {
+	if count == 1 {
+		return "once"
 	}
-	e.find(stage, Warning, "forecast", fmt.Sprintf("%s have %s %s (last: %s, %s ago)", begin, deed, times, seen.Member, text.Duration(now.Sub(seen.Time))), advice)
+	return fmt.Sprintf("%d times", count)
 }
 
 func count(forecast *cluster.Forecast, kind string) cluster.IncidentCount {

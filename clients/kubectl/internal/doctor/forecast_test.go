@@ -16,7 +16,7 @@ func TestTheForecastSuggestsTheNextProfileAndBlocksNothing(t *testing.T) {
 		"SWIM would have declared a living member dead 3 times (last: demo-1": {SwimProfile: "default", Counts: []cluster.IncidentCount{dead}},
 		"spec.membership.profile: low-bandwidth":                              {SwimProfile: "default", Counts: []cluster.IncidentCount{dead}},
 		"spec.consensus.profile: steady":                                      {RaftProfile: "default", Counts: []cluster.IncidentCount{lost}},
-		"No profile has longer timeouts":                                          {RaftProfile: "throttled", Counts: []cluster.IncidentCount{lost}},
+		"No profile has longer timeouts":                                      {RaftProfile: "patient", Counts: []cluster.IncidentCount{lost}},
 		"Raft would never have lost its leader":                               {RaftProfile: "default"},
 		"are not counted":                                                     {RaftProfile: "default", NotCounted: true},
 	} {

@@ -32,7 +32,7 @@ class ActiveStandbyIT {
             throws IOException {
         String sample = Files.readString(Tools.project("samples/active-standby.yaml"))
                 .replace("busybox:1.36", Release.image("helper"))
-                .replace("stage: 0", "stage: " + stage)
+                .replace("stage: 4", "stage: " + stage)
                 .replace("ReadyWorkload", needs)
                 .replaceFirst("command: .*", CRASHING);
         Path file = Files.writeString(directory.resolve("sample.yaml"), sample);

@@ -183,7 +183,8 @@ public record AgentConfig(
     public enum RaftProfile implements Token {
         DEFAULT,
         STEADY,
-        THROTTLED
+        THROTTLED,
+        PATIENT
     }
 
     /** How many of the configured members must agree before a Bully leader leads. */

@@ -10,22 +10,31 @@ import java.time.Duration;
  *
  * @param min shortest election timeout; voters refuse to vote for so long after they heard a leader
  * @param max longest election timeout
+ * @param lease how long a leader may act after the sending of what a majority of voters answered
+ * @param alwaysTolerated a shorter silence neither starts an election nor makes the leader step down
  * @param longestBorne how long a silence is borne at most where voters are known to hear each other late ({@link AdaptiveElectionTimeout}); zero: the timeouts are fixed
  */
-public record RaftTimes(Duration min, Duration max, Duration longestBorne) {
+public record RaftTimes(Duration min, Duration max, Duration lease, Duration alwaysTolerated, Duration longestBorne) {
 
     /** What a profile stands for. */
     public static RaftTimes of(RaftProfile profile) {
         return switch (profile) {
-            case DEFAULT -> new RaftTimes(Duration.ofMillis(75), Duration.ofMillis(150), Duration.ofSeconds(1));
-            case STEADY -> new RaftTimes(Duration.ofMillis(150), Duration.ofMillis(300), Duration.ZERO);
-            case THROTTLED -> new RaftTimes(Duration.ofMillis(500), Duration.ofMillis(1_000), Duration.ZERO);
+            case DEFAULT -> millis(75, 60, 0, 1_000);
+            case STEADY -> millis(150, 120, 0, 0);
+            case THROTTLED -> millis(500, 400, 0, 0);
+            // TCP's back-off turns a cut of 1 s into a silence of 1.7 s.
+            // The lease must equal that of THROTTLED, which older voters of the same group run.
+            case PATIENT -> millis(150, 400, 2_200, 2_200);
         };
     }
 
-    /** How long a leader may act after the sending of what a majority of voters answered. */
-    public Duration lease() {
-        return min.multipliedBy(8).dividedBy(10);
+    private static RaftTimes millis(long min, long lease, long alwaysTolerated, long longestBorne) {
+        return new RaftTimes(
+                Duration.ofMillis(min),
+                Duration.ofMillis(2 * min),
+                Duration.ofMillis(lease),
+                Duration.ofMillis(alwaysTolerated),
+                Duration.ofMillis(longestBorne));
     }
 
     /**

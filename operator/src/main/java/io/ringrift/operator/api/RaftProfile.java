@@ -10,7 +10,9 @@ public enum RaftProfile implements Token {
     /** 150 to 300 ms: where pauses are common. */
     STEADY,
     /** 500 to 1000 ms: where voters are starved of CPU. */
-    THROTTLED;
+    THROTTLED,
+    /** Tolerates 2.2 s of silence, for programs that are expensive to restart. */
+    PATIENT;
 
     @JsonValue
     @Override

@@ -121,7 +121,14 @@ public final class Keys {
             "RINGRIFT_RAFT_PROFILE",
             Values.oneOf(RaftProfile.class),
             "default",
-            "Election timeouts: default 75-150 ms (adaptive, up to 1 s), steady 150-300 ms, throttled 500-1000 ms.");
+            "Election timeouts: default 75-150 ms (adaptive, up to 1 s), steady 150-300 ms, throttled 500-1000 ms;"
+                    + " patient tolerates a leader that is silent for 2.2 s.");
+    public static final Key<Boolean> RAFT_PATIENT = Key.live(
+            "RINGRIFT_RAFT_PATIENT",
+            Values.BOOLEAN,
+            "false",
+            "Selects the profile patient, whatever RINGRIFT_RAFT_PROFILE says."
+                    + " Agents before 0.5.0 ignore this key, but refuse that value.");
     public static final Key<Long> RAFT_RECOVERY_GENERATION = Key.live(
             "RINGRIFT_RAFT_RECOVERY_GENERATION",
             Values.GENERATION,
@@ -260,6 +267,7 @@ public final class Keys {
             RAFT_PORT,
             RAFT_VOTERS,
             RAFT_PROFILE,
+            RAFT_PATIENT,
             RAFT_RECOVERY_GENERATION,
             RAFT_STATE_GROUP,
             RAFT_STATE_LOST,

@@ -7,6 +7,7 @@ import io.ringrift.agent.config.AgentConfig.KnownState;
 import io.ringrift.agent.config.AgentConfig.Logging;
 import io.ringrift.agent.config.AgentConfig.Peer;
 import io.ringrift.agent.config.AgentConfig.Raft;
+import io.ringrift.agent.config.AgentConfig.RaftProfile;
 import io.ringrift.agent.config.AgentConfig.Security;
 import io.ringrift.agent.config.AgentConfig.Swim;
 import io.ringrift.agent.config.ConsensusMode;
@@ -41,6 +42,11 @@ final class ConfigParser {
         return new ConfigParser(settings, fixed, files, findings).config();
     }
 
+    private RaftProfile raftProfile() {
+        RaftProfile named = settings.value(Keys.RAFT_PROFILE);
+        return settings.value(Keys.RAFT_PATIENT) ? RaftProfile.PATIENT : named;
+    }
+
     private AgentConfig config() {
         MembershipMode membership = settings.value(Keys.MEMBERSHIP_MODE);
         ConsensusMode consensus = settings.value(Keys.CONSENSUS_MODE);
@@ -52,7 +58,7 @@ final class ConfigParser {
         Raft raft = new Raft(
                 raftEnabled,
                 nodes.voters(peers, raftEnabled),
-                settings.value(Keys.RAFT_PROFILE),
+                raftProfile(),
                 settings.value(Keys.RAFT_RECOVERY_GENERATION),
                 new KnownState(settings.get(Keys.RAFT_STATE_GROUP), settings.get(Keys.RAFT_STATE_LOST)),
                 settings.value(Keys.RAFT_RESTORE_FIRST),

@@ -17,12 +17,19 @@ public final class AdaptiveElectionTimeout {
 
     private final long usualNanos;
     private final long mostNanos;
+    private final Duration alwaysTolerated;
     private final RecentRange followerGaps = new RecentRange(PERIOD);
     private final RecentRange leaderGaps = new RecentRange(PERIOD);
 
     public AdaptiveElectionTimeout(RaftTimes times) {
         usualNanos = times.min().toNanos();
         mostNanos = times.longestBorne().toNanos();
+        alwaysTolerated = times.alwaysTolerated();
+    }
+
+    /** The silence that the profile tolerates even if no heartbeat was late before. */
+    public Duration alwaysTolerated() {
+        return alwaysTolerated;
     }
 
     /** Records a gap between two messages of the leader. */
@@ -60,6 +67,7 @@ public final class AdaptiveElectionTimeout {
 
     private boolean tolerates(RecentRange gaps, long silenceNanos, long nowNanos) {
         long longest = gaps.max(nowNanos).orElse(0);
-        return longest > usualNanos && silenceNanos < Math.min(2 * longest, mostNanos);
+        long learned = longest > usualNanos ? Math.min(2 * longest, mostNanos) : 0;
+        return silenceNanos < Math.max(learned, alwaysTolerated.toNanos());
     }
 }

@@ -210,9 +210,11 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
                 this::leastPatience);
     }
 
-    /** Twice the longest election timeout, so that a connection outlasts every silence that an election tolerates. */
+    /** At least twice the longest election timeout, so that a connection outlasts every silence that an election tolerates. */
     private Duration leastPatience() {
-        return settings.backoff().timeout(System.nanoTime()).multipliedBy(4);
+        return Durations.max(
+                settings.backoff().timeout(System.nanoTime()).multipliedBy(4),
+                lateness().alwaysTolerated());
     }
 
     /** Asks, and waits for so long at most. */

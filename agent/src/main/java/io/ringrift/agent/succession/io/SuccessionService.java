@@ -17,8 +17,13 @@ import java.util.function.Supplier;
 
 /** Runs {@link Succession}: feeds it the agent's view, holds each task's request until there is news, and sends notices. Thread-safe. */
 public final class SuccessionService {
-    /** Well below the 2 s after which a client gives up its leadership. */
     private static final long HOLD_MILLIS = 500;
+
+    /** A client gives up 2 s after its last confirmation, so this time is taken from the outage that it survives. */
+    private static final long LEADER_HOLD_MILLIS = 250;
+
+    /** No event announces that a lapsed lease is valid again. */
+    private static final long LAPSED_HOLD_MILLIS = 50;
 
     /** By then the successor has started anyway, with the default grace. */
     private static final Duration LONGEST_WAIT_AT_EXIT = Duration.ofSeconds(8);
@@ -51,7 +56,7 @@ public final class SuccessionService {
         refresh();
     }
 
-    /** Answers once the task has news, or after half a second. Empty if there are too many tasks. */
+    /** Answers once the task has news, or after half a second at most. Empty if there are too many tasks. */
     public synchronized Optional<Future<HeldAnswer>> renew(String id, Optional<String> name, Duration grace) {
         Duration now = refresh();
         if (!succession.renew(id, name, grace, now)) {
@@ -64,9 +69,16 @@ public final class SuccessionService {
         if (succession.hasNews(id, now)) {
             answer(id, now);
         } else {
-            rest.owner().setTimer(HOLD_MILLIS, due -> expire(id, poll));
+            rest.owner().setTimer(holdMillis(view.get()), due -> expire(id, poll));
         }
         return Optional.of(poll.reply.future());
+    }
+
+    private static long holdMillis(AgentView seen) {
+        if (seen.mayAct()) {
+            return LEADER_HOLD_MILLIS;
+        }
+        return seen.leadership().leader().equals(Optional.of(seen.nodeId())) ? LAPSED_HOLD_MILLIS : HOLD_MILLIS;
     }
 
     public synchronized void release(String id) {

@@ -180,7 +180,7 @@ class BadConfigurationTest {
                 bad("RAFT_VOTERS=Host_7", "RAFT_VOTERS=Host_7: entry \"Host_7\" is not a DNS label"),
                 bad(
                         "RINGRIFT_RAFT_PROFILE=fast",
-                        "RINGRIFT_RAFT_PROFILE=fast: is not known; allowed: default, steady, throttled"),
+                        "RINGRIFT_RAFT_PROFILE=fast: is not known; allowed: default, steady, throttled, patient"),
                 bad(
                         "RINGRIFT_HTTP_POLL_INTERVAL=45",
                         "RINGRIFT_HTTP_POLL_INTERVAL=45: is not less than RINGRIFT_HTTP_SUSPECT_AFTER=45 (default)"),

@@ -101,6 +101,27 @@ class AdaptiveElectionTimeoutTest {
                 .isFalse();
     }
 
+    @Test
+    void thePatientProfileToleratesTheFirstSilenceAndNeverGrows() {
+        AdaptiveElectionTimeout patient = new AdaptiveElectionTimeout(RaftTimes.of(RaftProfile.PATIENT));
+
+        assertThat(patient.followerTolerates(millis(2_000), millis(5_000))).isTrue();
+        assertThat(patient.leaderTolerates(millis(2_000), millis(20), millis(5_000)))
+                .isTrue();
+
+        patient.followerSaw(millis(2_000), millis(5_000));
+
+        assertThat(patient.followerTolerates(millis(2_300), millis(8_000))).isFalse();
+        assertThat(patient.leaderTolerates(millis(2_300), millis(20), millis(8_000)))
+                .isFalse();
+    }
+
+    @Test
+    void thePatientProfileHasTheLeaseThatOlderVotersWaitFor() {
+        assertThat(RaftTimes.of(RaftProfile.PATIENT).lease())
+                .isEqualTo(RaftTimes.of(RaftProfile.THROTTLED).lease());
+    }
+
     private static long millis(long millis) {
         return TimeUnit.MILLISECONDS.toNanos(millis);
     }

@@ -6,6 +6,7 @@ import io.ringrift.operator.api.KeepSpec;
 import io.ringrift.operator.api.MembershipSpec;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.api.OutputSpec;
+import io.ringrift.operator.api.RaftProfile;
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
 import io.ringrift.operator.api.RestorePolicy;
@@ -185,7 +186,12 @@ public record RuntimeConfig(long generation, SortedMap<String, String> keys) {
     }
 
     private static void consensus(Map<String, String> keys, ConsensusSpec spec, List<String> voters) {
-        keys.put("RINGRIFT_RAFT_PROFILE", spec.profile().token());
+        // Agents before 0.5.0 would refuse the whole document for the value "patient", but ignore an unknown key.
+        boolean patient = spec.profile() == RaftProfile.PATIENT;
+        keys.put("RINGRIFT_RAFT_PROFILE", (patient ? RaftProfile.THROTTLED : spec.profile()).token());
+        if (patient) {
+            keys.put("RINGRIFT_RAFT_PATIENT", "true");
+        }
         keys.put(RECOVERY_GENERATION, spec.recoveryGeneration().toString());
         keys.put(VOTERS, String.join(",", voters));
     }
