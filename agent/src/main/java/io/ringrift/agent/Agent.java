@@ -300,7 +300,7 @@ final class Agent {
                         failure instanceof MessageDropped dropped
                                 ? new ApiException(
                                         ErrorCode.INVALID_REQUEST,
-                                        "The message was not taken: "
+                                        "The message was dropped: "
                                                 + dropped.reason().token() + ".")
                                 : new ApiException(ErrorCode.NOT_READY, "This agent is stopping.")));
     }

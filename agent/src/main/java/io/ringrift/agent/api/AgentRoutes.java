@@ -169,7 +169,7 @@ final class AgentRoutes {
             case ConfigHandler.Refused refused ->
                 throw new ApiException(
                         ErrorCode.CONFIG_REFUSED,
-                        "The configuration was refused, what ran keeps running: "
+                        "The configuration was refused, and the previous one stays active: "
                                 + String.join("; ", refused.refusal().problems()),
                         Documents.refusal(refused.refusal()));
         });

@@ -191,7 +191,7 @@ final class ServerVerticle extends VerticleBase {
         metrics.gauge("ringrift_http_connections", "Open connections.", guard::open);
         metrics.counter(
                 "ringrift_http_connections_cut",
-                "Connections this side ended: too slow, too many, or not reading.",
+                "Connections closed by this agent: too slow, too many, or not reading.",
                 guard::cut);
         metrics.gauge("ringrift_event_streams", "Open event streams.", events::open);
         metrics.counter("ringrift_event_streams_cut", "Event streams whose reader was too slow.", events::cutOff);

@@ -51,7 +51,7 @@ final class SwimRoutes {
 
     private Future<Reply> sync(Request request) {
         if (swim.instance().get().isEmpty()) {
-            return Future.failedFuture(new ApiException(ErrorCode.NOT_READY, "SWIM does not run here."));
+            return Future.failedFuture(new ApiException(ErrorCode.NOT_READY, "SWIM is not running on this agent."));
         }
         return swim.sync()
                 .apply(((Buffer) request.body()).getBytes())
@@ -61,7 +61,7 @@ final class SwimRoutes {
                         answer.map(Buffer::buffer)
                                 .orElseThrow(() -> new ApiException(
                                         ErrorCode.INVALID_REQUEST,
-                                        "This is no request of the exchange to the instance that runs here."))));
+                                        "The request is not a valid state exchange for this SWIM instance."))));
     }
 
     private Future<Reply> why(Request request) {
@@ -72,7 +72,7 @@ final class SwimRoutes {
                 .findFirst();
         return swim.why().apply(nodeId).map(steps -> {
             if (member.isEmpty() && steps.isEmpty()) {
-                throw new ApiException(ErrorCode.NOT_FOUND, "No member of this name is known here.");
+                throw new ApiException(ErrorCode.NOT_FOUND, "This agent knows no member with that name.");
             }
             return Reply.ok(why(nodeId, member, steps));
         });
@@ -98,8 +98,9 @@ final class SwimRoutes {
             document.put(
                     "message",
                     byHttp
-                            ? "HTTP polling says so: this node alone, by how long the member has been silent."
-                            : "SWIM never held anything against this member.");
+                            ? "This agent determined the state by HTTP polling, from how long the member"
+                                    + " has been silent."
+                            : "SWIM has never suspected this member.");
         }
         return document;
     }

@@ -42,7 +42,7 @@ final class BackupStore {
         private static final long serialVersionUID = 1;
 
         DamagedException(IOException cause) {
-            super("it is no sound backup (" + cause + ")", cause);
+            super("it is not a valid backup (" + cause + ")", cause);
         }
     }
 

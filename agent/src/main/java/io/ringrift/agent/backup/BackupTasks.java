@@ -85,8 +85,8 @@ final class BackupTasks {
     private String startEmpty() throws IOException {
         List<String> files = store.finishedFiles().stream().map(store::name).toList();
         if (!files.isEmpty()) {
-            throw new IOException("none of these files is a sound backup with a name like"
-                    + " 20260102T030405.000Z.gz: " + names(files) + ". Remove them to start empty");
+            throw new IOException("none of these files is a valid backup with a name like 20260102T030405.000Z.gz: "
+                    + names(files) + ". Remove them to start empty");
         }
         byte[] empty = new ReplicatedState().backup().next();
         cluster.restoreIfEmpty(new ByteArrayInputStream(empty), empty.length);

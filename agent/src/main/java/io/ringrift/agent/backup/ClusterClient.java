@@ -54,11 +54,11 @@ final class ClusterClient {
             String group = raft.getString("group");
             if (group == null || !GROUP.matcher(group).matches()) {
                 throw new IOException(url + " holds no replicated state: "
-                        + raft.getString("message", "it is no voter, or the stage is below 3"));
+                        + raft.getString("message", "it is not a voter, or the stage is below 3"));
             }
             return new Status(group, child(status, "replicated_state").getBoolean("awaits_restore", false));
         } catch (DecodeException | ClassCastException e) {
-            throw new IOException(url + " does not answer as an agent does", e);
+            throw new IOException(url + " did not return a valid agent response", e);
         }
     }
 
@@ -78,8 +78,9 @@ final class ClusterClient {
             backup.transferTo(body);
         } catch (IOException e) {
             throw new IOException(
-                    url + " did not take all " + length + " bytes (" + e + "). If this repeats, the agents may need"
-                            + " more memory: raise spec.agent.resources.limits.memory",
+                    url + " did not accept all " + length + " bytes (" + e
+                            + "). If this repeats, the agents may need more memory: raise"
+                            + " spec.agent.resources.limits.memory",
                     e);
         }
         answer(request).close();

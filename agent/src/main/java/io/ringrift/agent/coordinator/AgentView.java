@@ -62,7 +62,7 @@ public record AgentView(
      */
     public Optional<String> notReady() {
         if (!joined) {
-            return Optional.of("No peer was heard yet; this agent has no view of the cluster to offer.");
+            return Optional.of("This agent has not heard from any peer yet, so it has no view of the cluster.");
         }
         if (seeksLeader) {
             return Optional.of("This agent has not heard from Raft's leader yet; it waits "
@@ -83,7 +83,7 @@ public record AgentView(
             return raft.message().get() + " ";
         }
         return "This voter is being "
-                + (peer.appliedIndex().isEmpty() ? "given Raft's log; " : "taken into Raft's group; ");
+                + (peer.appliedIndex().isEmpty() ? "given Raft's log; " : "added to the Raft group; ");
     }
 
     /** Raft's voters, as its peer here has them, else as they are configured. */
@@ -95,7 +95,7 @@ public record AgentView(
     public AgentView expired(Duration later) {
         return with().now(later)
                 .leadership(Leadership.none(leadership.epoch()))
-                .leaderless(Optional.of("The leader's lease ran out."))
+                .leaderless(Optional.of("The leader's lease expired."))
                 .mayAct(false)
                 .build();
     }

@@ -101,7 +101,7 @@ final class LeadershipRouter {
         boolean bullyLeads = source.isPresent();
         boolean overdue = now.minus(raftSeen.get()).compareTo(FALLBACK_DELAY) >= 0;
         return (bullyLeads || overdue || fallback.isActive())
-                && fallback.observe(Optional.of("Raft has no leader that may act; Bully decides leadership"), now);
+                && fallback.observe(Optional.of("Raft has no active leader; Bully decides leadership"), now);
     }
 
     private Conduct conduct(ConsensusMode mode) {
@@ -167,7 +167,7 @@ final class LeadershipRouter {
         return Optional.of(
                 mode == ConsensusMode.RAFT
                         ? raft.view(Leadership.none(0)).message().orElse("Raft's leader was elected a moment ago.")
-                        : poller.isPresent() ? "No member says that it leads." : bully.leaderless(now));
+                        : poller.isPresent() ? "No member claims leadership." : bully.leaderless(now));
     }
 
     /** The leadership if it is another than was told last. */

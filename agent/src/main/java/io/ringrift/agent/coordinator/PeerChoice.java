@@ -186,8 +186,8 @@ final class PeerChoice {
             return;
         }
         if (lostGroupDetector.isRefuted() && !LostGroupDetector.allKnow(voters, heard)) {
-            waiting = Optional.of(
-                    "The Raft group is gone with all its disks; another is founded once every voter knows.");
+            waiting = Optional.of("All disks of the Raft group are lost; a new group is created once every voter"
+                    + " has detected this.");
             return;
         }
         Map<String, VoterStatus> known = lostGroupDetector.isRefuted() ? LostGroupDetector.without(heard) : heard;
@@ -269,7 +269,7 @@ final class PeerChoice {
 
     private static Optional<String> hearing(Duration patience) {
         return Optional.of(
-                "The Raft group is founded once every member was heard, or after " + patience.toSeconds() + " s.");
+                "The Raft group is created once every member has responded, or after " + patience.toSeconds() + " s.");
     }
 
     private void readLog(Duration now) {

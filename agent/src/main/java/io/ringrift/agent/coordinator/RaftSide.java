@@ -250,7 +250,7 @@ final class RaftSide {
 
     private Optional<String> cutOffFrom(String leader) {
         return leaderless.hasLasted(CUT_OFF, reportedAt)
-                ? Optional.of("Raft's leader " + leader + " does not get through to this voter on TCP "
+                ? Optional.of("Raft's leader " + leader + " cannot reach this voter on TCP "
                         + config.network().raftPort() + ".")
                 : Optional.empty();
     }
@@ -264,8 +264,9 @@ final class RaftSide {
         }
         return Optional.of(
                 report.role() == RaftRole.NONE && choice.plan().isEmpty()
-                        ? "No voter says who leads Raft."
-                        : "Raft has no leader: a majority of the voters is needed, and an election may be under way.");
+                        ? "No voter reports a Raft leader."
+                        : "Raft has no leader: a majority of the voters is needed, and an election"
+                                + " may be in progress.");
     }
 
     // ---- what others hear

@@ -92,7 +92,7 @@ final class Admission {
             case QueueCommands.ReadEnded _
             when log.mayAct() && log.newestEntry() < EntryKinds.SWEEPS ->
                 Future.failedFuture(new StateLogException(
-                        StateLogException.Kind.UPGRADE_PENDING, "A voter runs an earlier version, or is away."));
+                        StateLogException.Kind.UPGRADE_PENDING, "A voter runs an earlier version, or is unreachable."));
             case Command.DowngradeTo(var kind)
             when isDowngraded(kind, EntryKinds.TAGGED) -> Future.succeededFuture(new Answer.Done().encode());
             case QueueCommands.Downgrade _
@@ -130,7 +130,7 @@ final class Admission {
         try {
             if (!log.mayAct()) {
                 throw new StateLogException(
-                        StateLogException.Kind.NOT_LEADER, "This node does not act as Raft's leader.");
+                        StateLogException.Kind.NOT_LEADER, "This node is not the active Raft leader.");
             }
             long now = log.nowMillis();
             return Future.succeededFuture(

@@ -37,7 +37,7 @@ public sealed interface Course {
             return new Off("Replicated state needs Raft, which is off (RINGRIFT_RAFT_ENABLED).");
         }
         if (view.config().consensusMode() == ConsensusMode.BULLY) {
-            return new Off("Raft runs in shadow and decides nothing (RINGRIFT_CONSENSUS_MODE is bully).");
+            return new Off("Raft runs only in shadow mode (RINGRIFT_CONSENSUS_MODE is bully).");
         }
         if (acts) {
             return new Here();
@@ -45,7 +45,7 @@ public sealed interface Course {
         Optional<String> other = leader(view).filter(nodeId -> !nodeId.equals(view.nodeId()));
         return other.flatMap(nodeId -> address(view, nodeId))
                 .<Course>map(There::new)
-                .orElseGet(() -> new Nowhere(view.raft().message().orElse("no leader that may act is known")));
+                .orElseGet(() -> new Nowhere(view.raft().message().orElse("no active leader is known")));
     }
 
     /**

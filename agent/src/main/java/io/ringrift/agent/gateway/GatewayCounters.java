@@ -13,15 +13,12 @@ final class GatewayCounters {
     final LongAdder unknown = new LongAdder();
 
     void observe(Metrics metrics) {
-        metrics.counter("ringrift_state_local", "Requests on state that this node put into the log.", here::sum);
+        metrics.counter("ringrift_state_local", "State requests that this node appended to the log.", here::sum);
+        metrics.counter("ringrift_state_forwarded", "State requests forwarded to the leader.", forwarded::sum);
+        metrics.counter("ringrift_state_received", "State requests forwarded to this agent by others.", received::sum);
+        metrics.counter("ringrift_state_held", "Attempts that found no leader and were retried.", held::sum);
         metrics.counter(
-                "ringrift_state_forwarded", "Requests on state that were handed to the leader.", forwarded::sum);
-        metrics.counter(
-                "ringrift_state_received", "Requests on state that other agents handed to this one.", received::sum);
-        metrics.counter("ringrift_state_held", "Attempts that found no leader and were made again.", held::sum);
-        metrics.counter(
-                "ringrift_state_unavailable", "Requests on state that were refused: no leader.", unavailable::sum);
-        metrics.counter(
-                "ringrift_state_outcome_unknown", "Requests on state whose outcome nobody could tell.", unknown::sum);
+                "ringrift_state_unavailable", "State requests rejected because there was no leader.", unavailable::sum);
+        metrics.counter("ringrift_state_outcome_unknown", "State requests with an unknown outcome.", unknown::sum);
     }
 }

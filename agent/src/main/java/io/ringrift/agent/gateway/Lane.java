@@ -87,7 +87,7 @@ final class Lane {
                 sent.stream().flatMap(List::stream).filter(Lane::needsLeader).toList();
         List<Waiting> unsent = queue.stream().filter(Lane::needsLeader).toList();
         queue.removeIf(Lane::needsLeader);
-        String why = to + " does not lead any more.";
+        String why = to + " is no longer the leader.";
         unanswered.forEach(waiting -> tell(waiting, new Outcome.Failed(Kind.OUTCOME_UNKNOWN, why)));
         unsent.forEach(waiting -> tell(waiting, new Outcome.Failed(Kind.NOT_LEADER, why)));
     }
@@ -151,18 +151,18 @@ final class Lane {
                 return outcomes;
             }
         } catch (IOException unreadable) {
-            return same(new Outcome.Failed(Kind.OUTCOME_UNKNOWN, to + " answered what cannot be read."), count);
+            return same(new Outcome.Failed(Kind.OUTCOME_UNKNOWN, to + " sent an invalid response."), count);
         }
         return same(new Outcome.Failed(Kind.OUTCOME_UNKNOWN, to + " answered other requests."), count);
     }
 
     private Outcome refused(int status) {
         return switch (status) {
-            case 503 -> new Outcome.Failed(Kind.OVERLOADED, to + " has too much to do.");
+            case 503 -> new Outcome.Failed(Kind.OVERLOADED, to + " is overloaded.");
             case 400, 401, 404, 405, 413 ->
                 new Outcome.Failed(
                         Kind.NO_QUORUM,
-                        "The leader at " + to + " does not take this agent's requests: HTTP status " + status + ".");
+                        "The leader at " + to + " rejects this agent's requests: HTTP status " + status + ".");
             default -> new Outcome.Failed(Kind.OUTCOME_UNKNOWN, to + " answered with HTTP status " + status + ".");
         };
     }

@@ -181,6 +181,6 @@ final class Receiver {
         return log.mayAct()
                 ? admission.submit(request)
                 : Future.failedFuture(
-                        new StateLogException(Kind.NOT_LEADER, "This node does not act as Raft's leader."));
+                        new StateLogException(Kind.NOT_LEADER, "This node is not the active Raft leader."));
     }
 }

@@ -323,7 +323,8 @@ public final class StateGateway implements StateApi {
     private static Future<byte[]> read(byte[] request, byte[] answer) {
         return StateRequest.kind(request) > EntryKinds.FIRST && Answer.isUnreadable(answer)
                 ? Future.failedFuture(new StateLogException(
-                        Kind.UPGRADE_PENDING, "Raft's leader runs an earlier version, which does not know this."))
+                        Kind.UPGRADE_PENDING,
+                        "Raft's leader runs an earlier version, which does not support this request."))
                 : Future.succeededFuture(answer);
     }
 
@@ -430,7 +431,7 @@ public final class StateGateway implements StateApi {
             case UPGRADE_PENDING ->
                 new ApiException(
                         ErrorCode.UPGRADE_PENDING,
-                        sentence + " Nothing was applied; ask again when every agent runs this version.");
+                        sentence + " Nothing was applied; try again when every agent runs this version.");
         };
     }
 
@@ -453,7 +454,7 @@ public final class StateGateway implements StateApi {
                 .forEach(holders::add);
         Item item = new Item(How.STALE, request.encode());
         Future<byte[]> answer = Future.failedFuture(
-                new StateLogException(Kind.NO_QUORUM, "No voter is known here, so nobody can be asked."));
+                new StateLogException(Kind.NO_QUORUM, "This agent knows no voter to forward the request to."));
         for (Address holder : holders) {
             answer = answer.recover(failed -> answers.retried(until, () -> send(holder, item)));
         }
@@ -487,7 +488,7 @@ public final class StateGateway implements StateApi {
 
     private static ApiException unreadable(Throwable why) {
         return new ApiException(
-                ErrorCode.INVALID_REQUEST, "This is no message of another agent: " + why.getMessage() + ".");
+                ErrorCode.INVALID_REQUEST, "Invalid message from another agent: " + why.getMessage() + ".");
     }
 
     // ---- events

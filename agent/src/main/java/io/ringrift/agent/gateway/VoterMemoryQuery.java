@@ -69,7 +69,7 @@ public final class VoterMemoryQuery implements VoterMemories {
     private Future<VoterMemory> memory(AgentView seen, String voter) {
         Optional<Address> address = Course.address(seen, voter);
         return address.isEmpty()
-                ? Future.failedFuture("nobody knows where " + voter + " is")
+                ? Future.failedFuture("the address of " + voter + " is unknown")
                 : transport
                         .exchange(
                                 address.get(),
@@ -82,7 +82,7 @@ public final class VoterMemoryQuery implements VoterMemories {
     private static VoterMemory memory(String voter, JsonObject status) {
         return new VoterMemory(
                 Optional.ofNullable(status.getLong(ROOM))
-                        .orElseThrow(() -> new IllegalStateException(voter + " does not say its room")),
+                        .orElseThrow(() -> new IllegalStateException(voter + " does not report its available memory")),
                 status.getLong("restore_room_bytes", Long.MAX_VALUE),
                 status.getLong("state_heap_bytes", 0L));
     }

@@ -109,7 +109,7 @@ final class Waiters {
         }
         if (waiting.size() >= MOST) {
             return Future.failedFuture(new StateLogException(
-                    StateLogException.Kind.OVERLOADED, "More than " + MOST + " requests wait already."));
+                    StateLogException.Kind.OVERLOADED, "More than " + MOST + " requests are already waiting."));
         }
         Waiter waiter = new Waiter(wanted, Promise.promise(), gone);
         waiting.add(wanted.request().command(), waiter);

@@ -56,7 +56,7 @@ public record AccessRules(Credential credential, Predicate<String> knownPeer, Bo
         }
         String token = bearer.get();
         if (!credential.accepts(token, now)) {
-            return Optional.of("The credential is not this cluster's.");
+            return Optional.of("The credential is not valid for this cluster.");
         }
         if (needed != Route.Access.PEER) {
             credential.usage().sent(new Secret(token), isLoopback(remoteHost), now);
@@ -71,15 +71,16 @@ public record AccessRules(Credential credential, Predicate<String> knownPeer, Bo
         }
         if (headers.contains(HttpHeaders.ORIGIN)) {
             // Any web page can make the browser on this machine send to loopback.
-            return Optional.of("This agent has no credential configured and takes no changes from a browser.");
+            return Optional.of("This agent has no credential configured and accepts no changes from a browser.");
         }
         if (isLoopback(remoteHost) || needed == Route.Access.PEER && knownPeer.test(remoteHost)) {
             return Optional.empty();
         }
         return Optional.of(
                 needed == Route.Access.PEER
-                        ? "This agent has no credential configured and takes messages from loopback and known peers only."
-                        : "This agent has no credential configured and takes changes from loopback only;"
+                        ? "This agent has no credential configured and accepts messages from loopback and"
+                                + " known peers only."
+                        : "This agent has no credential configured and accepts changes from loopback only;"
                                 + " set RINGRIFT_CLUSTER_AUTH_TOKEN or RINGRIFT_CLUSTER_AUTH_TOKEN_FILE.");
     }
 

@@ -136,7 +136,7 @@ final class BodyReader {
     }
 
     private static ApiException cutShort() {
-        return new ApiException(ErrorCode.INVALID_REQUEST, "The body did not arrive whole.");
+        return new ApiException(ErrorCode.INVALID_REQUEST, "The request body is incomplete.");
     }
 
     private static ApiException tooLarge(int maxBytes, String advice) {

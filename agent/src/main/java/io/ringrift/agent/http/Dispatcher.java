@@ -251,7 +251,8 @@ public final class Dispatcher {
     private ApiException internal(String what, Throwable cause) {
         OutOfMemoryExit.ifCauseOf(cause);
         limited.log(Level.ERROR, "internal", () -> what + " failed: " + cause);
-        log.log(Level.DEBUG, "The failure in full", cause);
-        return new ApiException(ErrorCode.INTERNAL, "The agent failed to answer; its log says why.", new JsonObject());
+        log.log(Level.DEBUG, "Stack trace of the failure", cause);
+        return new ApiException(
+                ErrorCode.INTERNAL, "Internal error. See the agent's log for the cause.", new JsonObject());
     }
 }

@@ -24,7 +24,7 @@ public record AdvertisedHost(String host, Optional<String> how, boolean certain)
                 .map(host -> new AdvertisedHost(host, Optional.empty(), true))
                 .or(() -> RouteToPeers.source(config.peers(), network.httpPort())
                         .map(HostForm::text)
-                        .map(host -> found(host, "the address that it sends from to its peers.", true)))
+                        .map(host -> found(host, "the source address of the route to its peers.", true)))
                 .orElseGet(() -> guessed(
                         OwnAddresses.reachable().stream().map(HostForm::text).toList()));
     }
@@ -65,7 +65,7 @@ public record AdvertisedHost(String host, Optional<String> how, boolean certain)
                 found(
                         own.getFirst(),
                         "the first of this machine's addresses (" + shortened(own)
-                                + "), as no route to a peer tells which.",
+                                + "), because no route to a peer selects one.",
                         false);
         };
     }

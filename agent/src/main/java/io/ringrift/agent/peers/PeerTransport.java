@@ -223,7 +223,7 @@ public final class PeerTransport {
             Address to, Ask ask, String kind, Duration timeout, Function<HttpClientResponse, Future<T>> reader) {
         if (underWay.merge(to, 1, Integer::sum) > limits.requests()) {
             return Future.failedFuture(new NotSent(
-                    to + ": " + limits.requests() + " requests are under way already", NotSent.Why.NO_TIME_OR_ROOM));
+                    to + ": " + limits.requests() + " requests are already in flight", NotSent.Why.NO_TIME_OR_ROOM));
         }
         if (saver.isSurplus(to, kind)) {
             return Future.failedFuture(
@@ -364,7 +364,7 @@ public final class PeerTransport {
                     ? Future.succeededFuture(json)
                     : Future.failedFuture(new PeerRefusal(answer.status(), json.getString("error", "")));
         } catch (DecodeException | ClassCastException noJson) {
-            return Future.failedFuture(new PeerRefusal(answer.status(), "what came is no JSON object"));
+            return Future.failedFuture(new PeerRefusal(answer.status(), "the response is not a JSON object"));
         }
     }
 }

@@ -37,7 +37,7 @@ public final class PeerTroubles {
         switch (failure.get()) {
             case PeerRefusal refusal
             when !refusal.passes() ->
-                tell(address.toString(), "does not take this agent's messages: " + refusal.getMessage());
+                tell(address.toString(), "rejects this agent's messages: " + refusal.getMessage());
             case PeerTransport.NotSent unsent
             when unsent.isDistrust() -> tell(address.toString(), DISTRUST, "is not trusted: " + unsent.getMessage());
             case PeerTransport.NotSent unsent

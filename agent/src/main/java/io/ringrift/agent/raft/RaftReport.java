@@ -113,7 +113,7 @@ public record RaftReport(
     public RaftReport stalled() {
         return withAppliedIndex(OptionalLong.empty())
                 .withTrouble(Optional.of("The disk with Raft's log " + DiskStall.WORDS
-                        + ": see to the volume or its node. This voter takes part again as soon as the disk does."));
+                        + ": check the volume or its node. This voter rejoins as soon as the disk recovers."));
     }
 
     /** Whether its disk hangs. */

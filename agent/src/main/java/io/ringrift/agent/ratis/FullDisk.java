@@ -73,8 +73,8 @@ final class FullDisk {
                 Answer.Code.LIMIT_EXCEEDED,
                 "The disks of Raft's voters are full: "
                         + (room == Room.NONE ? "nothing can be changed" : "nothing can be added")
-                        + ". Make room on the volumes that hold RINGRIFT_DATA_DIR, or enlarge them; then this is taken again"
-                        + " without a restart. Nothing was applied.",
+                        + ". Free up space on the volumes that hold RINGRIFT_DATA_DIR, or expand them; writes then"
+                        + " resume without a restart. Nothing was applied.",
                 Map.of("disk", room.token()));
     }
 

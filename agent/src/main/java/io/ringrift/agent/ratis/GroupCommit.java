@@ -33,11 +33,11 @@ final class GroupCommit {
     private static final long MAX_WAITING_BYTES = 16L << 20;
     private static final int MAX_BATCH = 1_024;
 
-    private static final Outcome NOT_LEADER =
-            new Outcome.Failed(Kind.NOT_LEADER, "This node does not act as Raft's leader. This was not applied.");
+    private static final Outcome NOT_LEADER = new Outcome.Failed(
+            Kind.NOT_LEADER, "This node is not the active Raft leader. The request was not applied.");
 
     private static final Outcome UPGRADE_PENDING = new Outcome.Failed(
-            Kind.UPGRADE_PENDING, "Not every voter of Raft is known to run a version that knows this.");
+            Kind.UPGRADE_PENDING, "Not all Raft voters are known to run a version that supports this request.");
 
     private final LongSupplier millis;
     private final IntSupplier newestEntry;

@@ -36,7 +36,7 @@ final class HandOver {
      */
     CompletionStage<String> begin(Peer peer, RaftReport now, Optional<String> to, Optional<String> best) {
         if (peer == null || !now.leads()) {
-            return failed(new StateLogException(Kind.NOT_LEADER, "This node does not lead by Raft."));
+            return failed(new StateLogException(Kind.NOT_LEADER, "This node is not the Raft leader."));
         }
         Optional<String> wanted = to.or(() -> best);
         if (wanted.isEmpty()) {
@@ -51,7 +51,7 @@ final class HandOver {
                 .findFirst()
                 .map(voter -> joined(peer, voter, to))
                 .orElseGet(() -> failed(new IllegalArgumentException(
-                        nodeId + " is no voter; voters are " + String.join(", ", names(now)) + ".")));
+                        nodeId + " is not a voter; voters are " + String.join(", ", names(now)) + ".")));
     }
 
     /** One at a time: whoever asks for the same again hears what becomes of the first. */
@@ -91,9 +91,9 @@ final class HandOver {
         log.log(Level.INFO, "[Raft] {0} does not take over: {1}", voter.nodeId(), failure.getMessage());
         String instead = leader != null
                 ? leader + " was elected"
-                : now.leads() ? self + " still leads" : "nobody leads now; an election may be under way";
+                : now.leads() ? self + " still leads" : "there is no leader now; an election may be in progress";
         throw new StateLogException(
-                Kind.NOT_LEADER, "It was to be handed over to " + voter.nodeId() + ", and " + instead + ".");
+                Kind.NOT_LEADER, "The leadership transfer to " + voter.nodeId() + " failed, and " + instead + ".");
     }
 
     private static Iterable<String> names(RaftReport report) {

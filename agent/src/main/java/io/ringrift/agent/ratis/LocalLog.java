@@ -143,15 +143,14 @@ public final class LocalLog implements StateLog {
     /** Lets the metrics read what is counted here. */
     public void observe(Metrics metrics) {
         commands.observe(metrics);
+        metrics.gauge("ringrift_raft_disk_free_bytes", "Free space on the Raft disk.", () -> disk(DiskUse::freeBytes));
         metrics.gauge(
-                "ringrift_raft_disk_free_bytes",
-                "What can still be written to the disk with Raft's log.",
-                () -> disk(DiskUse::freeBytes));
-        metrics.gauge(
-                "ringrift_raft_disk_used_bytes", "What Raft's log and snapshots take.", () -> disk(DiskUse::usedBytes));
+                "ringrift_raft_disk_used_bytes",
+                "Disk space used by the Raft log and snapshots.",
+                () -> disk(DiskUse::usedBytes));
         metrics.gauge(
                 "ringrift_raft_disk_low",
-                "1 while the disk has too little room for what Raft may need.",
+                "1 while the Raft disk is low on space.",
                 () -> disk(use -> use.room() == DiskUse.Room.ENOUGH ? 0L : 1L));
         metrics.gauge(
                 "ringrift_state_clock_ahead_seconds",
@@ -160,7 +159,7 @@ public final class LocalLog implements StateLog {
         List.of("keys", "work", "jobs", "locks", "bytes")
                 .forEach(what -> metrics.gauge(
                         "ringrift_state_" + what,
-                        "What the replicated state holds, as applied here.",
+                        "The size of the replicated state on this node.",
                         () -> peer.get()
                                 .map(running ->
                                         running.read(ReplicatedState::sizes).get(what))

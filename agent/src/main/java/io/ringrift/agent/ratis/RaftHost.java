@@ -140,7 +140,7 @@ public final class RaftHost implements RaftPort {
                         failed),
                 () -> port.obstacle()
                         .map(why -> "TCP port " + port.number() + " cannot be bound: " + why
-                                + ". It is tried again until it can; RINGRIFT_RAFT_PORT sets another."));
+                                + ". Retrying; set RINGRIFT_RAFT_PORT to use another port."));
     }
 
     /** The peer that the disk makes this node, where it holds a group's log. Blocks on the disk, and writes nothing. */
@@ -440,10 +440,10 @@ public final class RaftHost implements RaftPort {
                 startAgain();
             }
             case GIVE_UP_LEAD ->
-                giveUp("Raft's peer was elected and never began to lead: it was stopped, so that another can be");
+                giveUp("The Raft peer was elected but never became active: it was stopped so that"
+                        + " another can be elected");
             case ELECTED_IN_VAIN ->
-                giveUp(
-                        "Raft's voters elect one leader after the other and nothing is committed: the peer starts again");
+                giveUp("Raft keeps electing leaders without committing anything: restarting the peer");
         }
         tell();
     }

@@ -199,7 +199,7 @@ final class RatisPeer implements Peer {
         return new RaftReport(
                 Optional.empty(),
                 starting ? RaftReport.State.STARTING : RaftReport.State.RUNNING,
-                starting ? Optional.of("Raft's peer waits for the leader to take it into the group") : Optional.empty(),
+                starting ? Optional.of("Raft's peer waits for the leader to add it to the group") : Optional.empty(),
                 joined ? role(info.getCurrentRole()) : RaftRole.NONE,
                 term,
                 Optional.ofNullable(info.getLeaderId())

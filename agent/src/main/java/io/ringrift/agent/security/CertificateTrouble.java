@@ -59,7 +59,7 @@ public final class CertificateTrouble {
                 + now.truncatedTo(ChronoUnit.SECONDS) + ": ";
         return times
                 + (now.isBefore(from)
-                        ? "this clock is late, or the one of the machine that issued it was ahead"
+                        ? "this clock is behind, or the one of the machine that issued it was ahead"
                         : "it was not renewed, or this clock is ahead");
     }
 

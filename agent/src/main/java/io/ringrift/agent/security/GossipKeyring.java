@@ -48,7 +48,7 @@ public final class GossipKeyring {
                     "gossip keys: " + entries.size() + " keys in the file, allowed are 1-" + MAX_KEYS);
         }
         if (entries.stream().map(Entry::id).distinct().count() < entries.size()) {
-            throw new IllegalArgumentException("gossip keys: the same key stands there twice");
+            throw new IllegalArgumentException("gossip keys: the same key is listed twice");
         }
         return new GossipKeyring(entries);
     }
@@ -72,11 +72,11 @@ public final class GossipKeyring {
             key = Base64.getDecoder().decode(line);
         } catch (IllegalArgumentException notBase64) {
             throw new IllegalArgumentException(
-                    "gossip keys, line " + number + ": not base64; allowed is a base64 key of 32 bytes");
+                    "gossip keys, line " + number + ": not base64; it must be a base64 key of 32 bytes");
         }
         if (key.length != KEY_BYTES) {
             throw new IllegalArgumentException("gossip keys, line " + number + ": a key of " + key.length
-                    + " bytes; allowed is a base64 key of 32 bytes");
+                    + " bytes; it must be a base64 key of 32 bytes");
         }
         return new Entry(idOf(key), new SecretKeySpec(key, "AES"));
     }

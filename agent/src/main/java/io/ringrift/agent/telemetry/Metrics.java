@@ -75,7 +75,7 @@ public final class Metrics {
                         "ringrift_messages_dropped",
                         count,
                         source -> source.get().doubleValue())
-                .description("Messages of other agents that were not taken.")
+                .description("Messages from other agents that were dropped.")
                 .tag("reason", reason)
                 .register(registry);
     }
@@ -87,7 +87,7 @@ public final class Metrics {
                         "ringrift_swim_packets_dropped",
                         count,
                         source -> source.get().doubleValue())
-                .description("Gossip packets that were not used.")
+                .description("Gossip packets that were dropped.")
                 .tag("reason", reason)
                 .register(registry);
     }
@@ -158,7 +158,7 @@ public final class Metrics {
     private void registerConfiguration() {
         gauge(
                 "ringrift_config_generation",
-                "Generation of the configuration that runs, 0 where it has none.",
+                "Generation of the active configuration, or 0 if it has none.",
                 () -> view.get().configStatus().generation().orElse(0));
         gauge(
                 "ringrift_ready",
@@ -211,7 +211,7 @@ public final class Metrics {
         Gauge.builder(
                         "ringrift_fallback_active",
                         () -> flag(state.apply(view.get()).active()))
-                .description("1 while a fallback serves instead of the protocol that was wanted.")
+                .description("1 while a fallback replaces the desired protocol.")
                 .tag("protocol", protocol)
                 .register(registry);
         FunctionCounter.builder(

@@ -27,12 +27,12 @@ final class ProcessMetrics {
                 "ringrift_process_heap_used_bytes",
                 "Heap in use, garbage included.",
                 () -> runtime.totalMemory() - runtime.freeMemory());
-        gauge(registry, "ringrift_process_heap_max_bytes", "What the heap may grow to.", runtime::maxMemory);
+        gauge(registry, "ringrift_process_heap_max_bytes", "The maximum heap size.", runtime::maxMemory);
         if (Files.isReadable(PROCESS_STATUS)) {
             gauge(
                     registry,
                     "ringrift_process_resident_memory_bytes",
-                    "Memory as the kernel counts it.",
+                    "Resident memory of the process.",
                     ProcessMetrics::residentBytes);
         }
         Gauge.builder("ringrift_build", () -> 1)

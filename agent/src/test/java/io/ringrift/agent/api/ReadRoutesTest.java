@@ -192,7 +192,7 @@ class ReadRoutesTest {
 
             agent.view.updateAndGet(view -> view.withRaft(voter(RaftRole.NONE, OptionalLong.of(170))));
             assertThat(TestAgent.json(agent.get("/health/ready")).getString("error"))
-                    .contains("is being taken into Raft's group; demo-1 leads");
+                    .contains("is being added to the Raft group; demo-1 leads");
 
             agent.view.updateAndGet(view -> view.withRaft(voter(RaftRole.FOLLOWER, OptionalLong.of(170))));
             assertThat(agent.get("/health/ready").statusCode()).isEqualTo(200);

@@ -307,7 +307,7 @@ class GoodConfigurationTest {
         assertThat(Inputs.warnings("RINGRIFT_DATA_DIR=" + directory))
                 .singleElement()
                 .asString()
-                .contains(directory, "write the whole path");
+                .contains(directory, "use an absolute path");
     }
 
     @ParameterizedTest
@@ -316,7 +316,7 @@ class GoodConfigurationTest {
         assertThat(warningsOfCredential(content.formatted(Inputs.TOKEN)))
                 .singleElement()
                 .asString()
-                .contains("all of the file is the credential")
+                .contains("the whole file is used as the credential")
                 .doesNotContain(Inputs.TOKEN);
         assertThat(warningsOfCredential("QUJD_REVGR0hJSktMTU5P==")).isEmpty();
     }

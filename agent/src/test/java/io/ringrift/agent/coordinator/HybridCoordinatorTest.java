@@ -89,7 +89,7 @@ class HybridCoordinatorTest {
                         .isEqualTo("1 of 2 configured members are alive here, and an election needs 2."));
         receive(PEER, poll(), 1);
         assertThat(core.view(at(1)).leaderless())
-                .hasValueSatisfying(why -> assertThat(why).isEqualTo("An election is under way."));
+                .hasValueSatisfying(why -> assertThat(why).isEqualTo("An election is in progress."));
     }
 
     private static List<AgentEvent.FallbackChanged> fallbacks(List<Effect> effects) {
@@ -262,7 +262,7 @@ class HybridCoordinatorTest {
                 core.view(at(1).plus(LeadershipRouter.FALLBACK_DELAY)).consensusFallback();
         assertThat(hybrid.active()).isTrue();
         assertThat(hybrid.reason())
-                .hasValueSatisfying(reason -> assertThat(reason).contains("Raft has no leader"));
+                .hasValueSatisfying(reason -> assertThat(reason).contains("Raft has no active leader"));
         core.configure(config.modes(MembershipMode.HTTP, ConsensusMode.RAFT).build(), STATUS, at(20));
         assertThat(core.view(at(20)).consensusFallback().active()).as("raft").isFalse();
     }

@@ -44,7 +44,7 @@ class DelayedUploadTest {
                                 request.connection().closeHandler(closed -> vertx.runOnContext(next -> proceed.run())))
                 .close();
 
-        assertThat(received).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("did not arrive whole");
+        assertThat(received).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("body is incomplete");
     }
 
     /** Announces five bytes. {@code wait} runs its second argument when the limit is to become known. */

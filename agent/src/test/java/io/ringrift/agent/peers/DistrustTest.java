@@ -72,7 +72,7 @@ class DistrustTest {
                                 unsent -> assertThat(unsent.isDistrust()).isTrue())
                         .hasMessageStartingWith("its certificate is valid from " + early.notBefore())
                         .hasMessageContaining("this machine's clock says")
-                        .hasMessageContaining("this clock is late"));
+                        .hasMessageContaining("this clock is behind"));
 
         KeptLog log = new KeptLog();
         PeerTroubles troubles = new PeerTroubles(log);

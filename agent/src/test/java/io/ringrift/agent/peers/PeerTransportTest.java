@@ -171,7 +171,7 @@ class PeerTransportTest {
                 .toList();
         assertThat(asked)
                 .filteredOn(
-                        answer -> answer.failed() && answer.cause().getMessage().contains("under way"))
+                        answer -> answer.failed() && answer.cause().getMessage().contains("in flight"))
                 .hasSize(12);
         asked.forEach(answer -> await().until(answer::isComplete));
         assertFails(transport.post(server, MESSAGE, SHORT), "imeout");

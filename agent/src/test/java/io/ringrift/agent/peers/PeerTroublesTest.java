@@ -24,8 +24,8 @@ class PeerTroublesTest {
         troubles.note(PEER, Optional.empty());
         assertThat(log.lines())
                 .containsExactly(
-                        "WARNING [Peers] peer:8770 does not take this agent's messages: HTTP status 401, Not the credential.",
-                        "WARNING [Peers] peer:8770 does not take this agent's messages: HTTP status 400, Another cluster.",
+                        "WARNING [Peers] peer:8770 rejects this agent's messages: HTTP status 401, Not the credential.",
+                        "WARNING [Peers] peer:8770 rejects this agent's messages: HTTP status 400, Another cluster.",
                         "INFO [Peers] peer:8770 is all right again");
     }
 

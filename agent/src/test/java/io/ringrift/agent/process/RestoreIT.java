@@ -65,7 +65,7 @@ class RestoreIT {
                     .forEach((name, backup) -> assertThat(
                                     client.upload(RESTORE, backup).text())
                             .as(name)
-                            .contains("This is no backup"));
+                            .contains("The backup is invalid or damaged"));
 
             assertThat(client.get("/kv/probe").expect(200).getInteger("value")).isEqualTo(1);
         }

@@ -78,7 +78,7 @@ class ScheduledBackupIT {
                     .contains("NoSuchFileException");
             Path series = Files.createDirectories(jobs.volume().resolve("demo/1-0a"));
             Files.writeString(series.resolve("20260102T030405.000Z.gz"), "garbage");
-            assertThat(jobs.run(1, "restore")).contains("none of these files is a sound backup");
+            assertThat(jobs.run(1, "restore")).contains("none of these files is a valid backup");
             assertThat(jobs.run(1, "save")).contains("waits for its restore");
             jobs.send("PUT", "/kv/a", "{\"value\": 1}").expect(503);
 

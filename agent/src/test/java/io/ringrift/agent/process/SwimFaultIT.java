@@ -74,7 +74,7 @@ class SwimFaultIT {
             SwimCluster.write(keys(locked), WRONG);
             await().atMost(AgentCluster.PATIENCE).ignoreExceptions().untilAsserted(() -> {
                 assertThat(fallback(locked).getBoolean("active")).isTrue();
-                assertThat(fallback(locked).getString("reason")).contains("gossip keys are not its peers'");
+                assertThat(fallback(locked).getString("reason")).contains("gossip keys differ from its peers'");
                 assertThat(metric(locked, "ringrift_swim_packets_dropped_total"))
                         .isPositive();
                 assertThat(healthy)

@@ -53,7 +53,7 @@ class RaftHostTest {
         assertThat(next()).isEqualTo("closed");
         assertThat(next())
                 .isEqualTo(
-                        "FAILED: Raft's peer was elected and never began to lead: it was stopped, so that another can be");
+                        "FAILED: The Raft peer was elected but never became active: it was stopped so that another can be elected");
         String again = next();
         while (again.startsWith("FAILED")) {
             again = next();

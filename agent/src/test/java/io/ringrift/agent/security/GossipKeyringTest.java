@@ -19,15 +19,15 @@ class GossipKeyringTest {
         String shortKey = Base64.getEncoder().encodeToString(new byte[16]);
 
         assertThatThrownBy(() -> GossipKeyring.parse(KEY + "\n" + shortKey))
-                .hasMessage("gossip keys, line 2: a key of 16 bytes; allowed is a base64 key of 32 bytes");
+                .hasMessage("gossip keys, line 2: a key of 16 bytes; it must be a base64 key of 32 bytes");
         assertThatThrownBy(() -> GossipKeyring.parse("not base64!"))
-                .hasMessage("gossip keys, line 1: not base64; allowed is a base64 key of 32 bytes")
+                .hasMessage("gossip keys, line 1: not base64; it must be a base64 key of 32 bytes")
                 .hasNoCause();
         assertThatThrownBy(() -> GossipKeyring.parse("\n#\n"))
                 .hasMessage("gossip keys: 0 keys in the file, allowed are 1-16");
         assertThatThrownBy(() -> GossipKeyring.parse((KEY + "\n").repeat(17)))
                 .hasMessage("gossip keys: 17 keys in the file, allowed are 1-16");
         assertThatThrownBy(() -> GossipKeyring.parse(KEY + "\n" + KEY))
-                .hasMessage("gossip keys: the same key stands there twice");
+                .hasMessage("gossip keys: the same key is listed twice");
     }
 }

@@ -75,7 +75,7 @@ class ReplacedVotersTest {
         simulation.runFor(LONG);
         assertThat(acting()).as("%s", simulation.raft).isEmpty();
         assertThat(simulation.nodes.get(4).core.view(simulation.now()).raft().message())
-                .hasValueSatisfying(why -> assertThat(why).contains("node-0, node-1, node-2", "switch it on"));
+                .hasValueSatisfying(why -> assertThat(why).contains("node-0, node-1, node-2", "enable it"));
 
         simulation.nodes.forEach(simulation::reconfigure);
         simulation.runFor(LONG);

@@ -30,7 +30,7 @@ final class NextWork {
 
     /** Fails as completing alone does; then nothing stays claimed. */
     Future<Reply> complete(Request request, OptionalLong epoch) {
-        refuseKey(request, "where next_types is given");
+        refuseKey(request, "if next_types is given");
         Promise<Void> unwanted = unwanted(request);
         Future<Answer> completed = finish(StateCommands.completeWork(request), epoch);
         return claimAfter(completed, StateCommands.claimNext(request), epoch, unwanted.future())

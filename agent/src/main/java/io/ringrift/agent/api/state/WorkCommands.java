@@ -91,7 +91,8 @@ final class WorkCommands {
         Optional<String> after = query(request, "after");
         boolean newest = query(request, "order").equals(Optional.of("newest"));
         if (newest && after.filter(text -> !text.matches("[0-9]{1,18}")).isPresent()) {
-            Problems.refuse("parameter", Map.of("after", "must be the next of an earlier answer with order=newest"));
+            Problems.refuse(
+                    "parameter", Map.of("after", "must be the value of next from an earlier answer with order=newest"));
         }
         int limit = StateCommands.limit(request);
         return newest || isBrief(request) || !filter.prefix().isEmpty()

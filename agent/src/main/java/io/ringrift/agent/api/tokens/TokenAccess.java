@@ -39,7 +39,8 @@ public record TokenAccess(Supplier<AgentView> view, StateApi state, WorkerReport
         if (presented.isEmpty() && outside) {
             throw new ApiException(
                     ErrorCode.UNAUTHORIZED,
-                    "This port takes only limited tokens (kubectl ringrift token create), and never the cluster's credential.");
+                    "This port accepts only limited tokens (kubectl ringrift token create), and never"
+                            + " the cluster's credential.");
         }
         return presented.map(text -> {
             LimitedToken token = tokens().find(text).orElseThrow(TokenAccess::unknown);
@@ -128,7 +129,8 @@ public record TokenAccess(Supplier<AgentView> view, StateApi state, WorkerReport
     private static ApiException unknown() {
         return new ApiException(
                 ErrorCode.UNAUTHORIZED,
-                "The token was revoked, or is not this cluster's. kubectl ringrift token list shows the tokens.",
+                "The token was revoked, or does not belong to this cluster. kubectl ringrift token list"
+                        + " shows the tokens.",
                 new JsonObject().put("reason", "token_unknown"));
     }
 }

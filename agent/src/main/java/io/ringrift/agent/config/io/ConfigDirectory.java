@@ -97,7 +97,7 @@ public final class ConfigDirectory {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | RuntimeException failed) {
             if (!closed) {
-                LOG.log(System.Logger.Level.WARNING, "the configuration could not be looked at", failed);
+                LOG.log(System.Logger.Level.WARNING, "the configuration could not be checked", failed);
             }
         }
     }

@@ -32,7 +32,7 @@ final class HostText {
         }
         int colon = text.indexOf(':');
         if (colon != text.lastIndexOf(':')) {
-            throw new InvalidValue("has several colons; an IPv6 address stands in brackets: [fd00::1]:8770");
+            throw new InvalidValue("has several colons; an IPv6 address must be in brackets: [fd00::1]:8770");
         }
         return colon < 0
                 ? new HostPort(name(text), OptionalInt.empty())

@@ -58,7 +58,7 @@ final class Lists {
                 T value = entryParser.parse(entry);
                 values.add(value);
                 if (!seen.add(identity.apply(value))) {
-                    wrong.add("%s stands in it twice".formatted(identity.apply(value)));
+                    wrong.add("%s is listed twice".formatted(identity.apply(value)));
                 }
             } catch (InvalidValue e) {
                 wrong.add("entry \"%s\" %s".formatted(Printable.of(entry), e.getMessage()));

@@ -155,14 +155,14 @@ public final class Values {
     private static String reachableHost(String text) throws InvalidValue {
         String host = HostText.host(text);
         if (AgentConfig.Network.isForAll(host)) {
-            throw new InvalidValue("stands for all addresses of this machine, so nobody else reaches it");
+            throw new InvalidValue("is a wildcard address, which other nodes cannot connect to");
         }
         return host;
     }
 
     private static Secret authToken(String text) throws InvalidValue {
         if (!TOKEN_CHARACTERS.matcher(text).matches()) {
-            throw new InvalidValue("has characters that no HTTP header can carry");
+            throw new InvalidValue("has characters that are invalid in an HTTP header");
         }
         if (text.length() < SHORTEST_TOKEN || text.length() > LONGEST_TOKEN) {
             throw new InvalidValue(text.length() < SHORTEST_TOKEN ? "is too short" : "is too long");

@@ -106,12 +106,13 @@ final class ConfigParser {
                     new Time(Keys.SWIM_SUSPICION_TIMEOUT, suspicion, times.suspicionTimeout()),
                     new Time(Keys.SWIM_FAILURE_TIMEOUT, failure, times.failureTimeout()));
             if (suspicion.compareTo(failure) < 0 && suspicion.plus(ping).compareTo(failure) > 0) {
-                findings.warn("%s=%s: longer than what lies between %s and %s, so the failure timeout may not be kept"
-                        .formatted(
-                                Keys.SWIM_PING_INTERVAL.name(),
-                                settings.printable(Keys.SWIM_PING_INTERVAL, times.pingInterval()),
-                                Keys.SWIM_SUSPICION_TIMEOUT.name(),
-                                Keys.SWIM_FAILURE_TIMEOUT.name()));
+                findings.warn(
+                        "%s=%s: longer than the difference between %s and %s, so the failure timeout may not be met"
+                                .formatted(
+                                        Keys.SWIM_PING_INTERVAL.name(),
+                                        settings.printable(Keys.SWIM_PING_INTERVAL, times.pingInterval()),
+                                        Keys.SWIM_SUSPICION_TIMEOUT.name(),
+                                        Keys.SWIM_FAILURE_TIMEOUT.name()));
             }
         }
         return new Swim(

@@ -32,16 +32,15 @@ final class KeyWarnings {
         Stream.of(environment, document)
                 .flatMap(source -> source.keys().entrySet().stream())
                 .filter(entry -> known.contains(entry.getKey()) && isQuoted(entry.getValue()))
-                .map(entry -> entry.getKey()
-                        + ": the quotes around its value are part of it; leave them out, as most env files want it")
+                .map(entry -> entry.getKey() + ": the quotes around its value are part of it; remove them")
                 .distinct()
                 .forEach(findings::warn);
         Stream.of(environment, document)
                 .flatMap(source -> Stream.ofNullable(source.keys().get(Keys.DATA_DIR.name())))
                 .filter(path -> HOME.matcher(path.strip()).find())
-                .map(
-                        path -> Keys.DATA_DIR.name() + ": " + Printable.of(path)
-                                + " is taken as it is written, for only a shell puts your home directory there; write the whole path")
+                .map(path -> Keys.DATA_DIR.name() + ": " + Printable.of(path)
+                        + " is used literally, because only a shell expands the home directory; use"
+                        + " an absolute path")
                 .distinct()
                 .forEach(findings::warn);
         Set<String> unknown = new TreeSet<>();

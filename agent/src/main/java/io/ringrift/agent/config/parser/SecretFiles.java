@@ -64,9 +64,9 @@ final class SecretFiles {
     private Optional<Secret> tokenIn(Path file) {
         return text(Keys.AUTH_TOKEN_FILE, file, "the file").flatMap(text -> {
             if (KeyWarnings.isQuoted(text) || ASSIGNMENT.matcher(text.strip()).matches()) {
-                findings.warn(
-                        Keys.AUTH_TOKEN_FILE.name()
-                                + ": all of the file is the credential, also the quotes or the name and = in it; write nothing else there");
+                findings.warn(Keys.AUTH_TOKEN_FILE.name()
+                        + ": the whole file is used as the credential, including any quotes or NAME="
+                        + " prefix; store only the token in it");
             }
             try {
                 return Optional.of(Keys.AUTH_TOKEN.type().parse(text.strip()));
@@ -139,7 +139,7 @@ final class SecretFiles {
                 return Optional.of("line %d of the file is not a key".formatted(i + 1));
             }
             if (!keys.add(lines.get(i))) {
-                return Optional.of("line %d of the file is the key of an earlier line".formatted(i + 1));
+                return Optional.of("line %d of the file repeats the key of an earlier line".formatted(i + 1));
             }
         }
         if (keys.isEmpty() || keys.size() > MOST_GOSSIP_KEYS) {

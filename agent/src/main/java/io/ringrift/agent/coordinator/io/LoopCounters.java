@@ -49,7 +49,7 @@ public final class LoopCounters {
         metrics.counter("ringrift_messages_received", "Requests of peers.", received::sum);
         metrics.counter(
                 "ringrift_promise_store_failures",
-                "Promises of an election that the disk did not take.",
+                "Election promises that could not be written to disk.",
                 storeFailures::sum);
     }
 }

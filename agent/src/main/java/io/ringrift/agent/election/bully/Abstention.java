@@ -88,7 +88,7 @@ final class Abstention {
 
     /** Why nobody leads, while it holds. */
     String words() {
-        return "This agent started a moment ago and waits, until " + until.toSeconds()
-                + " s after its start at most, for what an earlier run of it may have promised.";
+        return "This agent has just started, and waits up to " + until.toSeconds()
+                + " s after its start for election promises from its previous run to expire.";
     }
 }

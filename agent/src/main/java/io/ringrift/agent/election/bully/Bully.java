@@ -222,7 +222,7 @@ public final class Bully {
     /** Why nobody leads, in a sentence; asked only while {@link #leadership} names nobody. */
     public String leaderless(Duration now) {
         if (!part.participates()) {
-            return "This agent takes no part in elections.";
+            return "This agent does not participate in elections.";
         }
         Optional<String> lacking = situation.lacking();
         if (lacking.isPresent()) {
@@ -232,8 +232,8 @@ public final class Bully {
             return abstention.words();
         }
         return voter.leaseOfAnother(situation.self, now)
-                ? "The lease of a leader that fell silent has yet to run out."
-                : "An election is under way.";
+                ? "Waiting for the lease of an unresponsive leader to expire."
+                : "An election is in progress.";
     }
 
     /** The end of this node's own lease as leader; empty where it does not lead now. */

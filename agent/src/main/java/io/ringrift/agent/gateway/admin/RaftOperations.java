@@ -79,7 +79,7 @@ public final class RaftOperations implements RaftApi {
                 .map(Future::succeededFuture)
                 .orElseGet(() -> Future.failedFuture(new ApiException(
                         ErrorCode.NOT_FOUND,
-                        "This agent is no voter, or has not run Raft since it started. Ask another voter.")));
+                        "This agent is not a voter, or has not run Raft since it started. Ask another voter.")));
     }
 
     @Override
@@ -145,7 +145,7 @@ public final class RaftOperations implements RaftApi {
         if (ifEmpty && !log.mayAct()) {
             // A follower's copy may still be empty after a restore.
             return Future.failedFuture(new ApiException(
-                    ErrorCode.NOT_READY, "Only Raft's leader takes a restore with if_empty. Nothing was changed."));
+                    ErrorCode.NOT_READY, "Only Raft's leader accepts a restore with if_empty. Nothing was changed."));
         }
         if (ifEmpty && !new RestoreGate(view, log).isClosed()) {
             return Future.failedFuture(new ApiException(
@@ -187,7 +187,7 @@ public final class RaftOperations implements RaftApi {
                 .download(to, Ask.post(PATH, "application/json", message.toBuffer()), TIMEOUT)
                 .recover(failure -> Future.failedFuture(new ApiException(
                         ErrorCode.OUTCOME_UNKNOWN,
-                        "The leader at " + to + " did not answer; it may have done what was asked for.")))
+                        "The leader at " + to + " did not answer; the request may have taken effect.")))
                 .compose(answer -> answer.status() == 200
                         ? Future.succeededFuture(answer)
                         : answer.all(MAX_DOCUMENT).compose(said -> Future.failedFuture(error(said))));
@@ -199,7 +199,7 @@ public final class RaftOperations implements RaftApi {
             JsonObject said = body.toJsonObject();
             return new ApiException(ErrorCode.valueOf(said.getString("code")), said.getString("error"));
         } catch (DecodeException | IllegalArgumentException | NullPointerException | ClassCastException noError) {
-            return noQuorum("the leader does not take this agent's requests.");
+            return noQuorum("the leader rejects this agent's requests.");
         }
     }
 

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  */
 public final class AnswerLimit {
     /** Agents recognize the refusal by this text, because older ones could not read a new kind of failure. */
-    private static final String BUSY = "Too many large answers are under way.";
+    private static final String BUSY = "Too many large responses are in progress.";
 
     private static final int RETRY_MILLIS = 20;
 

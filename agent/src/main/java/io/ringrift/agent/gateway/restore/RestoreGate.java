@@ -46,8 +46,8 @@ public final class RestoreGate {
     public static StateLogException refusal() {
         return new StateLogException(
                 StateLogException.Kind.OVERLOADED,
-                "The replicated state is new and waits until a backup is restored (spec.backup.restore, or"
-                        + " RINGRIFT_RAFT_RESTORE_FIRST). The resource's condition BackedUp says how far that is.");
+                "The replicated state is new and waits until a backup is restored (spec.backup.restore,"
+                        + " or RINGRIFT_RAFT_RESTORE_FIRST). The resource's condition BackedUp shows the progress.");
     }
 
     private static boolean passes(byte[] request) {

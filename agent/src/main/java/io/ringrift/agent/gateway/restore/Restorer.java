@@ -35,7 +35,7 @@ public final class Restorer {
     private static final Duration EARLIER_RESTORE = Duration.ofSeconds(5);
 
     private static final String UNCHANGED = " Nothing was changed.";
-    private static final String BUSY = "Another restore is under way. Try again when it has ended.";
+    private static final String BUSY = "Another restore is in progress. Try again when it has finished.";
 
     private final Vertx vertx;
     private final StateApi state;
@@ -82,9 +82,9 @@ public final class Restorer {
         return vertx.executeBlocking(() -> RestorePlan.of(backup, System.currentTimeMillis(), voters.own()), false)
                 .recover(damaged -> Future.failedFuture(new ApiException(
                         ErrorCode.INVALID_REQUEST,
-                        "This is no backup, or a damaged one: "
-                                + (damaged instanceof EOFException ? "it ends too early" : damaged.getMessage())
-                                + "." + UNCHANGED)))
+                        "The backup is invalid or damaged: "
+                                + (damaged instanceof EOFException ? "it ends too early" : damaged.getMessage()) + "."
+                                + UNCHANGED)))
                 .compose(plan -> requireMemory(plan.needs())
                         .compose(room -> upgrade(plan).compose(done -> restore(plan, room))));
     }
@@ -101,7 +101,7 @@ public final class Restorer {
             rooms = voters.askAll(own)
                     .recover(away -> Future.failedFuture(new ApiException(
                             ErrorCode.NO_QUORUM,
-                            "This backup is so large that every voter has to say whether it has the memory: "
+                            "For a backup of this size, every voter must confirm that it has enough memory: "
                                     + away.getMessage() + "." + UNCHANGED)));
         } else {
             rooms = needs.isSmall() ? Future.succeededFuture(List.of()) : voters.askThoseWhoAnswer(own);
@@ -181,7 +181,7 @@ public final class Restorer {
         try {
             return Answer.decode(answer) instanceof Answer.Refusal refused
                     ? Optional.of(new ApiException(
-                            ErrorCode.of(refused.code()), refused.message() + " The state is as it was."))
+                            ErrorCode.of(refused.code()), refused.message() + " The state is unchanged."))
                     : Optional.empty();
         } catch (IOException unreadable) {
             throw new IllegalStateException("the log's answer cannot be read", unreadable);

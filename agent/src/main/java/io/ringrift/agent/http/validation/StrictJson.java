@@ -143,7 +143,7 @@ public final class StrictJson {
                 || List.of("text/plain", "application/x-www-form-urlencoded", "application/octet-stream", "*/*")
                         .contains(media);
         if (!mayBeJson) {
-            throw new ApiException(ErrorCode.INVALID_REQUEST, "Content-Type is not understood; send application/json.");
+            throw new ApiException(ErrorCode.INVALID_REQUEST, "Content-Type is not supported; send application/json.");
         }
     }
 

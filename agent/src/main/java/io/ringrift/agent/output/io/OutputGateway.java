@@ -79,10 +79,10 @@ public final class OutputGateway {
 
     /** Begins to keep the files within their limits. From any thread. */
     public void start(Metrics metrics) {
-        metrics.gauge("ringrift_work_output_bytes", "What job output takes on this voter's disk.", store::bytes);
+        metrics.gauge("ringrift_work_output_bytes", "Disk space used by job output on this voter.", store::bytes);
         metrics.counter(
                 "ringrift_work_output_dropped_bytes",
-                "Job output that was sent to this agent, and that no voter took.",
+                "Job output that was sent to this agent, and that no voter stored.",
                 refusedBytes::sum);
         loop.runOnContext(here -> loop.owner().setPeriodic(TIDY_MILLIS, tick -> store.tidy()));
     }
@@ -139,7 +139,7 @@ public final class OutputGateway {
             return voters.ask(view.get().nodeId(), VoterRequest.decode(message)).map(Stored::encode);
         } catch (IOException unreadable) {
             return Future.failedFuture(new ApiException(
-                    ErrorCode.INVALID_REQUEST, "This is not a message of an agent: " + unreadable.getMessage() + "."));
+                    ErrorCode.INVALID_REQUEST, "Invalid message from another agent: " + unreadable.getMessage() + "."));
         }
     }
 

@@ -112,7 +112,7 @@ final class OutputStore {
             limit = limit();
         }
         if (limit == 0) {
-            throw new IOException("there is no space that Raft can spare; enlarge the volume");
+            throw new IOException("the remaining space is reserved for Raft; expand the volume");
         }
         try {
             files.append(append.key(), append.content(), System.currentTimeMillis());

@@ -117,7 +117,7 @@ final class VoterStores {
     }
 
     static ApiException overloaded() {
-        return new ApiException(ErrorCode.OVERLOADED, "Too much output is under way; try again in a moment.");
+        return new ApiException(ErrorCode.OVERLOADED, "Too much output is in flight; try again in a moment.");
     }
 
     private static ApiException unavailable(String voter) {

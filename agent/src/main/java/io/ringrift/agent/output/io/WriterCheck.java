@@ -65,11 +65,11 @@ final class WriterCheck {
         return item.attempt() == writer.attempt()
                 ? new ApiException(
                         ErrorCode.NOT_CLAIMANT,
-                        attempt + " was not claimed by " + writer.node() + ", so its output is not taken.",
+                        attempt + " was not claimed by " + writer.node() + ", so its output is rejected.",
                         details)
                 : new ApiException(
                         ErrorCode.STALE_ATTEMPT,
-                        attempt + " is not the latest, which is " + item.attempt() + ", so its output is not taken.",
+                        attempt + " is not the latest, which is " + item.attempt() + ", so its output is rejected.",
                         details);
     }
 }

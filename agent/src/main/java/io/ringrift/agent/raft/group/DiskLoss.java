@@ -83,6 +83,7 @@ public final class DiskLoss {
     private static String sentence(List<String> gone) {
         return "Data loss: a majority of the Raft group's disks is gone"
                 + (gone.isEmpty() ? "" : " (" + String.join(", ", gone) + ")")
-                + ". The group does not start afresh by itself; raise the recovery generation to go on from the newest log that is left.";
+                + ". The group does not restart automatically; raise the recovery generation to recover from the"
+                + " newest remaining log.";
     }
 }

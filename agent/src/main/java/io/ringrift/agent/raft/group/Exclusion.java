@@ -32,9 +32,9 @@ public final class Exclusion {
                 .filter(said -> said.led() && said.incarnation() == disk.incarnation())
                 .filter(said -> disk.isApartFrom(said.founders()))
                 .findFirst()
-                .map(said -> "This node's disk holds the state of another Raft group than the one that the voters run, "
-                        + "which was founded without it. Only you can say which counts. To have this node join theirs, "
-                        + "end the agent and move RINGRIFT_DATA_DIR/raft away.");
+                .map(said -> "This node's disk holds the state of another Raft group: the voters created theirs"
+                        + " without it. Decide which state to keep. To join their group, stop the agent and move"
+                        + " RINGRIFT_DATA_DIR/raft away.");
     }
 
     private static Optional<String> logWithoutPeer(Map<String, VoterStatus> heard) {
@@ -46,6 +46,6 @@ public final class Exclusion {
         return off.isEmpty()
                 ? Optional.empty()
                 : Optional.of("The Raft group's log is on the disk of " + String.join(", ", off)
-                        + ", where Raft is off: switch it on there, and this node is brought up to date.");
+                        + ", where Raft is off: enable it there so that this node can catch up.");
     }
 }

@@ -50,7 +50,7 @@ public final class Recovery {
     /** @param voters node ids that are to vote */
     Step next(List<String> voters) {
         if (disk.incarnation() > 0 && disk.end().isEmpty()) {
-            return new Step.ReadLog("This node reads where its log ends.");
+            return new Step.ReadLog("This node is reading its last log position.");
         }
         return founded().orElseGet(() -> found(voters));
     }
@@ -111,9 +111,8 @@ public final class Recovery {
             }
         }
         if (!missing.isEmpty()) {
-            return new Step.Wait(
-                    "The group is founded from the newest log once every voter has said where its own ends; missing: "
-                            + String.join(", ", missing) + ".");
+            return new Step.Wait("The group is recovered from the newest log once every voter has reported its last"
+                    + " log position; missing: " + String.join(", ", missing) + ".");
         }
         PeerDisk newest = disks.stream()
                 .max(Comparator.comparing(Recovery::end).thenComparing(PeerDisk::self))
@@ -125,9 +124,8 @@ public final class Recovery {
                             + newest.self().nodeId() + ", the newest, which ends with " + end(newest) + ".");
         }
         if (!mute.isEmpty()) {
-            return new Step.Wait(
-                    "No other voter's disk holds a log, and an agent of an earlier version does not say what its own holds ("
-                            + String.join(", ", mute) + "): run this version there.");
+            return new Step.Wait("No other voter's disk holds a log, and an agent of an earlier version cannot"
+                    + " report its log (" + String.join(", ", mute) + "): upgrade it to this version.");
         }
         List<PeerId> founders = disks.stream()
                 .map(PeerDisk::self)

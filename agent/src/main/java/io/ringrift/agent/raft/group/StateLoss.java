@@ -30,7 +30,7 @@ public final class StateLoss {
         return lost.hasLasted(PATIENCE, now)
                 ? Optional.empty()
                 : Optional.of(sentence(group.get())
-                        + " Another group is founded as soon as that is noted, or in a few seconds.");
+                        + " A new group is created as soon as the loss is recorded, or in a few seconds.");
     }
 
     /** No group is to be founded. */
@@ -68,6 +68,7 @@ public final class StateLoss {
     }
 
     private static String sentence(String group) {
-        return "Data loss: the replicated state of Raft group " + group + " is gone, for every voter's disk is new.";
+        return "Data loss: the replicated state of Raft group " + group
+                + " is gone, because every voter's disk is new.";
     }
 }

@@ -84,7 +84,7 @@ public final class VoterPlan {
             peer.ifPresentOrElse(founders::add, () -> silent.add(voter));
         }
         if (!silent.isEmpty()) {
-            return new Step.Wait("The Raft group is founded once all its voters were heard; missing: "
+            return new Step.Wait("The Raft group is created once all its voters have responded; missing: "
                     + String.join(", ", silent) + ".");
         }
         return new Step.Run(new PeerPlan(

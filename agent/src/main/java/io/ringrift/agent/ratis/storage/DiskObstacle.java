@@ -33,7 +33,7 @@ public final class DiskObstacle {
             long left = Files.getFileStore(root).getUsableSpace();
             return left < LEAST_BYTES
                     ? Optional.of(root + " has " + left + " bytes left, and Raft's log needs " + LEAST_BYTES
-                            + ": make room, or give RINGRIFT_DATA_DIR a larger volume.")
+                            + ": free up space, or give RINGRIFT_DATA_DIR a larger volume.")
                     : lockedBy(log.resolve(LOCK));
         } catch (IOException refused) {
             return Optional.of(root + " cannot be written: " + reason(refused) + ".");
@@ -58,9 +58,9 @@ public final class DiskObstacle {
         } catch (NoSuchFileException never) {
             return Optional.empty();
         } catch (OverlappingFileLockException own) {
-            return Optional.of("A former peer of this agent has not let go of " + file.getParent() + " yet.");
+            return Optional.of("A former peer of this agent has not released " + file.getParent() + " yet.");
         }
         return Optional.of("Another process (" + Files.readString(file).strip() + ") runs a Raft peer on "
-                + file.getParent() + ": end it, or set RINGRIFT_DATA_DIR to another directory.");
+                + file.getParent() + ": stop it, or set RINGRIFT_DATA_DIR to another directory.");
     }
 }

@@ -231,8 +231,8 @@ public final class RaftDirectory {
                 return Optional.empty();
             }
             throw new IOException(
-                    root + " holds a log, but no " + FILE + ", which says whose it is: put that back, or move " + root
-                            + " away, and this node joins as a new voter");
+                    root + " holds a log, but no " + FILE + ", which identifies its owner: restore that file, or move "
+                            + root + " away, and this node joins as a new voter");
         } catch (DecodeException | ClassCastException damaged) {
             throw new IOException(
                     root.resolve(FILE) + " is damaged: move " + root + " away, and this node joins as a new voter",

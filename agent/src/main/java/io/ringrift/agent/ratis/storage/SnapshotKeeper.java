@@ -96,8 +96,8 @@ public final class SnapshotKeeper {
         if (damage != null && !followsInLog(-1)) {
             throw new DamagedStateException(
                     "the snapshot " + found.getFirst().getFile().getPath() + " is damaged (" + damage.getMessage()
-                            + "), and what it held is not in the log any more. Other voters give it back where they are"
-                            + " a majority; else move " + directory.root() + " away and restore a backup",
+                            + "), and what it held is not in the log any more. Other voters restore it if they are"
+                            + " a majority; otherwise move " + directory.root() + " away and restore a backup",
                     damage);
         }
     }

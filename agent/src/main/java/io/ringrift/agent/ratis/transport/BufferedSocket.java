@@ -129,7 +129,7 @@ final class BufferedSocket extends Socket {
         long most = timeoutMillis;
         long left = most - waitedMillis;
         if (most > 0 && left <= 0) {
-            throw new SocketTimeoutException("nothing came for " + most + " ms");
+            throw new SocketTimeoutException("no data received for " + most + " ms");
         }
         try {
             selector.select(ready -> {}, most > 0 ? left : 0);
@@ -152,7 +152,7 @@ final class BufferedSocket extends Socket {
 
     private void keep(ByteBuffer bytes) throws IOException {
         if (waitingBytes + bytes.remaining() > MAX_WAITING) {
-            throw new IOException("the other side has not taken " + waitingBytes + " bytes");
+            throw new IOException("the other side has not read " + waitingBytes + " bytes");
         }
         waitingBytes += bytes.remaining();
         waiting.add(ByteBuffer.allocate(bytes.remaining()).put(bytes).flip());

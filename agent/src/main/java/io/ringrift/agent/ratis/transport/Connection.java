@@ -71,7 +71,7 @@ final class Connection {
                 case ANSWER -> parser.parseFrom(frame.body());
                 case SAME -> {
                     if (kind != Frame.Kind.BEAT || before == null) {
-                        throw new IOException("the same answer as before, where there was none before");
+                        throw new IOException("received a repeat marker without a previous response");
                     }
                     yield (R) before;
                 }

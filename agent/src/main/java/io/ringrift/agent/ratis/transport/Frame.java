@@ -78,7 +78,7 @@ record Frame(Kind kind, long call, long time, byte[] body) {
         long call = in.readLong();
         long time = in.readLong();
         if (first >= Kind.ALL.length || length < 0 || length > maxBody) {
-            throw new IOException("what came is none of Raft's frames: kind " + first + ", length " + length);
+            throw new IOException("invalid Raft frame: kind " + first + ", length " + length);
         }
         byte[] body = in.readNBytes(length);
         if (body.length < length) {

@@ -35,7 +35,7 @@ record Hello(String from, String to) {
     static Hello of(Frame frame) throws IOException {
         String[] names = frame.words().split(BETWEEN, -1);
         if (frame.kind() != Frame.Kind.HELLO || names.length != 2 || names[0].isEmpty()) {
-            throw new IOException("a connection begins with who asks whom, not with " + frame.kind());
+            throw new IOException("a connection must begin with a hello frame, not with " + frame.kind());
         }
         if (frame.call() < VERSION || frame.call() > NEWEST) {
             throw new IOException("version " + frame.call() + " of the protocol between Raft's peers, here it is "
@@ -59,7 +59,7 @@ record Hello(String from, String to) {
     /** The highest kind of log entry that the sender of an answer reads. */
     static int newestEntry(Frame answer) throws IOException {
         if (answer.body().length < Integer.BYTES) {
-            throw new IOException("a greeting that does not say which log entries are read");
+            throw new IOException("the hello frame does not list the supported log entry kinds");
         }
         return ByteBuffer.wrap(answer.body()).getInt();
     }

@@ -83,7 +83,7 @@ final class PeerLink implements Closeable {
         }
         if (open == null) {
             if (at == null) {
-                throw new IOException("nobody says to be " + hello.to());
+                throw new IOException("no address is known for " + hello.to());
             }
             Duration own = patience;
             open = new Connection(hello, at, sockets, () -> Durations.max(own, leastPatience.get()), clock).start();

@@ -57,7 +57,7 @@ final class PeerPort implements Closeable {
         private Frame meant(Frame frame) throws IOException {
             if (frame.kind() == Frame.Kind.AGAIN) {
                 if (beat == null) {
-                    throw new IOException("the same as before, where there was nothing before");
+                    throw new IOException("received a repeat marker without a previous request");
                 }
                 return new Frame(Frame.Kind.BEAT, frame.call(), frame.time(), beat.body());
             }

@@ -65,7 +65,7 @@ class BadConfigurationTest {
                         "RINGRIFT_PEERS=a=host:port: entry \"a=host:port\" has a port that is not a whole number"),
                 bad(
                         "RINGRIFT_PEERS=a=fd00::1",
-                        "RINGRIFT_PEERS=a=fd00::1: entry \"a=fd00::1\" has several colons; an IPv6 address stands in brackets"),
+                        "RINGRIFT_PEERS=a=fd00::1: entry \"a=fd00::1\" has several colons; an IPv6 address must be in brackets"),
                 bad("RINGRIFT_PEERS=a=[fd00::1", "RINGRIFT_PEERS=a=[fd00::1: entry \"a=[fd00::1\" has no ]"),
                 bad("RINGRIFT_PEERS=a=[fd00::1]8770", "RINGRIFT_PEERS=a=[fd00::1]8770: entry"),
                 bad(
@@ -75,8 +75,8 @@ class BadConfigurationTest {
                         "RINGRIFT_PEERS=a=10.0.0.256",
                         "RINGRIFT_PEERS=a=10.0.0.256: entry \"a=10.0.0.256\" is not an IPv4 address"),
                 bad("RINGRIFT_PEERS=http://a:8770/", "RINGRIFT_PEERS=http://a:8770/: entry"),
-                bad("RINGRIFT_PEERS=a=x,a=y", "RINGRIFT_PEERS=a=x,a=y: node a stands in it twice"),
-                bad("RINGRIFT_PEERS=dns:1,dns:1", "RINGRIFT_PEERS=dns:1,dns:1: dns:1 stands in it twice"),
+                bad("RINGRIFT_PEERS=a=x,a=y", "RINGRIFT_PEERS=a=x,a=y: node a is listed twice"),
+                bad("RINGRIFT_PEERS=dns:1,dns:1", "RINGRIFT_PEERS=dns:1,dns:1: dns:1 is listed twice"),
                 bad(
                         "RINGRIFT_PEERS=a=x,b=X:8770",
                         "RINGRIFT_PEERS=a=x,b=X:8770: a and b have the same address, x port 8770"),
@@ -88,8 +88,8 @@ class BadConfigurationTest {
                 bad(
                         "RINGRIFT_BIND_ADDR=0.0.0.0:8770",
                         "RINGRIFT_BIND_ADDR=0.0.0.0:8770: is not a host name; allowed: a host name or address without port"),
-                bad("RINGRIFT_ADVERTISE_HOST=0.0.0.0", "RINGRIFT_ADVERTISE_HOST=0.0.0.0: stands for all addresses"),
-                bad("RINGRIFT_ADVERTISE_HOST=[::]", "RINGRIFT_ADVERTISE_HOST=[::]: stands for all addresses"),
+                bad("RINGRIFT_ADVERTISE_HOST=0.0.0.0", "RINGRIFT_ADVERTISE_HOST=0.0.0.0: is a wildcard address"),
+                bad("RINGRIFT_ADVERTISE_HOST=[::]", "RINGRIFT_ADVERTISE_HOST=[::]: is a wildcard address"),
                 bad(
                         "RINGRIFT_ADVERTISE_HOST=fe80::1%eth0",
                         "RINGRIFT_ADVERTISE_HOST=fe80::1%eth0: is not an IPv6 address"),
@@ -176,7 +176,7 @@ class BadConfigurationTest {
                 bad(
                         "RINGRIFT_PEERS=b=hb RINGRIFT_RAFT_VOTERS=host-7,b,c",
                         "RINGRIFT_RAFT_VOTERS=host-7,b,c: c: neither a node of RINGRIFT_PEERS nor this node (host-7)"),
-                bad("RAFT_VOTERS=host-7,host-7", "RAFT_VOTERS=host-7,host-7: host-7 stands in it twice"),
+                bad("RAFT_VOTERS=host-7,host-7", "RAFT_VOTERS=host-7,host-7: host-7 is listed twice"),
                 bad("RAFT_VOTERS=Host_7", "RAFT_VOTERS=Host_7: entry \"Host_7\" is not a DNS label"),
                 bad(
                         "RINGRIFT_RAFT_PROFILE=fast",
@@ -196,7 +196,7 @@ class BadConfigurationTest {
                         "RINGRIFT_CLUSTER_AUTH_TOKEN: is too short; allowed: 16 to 4096 visible ASCII characters"),
                 bad(
                         "RINGRIFT_CLUSTER_AUTH_TOKEN=long-enough-but-\u00fcmlaut",
-                        "RINGRIFT_CLUSTER_AUTH_TOKEN: has characters that no HTTP header can carry"),
+                        "RINGRIFT_CLUSTER_AUTH_TOKEN: has characters that are invalid in an HTTP header"),
                 bad(
                         "RINGRIFT_CLUSTER_AUTH_TOKEN_FILE=/nowhere",
                         "RINGRIFT_CLUSTER_AUTH_TOKEN_FILE=/nowhere: the file does not exist; allowed: the path of a readable file"),
@@ -220,7 +220,7 @@ class BadConfigurationTest {
                         "RINGRIFT_GOSSIP_KEYS_FILE=/etc/ringrift/many-keys: the file holds 17 keys"),
                 bad(
                         "RINGRIFT_GOSSIP_KEYS_FILE=/etc/ringrift/same-keys",
-                        "RINGRIFT_GOSSIP_KEYS_FILE=/etc/ringrift/same-keys: line 2 of the file is the key of an earlier line"),
+                        "RINGRIFT_GOSSIP_KEYS_FILE=/etc/ringrift/same-keys: line 2 of the file repeats the key of an earlier line"),
                 bad(
                         "RINGRIFT_TLS_DIR=/etc/half-tls",
                         "RINGRIFT_TLS_DIR=/etc/half-tls: tls.key does not exist; allowed: a directory with tls.crt, tls.key and ca.crt",

@@ -63,7 +63,7 @@ class RaftDirectoryTest {
         Map<Path, String> before = content();
 
         assertThatThrownBy(() -> directory("training").open())
-                .hasMessageContainingAll("holds a log, but no peer.json", "put that back, or move");
+                .hasMessageContainingAll("holds a log, but no peer.json", "restore that file, or move");
         assertThat(directory("training").remembered()).isEmpty();
         assertThat(content()).isEqualTo(before);
         Files.writeString(file, written);

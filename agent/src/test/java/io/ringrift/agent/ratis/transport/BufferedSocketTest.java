@@ -86,8 +86,8 @@ class BufferedSocketTest {
         assertThat(longest).isLessThan(PATIENCE.dividedBy(4));
         assertThat(answers)
                 .last()
-                .satisfies(last -> assertThatThrownBy(() -> last.get(20, TimeUnit.SECONDS))
-                        .hasMessageContaining("has not taken "));
+                .satisfies(last ->
+                        assertThatThrownBy(() -> last.get(20, TimeUnit.SECONDS)).hasMessageContaining("has not read "));
     }
 
     @ParameterizedTest(name = "TLS: {0}")

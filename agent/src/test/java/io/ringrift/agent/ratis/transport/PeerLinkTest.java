@@ -133,7 +133,7 @@ class PeerLinkTest {
 
     @Test
     void whoIsNowhereIsNotAsked() {
-        assertThatThrownBy(() -> ask(link, 1)).hasMessageContaining("nobody says to be " + ANSWERS);
+        assertThatThrownBy(() -> ask(link, 1)).hasMessageContaining("no address is known for " + ANSWERS);
     }
 
     @Test

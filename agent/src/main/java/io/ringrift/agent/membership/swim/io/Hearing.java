@@ -67,9 +67,9 @@ final class Hearing {
             return Optional.empty();
         }
         return refused.filter(last -> last.at().compareTo(silentSince) > 0)
-                .map(last -> "SWIM packets arrive on UDP port " + port + " and none can be opened ("
-                        + last.reason().token() + "): this node's gossip keys are not its peers'")
-                .or(() -> Optional.of("No SWIM packet of another member arrives on UDP port " + port
-                        + ", though members live: UDP is blocked somewhere between"));
+                .map(last -> "SWIM packets arrive on UDP port " + port + ", but none can be decrypted ("
+                        + last.reason().token() + "): this node's gossip keys differ from its peers'")
+                .or(() -> Optional.of("No SWIM packets arrive on UDP port " + port
+                        + ", although other members are alive: UDP is blocked"));
     }
 }

@@ -64,13 +64,13 @@ public final class SwimCounters {
     /** Lets the metrics read what is counted here. */
     public void observe(Metrics metrics) {
         dropped.forEach((reason, count) -> metrics.packetsDropped(reason, count::sum));
-        metrics.counter("ringrift_swim_packets_received", "Gossip packets that came in, good or bad.", received::sum);
+        metrics.counter(
+                "ringrift_swim_packets_received", "Gossip packets received, including invalid ones.", received::sum);
         metrics.counter("ringrift_swim_packets_sent", "Gossip packets sent.", sent::sum);
-        metrics.counter("ringrift_swim_packets_unsent", "Gossip packets that the system did not take.", unsent::sum);
-        metrics.counter("ringrift_swim_tcp_probes", "Members looked for over TCP.", probes::sum);
+        metrics.counter("ringrift_swim_packets_unsent", "Gossip packets that could not be sent.", unsent::sum);
+        metrics.counter("ringrift_swim_tcp_probes", "Probes sent over TCP.", probes::sum);
         metrics.counter("ringrift_swim_exchanges", "Full-state exchanges begun.", exchanges::sum);
-        metrics.counter("ringrift_swim_pauses", "Times this process slept through a deadline.", pauses::sum);
-        metrics.gauge(
-                "ringrift_swim_local_health", "0 to 8: how much this node distrusts its own ears.", () -> localHealth);
+        metrics.counter("ringrift_swim_pauses", "Process pauses that caused a missed deadline.", pauses::sum);
+        metrics.gauge("ringrift_swim_local_health", "Local health score, from 0 (healthy) to 8.", () -> localHealth);
     }
 }

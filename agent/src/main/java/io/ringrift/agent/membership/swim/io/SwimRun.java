@@ -345,7 +345,7 @@ final class SwimRun {
 
     private Optional<String> judge(SwimStatus status) {
         if (isolated) {
-            return Optional.of("Nobody answers this node, neither over UDP nor over TCP: the fault is probably here");
+            return Optional.of("No member answers this node over UDP or TCP: it is probably isolated");
         }
         return hearing.trouble(status.alive() > 1, settings.failureTimeout(), clock.get());
     }

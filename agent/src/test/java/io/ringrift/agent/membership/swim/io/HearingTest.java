@@ -32,9 +32,10 @@ class HearingTest {
         hearing.expect(true, at(100));
         assertThat(trouble(false, 102)).isEmpty();
         assertThat(trouble(false, 103))
-                .hasValueSatisfying(why -> assertThat(why)
-                        .isEqualTo("No SWIM packet of another member arrives on UDP port 7947, though members live:"
-                                + " UDP is blocked somewhere between"));
+                .hasValueSatisfying(
+                        why -> assertThat(why)
+                                .isEqualTo(
+                                        "No SWIM packets arrive on UDP port 7947, although other members are alive: UDP is blocked"));
         hearing.expect(false, at(104));
         assertThat(trouble(false, 104)).isEmpty();
     }
@@ -54,8 +55,8 @@ class HearingTest {
         hearing.refused(Envelope.Reason.UNKNOWN_KEY, at(12));
         assertThat(trouble(true, 20))
                 .hasValueSatisfying(why -> assertThat(why)
-                        .isEqualTo("SWIM packets arrive on UDP port 7947 and none can be opened (unknown-key):"
-                                + " this node's gossip keys are not its peers'"));
+                        .isEqualTo("SWIM packets arrive on UDP port 7947, but none can be decrypted (unknown-key):"
+                                + " this node's gossip keys differ from its peers'"));
     }
 
     @Test
