@@ -113,7 +113,7 @@ TEXT
 }
 
 storage_up() {                                                  # a default storage class: folders of the node
-  service 1 storage storage --kubeconfig "$DIR/admin.conf" --root "$DIR/volumes"
+  service 1 storage env "KUBECONFIG=$DIR/admin.conf" "KUBECACHEDIR=$DIR/1/kubectl" "$HERE/provisioner" "$DIR/volumes"
   kubectl apply --server-side -f - >/dev/null <<TEXT
 apiVersion: storage.k8s.io/v1
 kind: StorageClass

@@ -23,7 +23,7 @@ node_net_up() {                                                 # node_net_up N:
     for j in $(seq "$COUNT"); do [ "$j" = "$i" ] || ip -n "$ns" route add "$(pods "$f" "$j")" via "$(node_ip "$f" "$j")"; done
     ip netns exec "$ns" sysctl -qw "${FORWARDING[$f]}=1"
   done
-  ip netns exec "$ns" sysctl -qw net.bridge.bridge-nf-call-iptables=1 2>/dev/null || true   # kernels without it need none
+  ip netns exec "$ns" sysctl -qw net.bridge.bridge-nf-call-iptables=1
 }
 
 node_name() { echo "$NAME-node-$1"; }                           # not NAME-N, which is how pods are named

@@ -7,13 +7,16 @@ can_isolate() {
   unshare --net --mount --uts --ipc --pid --cgroup --fork --mount-proc true 2>/dev/null && [ -w /run ] && [ -w /var/lib ] ||
     die "a cluster without Docker needs namespaces and mounts, which this user may not create (needs root, and in a container --privileged)"
   can_make_cgroups || die "a cluster without Docker needs control groups, and /sys/fs/cgroup cannot be changed here"
+  # Without it, a pod gets no answer from a Service whose pod is on the same node.
+  unshare --net test -e /proc/sys/net/bridge/bridge-nf-call-iptables || die "a cluster without Docker needs a kernel module: sudo modprobe br_netfilter"
   [[ $HOME_DIR != *[[:space:]]* ]] || die "the path '$HOME_DIR' has a space; set RINGRIFT_KUBE_HOME to one without"
   can_mount_overlays || die "containers need overlayfs, which cannot be mounted in $HOME_DIR; set RINGRIFT_KUBE_HOME to a directory on ext4 or XFS"
 }
 
 can_make_cgroups() {
   if [ -f /sys/fs/cgroup/cgroup.controllers ]; then
-    [ -w /sys/fs/cgroup/cgroup.subtree_control ] && grep -qw memory /sys/fs/cgroup/cgroup.controllers
+    # A kubelet needs these. The kernel refuses them in a container whose root group has processes.
+    { echo '+cpu +cpuset +memory +pids' >/sys/fs/cgroup/cgroup.subtree_control; } 2>/dev/null
   else
     [ -w /sys/fs/cgroup/memory/cgroup.procs ]
   fi
@@ -32,5 +35,5 @@ probe() {
   can_isolate
   command -v apt-get >/dev/null || can_run_here
   # Go builds the small programs beside Kubernetes, once.
-  compgen -G "$HOME_DIR/versions/*/bin/storage" >/dev/null || [ -x "$BIN/storage" ] || find_go
+  compgen -G "$HOME_DIR/versions/*/bin/pause" >/dev/null || [ -x "$BIN/pause" ] || find_go
 }

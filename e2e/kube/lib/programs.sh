@@ -66,7 +66,7 @@ compile_pinned() {
   if ! is_current; then
     say "building Kubernetes $VERSION and what it runs on, from Go modules: about 12 minutes on two cores, once"
     rm -f "$BIN/.stamp"
-    go_build tool ./coredns ./pause ./storage
+    go_build tool ./coredns ./pause
     stamp >"$BIN/.stamp"
   fi
   exec 9>&-

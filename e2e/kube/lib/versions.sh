@@ -4,7 +4,7 @@
 OLDEST_MINOR=29
 NEWEST_ON_CONDA=1.34
 SERVER_PROGRAMS=(etcd kube-apiserver kube-controller-manager)
-NODE_PROGRAMS=(kube-scheduler kube-proxy kubelet kubectl containerd coredns pause storage)
+NODE_PROGRAMS=(kube-scheduler kube-proxy kubelet kubectl containerd coredns pause)
 
 use_version() {                                                 # use_version 1.29: sets RELEASE, MINOR and BIN
   RELEASE=${1#v}
@@ -44,6 +44,11 @@ server() {
   echo "$BIN"
 }
 
+download() {
+  use_version "$NEWEST_ON_CONDA"
+  conda_release || die "needs micromamba, mamba or conda, and access to conda-forge, to download Kubernetes"
+}
+
 clients() {
   if [ -x "$BIN/kubectl" ] && [ -x "$BIN/helm" ]; then echo "$BIN"; return; fi
   if from_conda "$HOME_DIR/clients" kubernetes-client kubernetes-helm; then echo "$HOME_DIR/clients/bin"; return; fi
@@ -63,7 +68,7 @@ from_conda() {                                                  # from_conda PRE
   say "installing $* from conda-forge into $prefix"
   rm -rf "$prefix"
   "$conda" create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge "$@" >&2 </dev/null ||
-    { say "${conda##*/} could not install them (its output is above); compiling instead"; return 1; }
+    { say "${conda##*/} could not install them (its output is above)"; return 1; }
   touch "$prefix/.complete"
 }
 
