@@ -56,6 +56,8 @@
 
     <!-- What needs more than a JDK, or minutes, runs in a lane of hack/test, or when it is named by -Dtest or -Dit.test. -->
     <excludedGroups>long,simulation,releases,root</excludedGroups>
+    <!-- By default, Surefire would leave out the property tests. -->
+    <surefire.includes>**/*Test.java,**/*Properties.java</surefire.includes>
     <!-- Test classes that run at the same time: much of them is waiting. -->
     <test.forks>3</test.forks>
     <!-- They end before the better compiler has paid for itself; simulations do not (hack/test). -->
@@ -148,6 +150,26 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
           <version>${antrun-plugin.version}</version>
+          <executions>
+            <execution>
+              <id>notices</id>
+              <phase>prepare-package</phase>
+              <goals>
+                <goal>run</goal>
+              </goals>
+              <configuration>
+                <target>
+                  <exec executable="${java.home}/bin/java" failonerror="true">
+                    <arg value="-XX:TieredStopAtLevel=1"/>
+                    <arg file="${project.basedir}/../hack/Notices.java"/>
+                    <arg value="${project.artifactId}"/>
+                    <arg pathref="maven.runtime.classpath"/>
+                    <arg file="${project.build.outputDirectory}/THIRD-PARTY.txt"/>
+                  </exec>
+                </target>
+              </configuration>
+            </execution>
+          </executions>
           <dependencies>
             <dependency>
               <groupId>com.guardsquare</groupId>

@@ -212,6 +212,10 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+      </plugin>
       <!-- The jar of an earlier build holds all libraries by now: taken for the module's own, it makes Quarkus find everything twice. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
