@@ -15,9 +15,21 @@ say() { printf '%s\n' "$*" >&2; }
 step() { printf '\n==> %s  (%d s since the start)\n' "$*" "$SECONDS" >&2; }
 die() { printf '%s: %s\n' "$(basename "$0")" "$*" >&2; exit 1; }
 have() { type -P "$1" >/dev/null; }                             # A function of that name does not count.
-sha256() { if have sha256sum; then sha256sum; else shasum -a 256; fi; }
+sha256() { if have sha256sum; then sha256sum "$@"; else shasum -a 256 "$@"; fi; }
 take_lock() { ! have flock || { exec 9>"$1"; flock 9; }; }      # take_lock FILE: until descriptor 9 is closed; macOS has no flock
+last_line() { sed -n '/[^[:space:]]/h; ${x;s/^[a-z]*: //;p;}' "$@"; }          # of a log, without the name of the script that wrote it
 is_root() { [ "$(id -u)" = 0 ]; }
+
+in_background() {                                               # in_background COMMAND...: in a process group that end_groups can end
+  set -m
+  "$@" </dev/null &
+  set +m
+}
+
+end_groups() {                                                  # end_groups [PID...]: empty arguments are ignored
+  local group
+  for group in "$@"; do [ -z "$group" ] || { kill -- "-$group" && wait "$group"; } 2>/dev/null || true; done
+}
 
 # ---------------------------------------------------------------- what has to be on the machine
 
@@ -28,6 +40,11 @@ apt_install() {                                                 # apt_install PA
   say "installing Debian packages: $*"
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null </dev/null && return 0
   apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null </dev/null
+}
+
+unpack_package() {                                              # unpack_package PACKAGE DIRECTORY: that part of Debian's package, into the working directory
+  { apt-get download -qq "$1" || { apt-get update -qq && apt-get download -qq "$1"; }; } >/dev/null 2>&1 &&
+    dpkg-deb --fsys-tarfile "$1"_*.deb | tar -x "$2"
 }
 
 find_conda() { type -P micromamba || type -P mamba || type -P conda; }
@@ -98,6 +115,27 @@ mvn() {
 CLASSPATHS=(dependency:build-classpath '-Dmdep.outputFile=${project.build.directory}/classpath')       # goals that leave what hack/lint compiles with
 
 docker_runs() { have docker && docker info >/dev/null 2>&1; }   # the client alone is not enough
+docker_error() { { docker info 2>&1 >/dev/null || true; } | sed -n '1{s/^ERROR: //;s/[.]$//;p;}'; }
+
+native_platform() {
+  if docker_runs; then docker version --format 'linux/{{.Server.Arch}}'; else echo "linux/$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')"; fi
+}
+
+image_platform() {                                              # prints the platform that images are built for
+  local platform=${RINGRIFT_PLATFORM:-${DOCKER_DEFAULT_PLATFORM:-$(native_platform)}}
+  [[ $platform =~ ^linux/[a-z0-9]+(/v[0-9])?$ ]] || die "the platform is '$platform'; set RINGRIFT_PLATFORM to one platform, such as linux/amd64 or linux/arm64"
+  echo "$platform"
+}
+
+find_builder() {                                                # sets BUILDER to docker or buildah
+  if docker_runs; then BUILDER=docker; return; fi
+  BUILDER=buildah
+  have buildah || apt_install buildah runc || {
+    ! have docker || die "cannot use Docker: $(docker_error). Make 'docker info' work for this user, and try again"
+    die "needs Docker (https://docs.docker.com/get-docker), or buildah on Linux, to build images"
+  }
+  ! have docker || say "Using buildah, because Docker does not answer: $(docker_error)"
+}
 
 BUILDAH_STORE=(--root "$CACHE/images/root" --runroot "$CACHE/images/run")      # its own: nothing lands under /var/lib/containers
 buildah_store() { command buildah "${BUILDAH_STORE[@]}" "$@"; }
@@ -105,6 +143,8 @@ buildah_store() { command buildah "${BUILDAH_STORE[@]}" "$@"; }
 # packed FILE DIRECTORY NAME: NAME in DIRECTORY as a .tar.gz that has the commit's time, and is the same from the same files
 packed() {
   local time=${SOURCE_DATE_EPOCH:-$(git -C "$ROOT" log -1 --format=%ct 2>/dev/null || date +%s)}
+  # Only GNU tar can fix order, times and owners.
+  [[ $(tar --version) = *GNU* ]] || { COPYFILE_DISABLE=1 tar -C "$2" -czf "$1" "$3"; return; }
   tar --sort=name --mtime="@$time" --owner=0 --group=0 --numeric-owner --mode=u+rw,go+r,go-w -C "$2" -cf - "$3" | gzip -n9 >"$1"
 }
 
@@ -141,8 +181,19 @@ find_clients() {                                                # puts a kubectl
   export PATH=$directory:$PATH
 }
 
-clients_are_current() {
-  have helm && have kubectl || return 1
+probe_clients() {                                               # fails at once if find_clients could not get them
+  local missing='kubectl 1.29 or later (https://kubernetes.io/docs/tasks/tools)' helm='Helm (https://helm.sh/docs/intro/install)'
+  if clients_are_current || [ -x "$KUBE_HOME/bin/helm" ] || [ -f "$KUBE_HOME/clients/.complete" ] || find_conda >/dev/null || has_go; then return; fi
+  if kubectl_is_current; then missing=$helm; elif ! have helm; then missing+=" and $helm"; fi
+  die "a tool is missing. Install $missing"
+}
+
+has_go() { "$ROOT/hack/plugin" probe 2>/dev/null; }
+
+clients_are_current() { have helm && kubectl_is_current; }
+
+kubectl_is_current() {
+  have kubectl || return 1
   local minor; minor=$(kubectl version --client -o json 2>/dev/null | sed -n 's/.*"minor": *"\([0-9]*\).*/\1/p' | head -n 1)
   [ "${minor:-0}" -ge 29 ]                                      # native sidecars
 }

@@ -10,27 +10,32 @@ value_of() {                                                    # value_of OPTIO
   return 1
 }
 
+! grep -qsxF "$name ${1:-}" "$HOME/failing" || { echo "$name $1 is broken" >&2; exit 1; }
+
 case "$name ${1:-}" in
   'id -u') echo 501 ;;
   'uname -s') echo Darwin ;;
-  'shasum -a') cksum ;;
+  'shasum -a') shift 2; cksum "$@" ;;
   'mvn -B')
     [ "$2" != -v ] || { echo 'Apache Maven 3.9.16'; exit; }
     for module in agent operator; do
       mkdir -p "$module/target"
       echo jar >"$module/target/ringrift-$module.jar"
     done ;;
-  'docker info') ;;
+  'docker info' | 'docker load' | 'docker tag') ;;
+  'docker version') echo linux/arm64 ;;
+  'docker push') printf 'digest: sha256:%064d size: 1\n' 0 ;;
   'docker build')
     ! grep -E -e '--(chmod|mount|link)' "$(value_of -f "$@")" >&2 || { echo 'that option requires BuildKit' >&2; exit 1; } ;;
   'docker save') echo image >"$(value_of -o "$@")" ;;
-  'docker ps') cat "$HOME/containers" 2>/dev/null || true ;;
+  'docker ps') { [ -f "$HOME/stopped" ] && [ "$3" != --all ]; } || cat "$HOME/containers" 2>/dev/null || true ;;
   'kind create')
+    [ ! -f "$HOME/containers" ]
     cat "$(value_of --config "$@")" >"$HOME/nodes"
     echo "$(value_of --name "$@")-control-plane" >"$HOME/containers" ;;
   'kind export') touch "$(value_of --kubeconfig "$@")" ;;
   'kind load') [ -f "$3" ] ;;
-  'kind delete') rm "$HOME/containers" ;;
+  'kind delete') rm -f "$HOME/containers" "$HOME/stopped" ;;
   'go env') echo go1.26.8 ;;
   'go install') mkdir -p "$GOBIN"; ln -s "$0" "$GOBIN/kind" ;;
   'go build') touch "$(value_of -o "$@")" ;;
@@ -46,10 +51,11 @@ case "$name ${1:-}" in
   'kubectl apply') echo rrc/demo >>"$HOME/resources" ;;
   'kubectl annotate') echo make-demo >"$HOME/mark" ;;
   'kubectl config') echo kind-mine ;;
-  'kubectl delete') if [ "$2" = crd ]; then rm "$HOME/crds"; else sed -i /demo/d "$HOME/resources"; fi ;;
+  'kubectl delete') if [ "$2" = crd ]; then rm "$HOME/crds"; else sed -i.old /demo/d "$HOME/resources"; fi ;;
   'kubectl get')
     case $* in
       'get crd '*) cat "$HOME/crds" ;;
+      'get nodes '*) cat "$HOME/platforms" ;;
       *installed-by*) cat "$HOME/mark" ;;
       *'-o name') cat "$HOME/resources" ;;
     esac 2>/dev/null || true ;;

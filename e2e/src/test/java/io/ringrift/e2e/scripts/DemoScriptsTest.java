@@ -7,6 +7,7 @@ import io.ringrift.e2e.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,6 +40,10 @@ class DemoScriptsTest {
             "sed",
             "seq",
             "sort",
+            "sleep",
+            "tail",
+            "tee",
+            "nice",
             "touch",
             "wc");
 
@@ -48,11 +53,12 @@ class DemoScriptsTest {
     private Path bin;
     private Path clone;
     private String kubeconfig = "";
+    private String platform = "";
 
     @BeforeEach
     void prepareMachine() throws IOException {
         bin = Files.createDirectory(home.resolve("bin"));
-        clone = Files.createDirectory(home.resolve("clone"));
+        clone = Files.createDirectory(home.resolve("a clone"));
         for (String program : ON_EVERY_MACHINE) {
             forward(program, Tools.onPath(program).orElseThrow().toString());
         }
@@ -85,7 +91,8 @@ class DemoScriptsTest {
 
         Command.Result demo = run("hack/demo", "up");
 
-        assertThat(demo.ok()).contains("export KUBECONFIG=" + clone.toRealPath() + "/target/cluster/demo.kubeconfig");
+        assertThat(demo.ok())
+                .contains("export KUBECONFIG=" + home.toRealPath() + "/a\\ clone/target/cluster/demo.kubeconfig");
         assertThat(demo.out()).endsWith("tour\n");
         assertThat(demo.err()).doesNotContain("not found", "unbound");
         assertThat(calls("go install")).singleElement().asString().contains("sigs.k8s.io/kind@");
@@ -167,6 +174,7 @@ class DemoScriptsTest {
 
     @Test
     void saysWhyAndShowsTheLocalModeWhereNoKubernetesCanStart() throws IOException {
+        install("mvn");
         Command.Result withoutDocker = run("hack/demo", "up");
         assertThat(withoutDocker.ok()).contains("local tour");
         assertThat(withoutDocker.err()).contains("No Kubernetes can start here", "needs Linux");
@@ -174,7 +182,78 @@ class DemoScriptsTest {
         install("docker");
         Command.Result withoutKind = run("hack/demo", "up");
         assertThat(withoutKind.ok()).contains("local tour");
-        assertThat(withoutKind.err()).contains("Install kind");
+        assertThat(withoutKind.err()).contains("Install kind").doesNotContain("would do");
+    }
+
+    @Test
+    void namesAMissingHelmBeforeItStartsNodes() throws IOException {
+        install("docker", "mvn", "kind", "kubectl");
+        removeGo();
+
+        assertThat(run("hack/demo", "up").err()).contains("Install Helm");
+        assertThat(calls("kind create")).isEmpty();
+    }
+
+    @Test
+    void suggestsThePluginOnlyIfItWasBuilt() throws IOException {
+        install("docker", "mvn", "go", "kind", "kubectl", "helm");
+        assertThat(run("hack/demo", "up").ok()).contains("kubectl ringrift");
+
+        removeGo();
+        assertThat(run("hack/demo", "up").ok()).contains("kubectl patch").doesNotContain("kubectl ringrift");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kind export", "helm upgrade"})
+    void removesANewClusterThatFailsAndShowsTheLocalMode(String command) throws IOException {
+        install("docker", "mvn", "go", "kind", "kubectl", "helm");
+        Files.writeString(home.resolve("failing"), command);
+
+        Command.Result demo = run("hack/demo", "up");
+
+        assertThat(demo.ok()).contains("local tour");
+        assertThat(demo.err()).contains(command + " is broken");
+        assertThat(home.resolve("containers")).doesNotExist();
+    }
+
+    @Test
+    void keepsARunningClusterThatFailsButReplacesAStoppedOne() throws IOException {
+        install("docker", "mvn", "go", "kind", "kubectl", "helm");
+        run("hack/demo", "up").ok();
+        Files.writeString(home.resolve("failing"), "helm upgrade");
+        assertThat(failure("hack/demo", "up")).contains("make demo-down demo");
+        assertThat(calls("kind delete")).isEmpty();
+
+        Files.delete(home.resolve("failing"));
+        Files.createFile(home.resolve("stopped"));
+        assertThat(run("hack/demo", "up").ok()).doesNotContain("local tour");
+        assertThat(calls("kind delete")).hasSize(1);
+    }
+
+    @Test
+    void quotesDockersErrorIfItDoesNotAnswer() throws IOException {
+        install("docker", "mvn", "go", "kind", "kubectl", "helm");
+        run("hack/demo", "up").ok();
+        Files.writeString(home.resolve("failing"), "docker info");
+
+        assertThat(failure("hack/demo", "down")).contains("cannot remove", "docker info is broken");
+        assertThat(failure("hack/push", "")).contains("docker info is broken").doesNotContain("sudo");
+    }
+
+    @Test
+    void pushesForThePlatformOfTheNodes() throws IOException {
+        install("docker", "mvn", "kubectl");
+        assertThat(run("hack/push", "").ok())
+                .contains("Pushed for linux/arm64", "--wait", "agent.image.digest=sha256:0");
+
+        Files.writeString(home.resolve("platforms"), "linux/amd64\nlinux/amd64\n");
+        assertThat(failure("hack/push", "")).contains("Add RINGRIFT_PLATFORM=linux/amd64");
+
+        platform = "linux/amd64";
+        assertThat(run("hack/push", "").ok()).contains("Pushed for linux/amd64");
+        assertThat(calls("docker build"))
+                .filteredOn(call -> call.contains("--platform linux/amd64"))
+                .hasSize(2);
     }
 
     @Test
@@ -187,6 +266,11 @@ class DemoScriptsTest {
 
         assertThat(result.exit()).isOne();
         assertThat(result.err()).contains("RINGRIFT_KUBE_VERSION is '1.28'", "from 1.29 on");
+    }
+
+    /** The scripts also look for Go in its usual directories, where this machine may have it. */
+    private void removeGo() throws IOException {
+        Files.writeString(home.resolve("old-bash"), "go() { return 127; }\n", StandardOpenOption.APPEND);
     }
 
     private void giveACluster() throws IOException {
@@ -216,6 +300,8 @@ class DemoScriptsTest {
                 "HOME=" + home,
                 "PATH=" + bin,
                 "KUBECONFIG=" + kubeconfig,
+                "RINGRIFT_REGISTRY=registry.example.com",
+                "DOCKER_DEFAULT_PLATFORM=" + platform,
                 "BASH_ENV=" + home.resolve("old-bash"),
                 "JAVA_HOME=" + System.getProperty("java.home"),
                 clone.resolve(script).toString(),
