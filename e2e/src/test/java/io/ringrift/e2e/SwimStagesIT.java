@@ -22,8 +22,8 @@ class SwimStagesIT {
 
     private static final int PODS = 5;
     private static final int SWIM_PORT = 7947;
-    /** Less than polling's 75 s. The simulations and bench/ check SWIM's own figure. */
-    private static final Duration NOTICED = Duration.ofSeconds(60);
+    /** SWIM promises 5 s, and the rest is for the status and kubectl. The short tier allows for a busy machine. */
+    private static final Duration NOTICED = Duration.ofSeconds("short".equals(System.getenv("RINGRIFT_TIER")) ? 20 : 8);
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

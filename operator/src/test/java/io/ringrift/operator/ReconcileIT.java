@@ -51,6 +51,7 @@ class ReconcileIT {
     }
 
     @Test
+    @Tag("smoke")
     void makesEverythingAndReportsIt() {
         try (var cluster = cluster("all").create("{stage: 0, replicas: 5}").run(5)) {
             cluster.awaitCondition("Ready", "True");
@@ -110,6 +111,7 @@ class ReconcileIT {
     }
 
     @Test
+    @Tag("smoke")
     void bringsANewStageToEveryAgentWithoutTouchingTheWorkload() {
         try (var cluster = cluster("stage")
                 .create("{stage: 0, replicas: 3, " + QUICK + "}")
@@ -203,6 +205,7 @@ class ReconcileIT {
     }
 
     @Test
+    @Tag("smoke")
     void letsTheLeadersLabelFollowTheLeader() {
         try (var cluster = cluster("leader").create("{stage: 0, replicas: 3}").run(3)) {
             cluster.awaitCondition("LeaderElected", "True");

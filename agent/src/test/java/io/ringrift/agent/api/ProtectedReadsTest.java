@@ -2,6 +2,7 @@ package io.ringrift.agent.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringrift.agent.LoopbackRange;
 import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.config.parser.Inputs;
 import io.ringrift.agent.http.AccessRules;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -45,6 +47,7 @@ class ProtectedReadsTest {
             "/ui");
 
     @Test
+    @ExtendWith(LoopbackRange.class)
     void everyOtherRouteNeedsTheCredentialOnlyWhileReadsAreProtected() throws Exception {
         // This is the one address of loopback that counts as another pod.
         try (TestAgent agent = TestAgent.standard();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ringrift.agent.LoopbackRange;
 import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.config.Secret;
 import io.ringrift.agent.coordinator.AgentView;
@@ -37,9 +38,11 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS on the pod's address (127.0.0.2 here), plain HTTP on loopback, one port; certificates come and go. */
+@ExtendWith(LoopbackRange.class)
 class TlsServerTest {
     private static final Duration YESTERDAY = Duration.ofDays(-1);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ringrift.agent.LoopbackRange;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.peers.PeerTransport;
 import io.vertx.core.Context;
@@ -20,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Name servers often go with the very node whose pods are then asked for by name. */
 @Timeout(60)
@@ -75,6 +77,7 @@ class SilentNameServersTest {
     }
 
     @Test
+    @ExtendWith(LoopbackRange.class)
     void cutOffNobodyWhoAnswersAndAMoveIsFollowedOnceTheyAreBack() {
         nameServersAnswer.complete(null);
         post(NAME, LONG).await();

@@ -199,17 +199,32 @@ class SafeWorkIT {
     void aLockGoesToThoseWhoWaitInTheirOrderWhateverItsHolderDoes() {
         LockRound round = await().atMost(AgentCluster.PATIENCE)
                 .pollInSameThread()
-                .until(SafeWorkIT::passLockAround, LockRound::isConclusive);
-        assertThat(round.tokens()).isSorted();
+                .until(SafeWorkIT::passLockAround, each -> each.isCorrect() || !each.stalled());
+        assertThat(round).matches(LockRound::isCorrect);
     }
 
-    /** The tokens are in the order of the requests, and the duration begins with the first release. */
-    private record LockRound(List<Long> tokens, Duration duration) {
-        /** An agent that takes a second to ask for a free lock loses its turn, which happens on a busy machine. */
-        boolean isConclusive() {
-            return duration.compareTo(Duration.ofSeconds(1)) < 0
-                    || tokens.equals(tokens.stream().sorted().toList());
+    /**
+     * The tokens are in the order of the requests, and the duration begins with the first release. An agent that stalls
+     * for a second loses its turn, so only a stall that other requests saw too excuses a round.
+     */
+    private record LockRound(List<Long> tokens, Duration duration, boolean stalled) {
+        boolean isCorrect() {
+            return duration.compareTo(Duration.ofSeconds(10)) < 0
+                    && tokens.equals(tokens.stream().sorted().toList());
         }
+    }
+
+    /** Whether a read at this agent is slow before {@code end}. A write could replace a lost wake-up. */
+    private static boolean stalls(AgentProcess agent, CompletableFuture<?> end) {
+        StateClient client = new StateClient(agent);
+        while (!end.isDone()) {
+            long began = System.nanoTime();
+            client.get("/kv/probe?consistency=stale");
+            if (SwimCluster.since(began).toMillis() > 400) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** One request waits at each agent, and the holder asks again right after its release. */
@@ -221,6 +236,7 @@ class SafeWorkIT {
                 .expect(200)
                 .getLong("token");
         List<CompletableFuture<Long>> tokens = new ArrayList<>();
+        List<CompletableFuture<Boolean>> stalls = new ArrayList<>();
         long released;
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (AgentProcess agent : cluster.agents()) {
@@ -229,6 +245,10 @@ class SafeWorkIT {
                                 .orElseThrow(),
                         threads));
                 awaitWaiting(leader, tokens.size());
+            }
+            var end = CompletableFuture.allOf(tokens.toArray(CompletableFuture[]::new));
+            for (AgentProcess agent : cluster.agents()) {
+                stalls.add(CompletableFuture.supplyAsync(() -> stalls(agent, end), threads));
             }
             released = System.nanoTime();
             holder.post("/locks/l/release", "{\"owner\": \"holder\", \"token\": " + token + "}")
@@ -239,7 +259,9 @@ class SafeWorkIT {
             tokens.add(CompletableFuture.completedFuture(again));
         }
         return new LockRound(
-                tokens.stream().map(CompletableFuture::join).toList(), Duration.ofNanos(System.nanoTime() - released));
+                tokens.stream().map(CompletableFuture::join).toList(),
+                SwimCluster.since(released),
+                stalls.stream().anyMatch(CompletableFuture::join));
     }
 
     private static void awaitWaiting(AgentProcess leader, int requests) {

@@ -2,6 +2,7 @@ package io.ringrift.agent.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringrift.agent.LoopbackRange;
 import io.ringrift.agent.security.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program of the backup and restore Jobs against a real agent. */
 @Tag("long")
+@ExtendWith(LoopbackRange.class)
 class ScheduledBackupIT {
     /** Agents speak TLS at every address but 127.0.0.1. */
     private static final String ADDRESS = "127.0.0.2";

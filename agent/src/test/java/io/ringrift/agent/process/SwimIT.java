@@ -50,7 +50,7 @@ class SwimIT {
     }
 
     @Test
-    void aKilledLeaderIsFailedAtEveryOtherNodeWithinFiveSecondsAndIsReplacedAndReturns() {
+    void aKilledLeaderIsFailedAtEveryOtherNodeAndIsReplacedAndReturns() {
         JsonObject first = cluster.awaitLeader();
         AgentProcess leader = cluster.agent(first.getString("leader"));
         List<AgentProcess> others = others(leader);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ringrift.agent.LoopbackRange;
 import io.ringrift.agent.security.Certificates;
 import java.io.IOException;
 import java.net.URI;
@@ -22,9 +23,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three agents as processes that speak TLS to each other, Raft included. Clients speak plain HTTP on loopback, as in a pod. */
+@ExtendWith(LoopbackRange.class)
 class TlsIT {
     /** An address of this machine that agents take for a pod's: what comes to it must speak TLS. */
     private static final String ADDRESS = "127.0.0.2";

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.observation.AgentReply.Reported;
 import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.testing.LoopbackRange;
 import io.vertx.core.Vertx;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -21,8 +22,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What it costs to stay in touch with many agents; {@code -Dringrift.agents=1000} for the figures that are published. */
+@ExtendWith(LoopbackRange.class)
 class ManyAgentsTest {
     private static final int AGENTS = Integer.getInteger("ringrift.agents", 300);
     private static final Duration RESTING = Duration.ofSeconds(Integer.getInteger("ringrift.agents.seconds", 4));

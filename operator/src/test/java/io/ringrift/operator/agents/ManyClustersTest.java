@@ -7,6 +7,7 @@ import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.observation.AgentReply.Reported;
 import io.ringrift.operator.observation.AgentReply.Silent;
 import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.testing.LoopbackRange;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,8 +23,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Clusters do not get in each other's way. */
+@ExtendWith(LoopbackRange.class)
 class ManyClustersTest {
     private static final int HANGING = 40;
     private static final ResourceID HANGS = new ResourceID("hangs", "n");

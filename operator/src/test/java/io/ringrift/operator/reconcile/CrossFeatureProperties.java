@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -17,6 +18,7 @@ import net.jqwik.api.Tag;
 class CrossFeatureProperties {
     private static final Duration FINISH_WITHIN = Duration.ofMinutes(2);
     private static final int STEPS = 120;
+    private static final Pattern DEADLINE = Pattern.compile("(demo-\\d+) [a-z ]+ until (\\S+Z)");
 
     @Property(tries = 25, shrinking = ShrinkingMode.OFF)
     void noStateIsDestroyedNoJobIsStoppedEarlyAndEveryWaitEndsOrIsExplained(@ForAll long seed) {
@@ -80,7 +82,18 @@ class CrossFeatureProperties {
                 }
             });
             if (suspended && "Rolling".equals(operator.condition("PodsUpdated").getReason())) {
-                assertThat(operator.condition("PodsUpdated").getMessage()).contains("; ");
+                assertExplained(operator.condition("PodsUpdated").getMessage());
+            }
+        }
+
+        /** The message names what the roll waits for, with a true deadline or a way out. */
+        private void assertExplained(String message) {
+            assertThat(message).containsPattern("; ([^.]*demo-\\d|waiting for the stage change|a pod is evicted)");
+            DEADLINE.matcher(message).results().forEach(named ->
+                    assertThat(operator.deadlines()).as(message).containsEntry(named.group(1), Instant.parse(named.group(2))));
+            if (message.contains("emptyDirs")) {
+                assertThat(volumes).as(message).isFalse();
+                assertThat(message).contains("bring the queue back", "ringrift.io/give-up-state=");
             }
         }
 
