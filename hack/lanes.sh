@@ -15,6 +15,10 @@ lint-page        idle   node
 lint-go          idle   go
 simulations      idle   classes
 unit             any    classes
+unit-slow        any    classes
+python-unit      any    python
+smoke            quiet  jars linux python
+operator-smoke   quiet  jars released-api-server helm
 plugin           any    go
 chart            any    classes helm prometheus
 agents           quiet  jars linux
@@ -27,7 +31,8 @@ faults           alone  jars namespaces python
 pods             alone  jars kubernetes helm prometheus
 pods-oldest      alone  jars kube helm prometheus
 '
-CHECK_LANES='lint-java lint-shell lint-python lint-page lint-go unit plugin'
+QUICK_LANES='lint-page unit python-unit smoke operator-smoke plugin'
+CHECK_LANES='lint-java lint-shell lint-python lint-page lint-go unit unit-slow python-unit plugin'
 LONG_LANES='pods-oldest'
 
 # Kubernetes' programs, which live for minutes here, collect their garbage less often: a fifth of the API server's processor time.
@@ -54,6 +59,7 @@ integration() {                                                 # integration MO
 against_api_server() {                                          # against_api_server KUBERNETES [OPTION...]
   local OPERATOR=()
   use_clients
+  "$ROOT/hack/plugin"
   if can_build_images; then "$ROOT/hack/images" operator; unpack_operator "$ROOT/target/test/operator"; fi
   export RINGRIFT_KUBE_VERSION=$1
   "$KUBE" server >/dev/null
@@ -76,7 +82,7 @@ prepare_images() {
 }
 
 lane_build() {
-  if [ "$BUILD" = jars ]; then "$ROOT/hack/build"; "$ROOT/hack/build" classes e2e; else "$ROOT/hack/build" classes; fi
+  if [ "$BUILD" = jars ]; then "$ROOT/hack/build" java; "$ROOT/hack/build" classes e2e; else "$ROOT/hack/build" classes; fi
 }
 
 lane_lint_java() { "$ROOT/hack/lint" java; }
@@ -85,12 +91,29 @@ lane_lint_python() { "$ROOT/hack/python" lint; }
 lane_lint_page() { "$ROOT/hack/page" lint; }
 lane_lint_go() { "$ROOT/hack/plugin" lint; }
 
+PROPERTY_TESTS='**/*Properties.java'
+
 # In one JVM: what it compiles as far as it goes serves all of them, and would cost each further JVM half a minute of a processor.
 lane_simulations() {
-  junit root surefire:test -pl agent -Dgroups=simulation -Dtest.forks=1 -Dtest.compiler=-XX:TieredStopAtLevel=4 -DtempDir=simulations
+  local status=0 options=(surefire:test -Dtest.forks=1 -DtempDir=simulations)
+  junit root "${options[@]}" -pl agent -Dgroups=simulation -Dtest.compiler=-XX:TieredStopAtLevel=4 || status=1
+  junit simulation "${options[@]}" -pl agent,operator "-Dsurefire.includes=$PROPERTY_TESTS" || status=1
+  return "$status"
 }
 
-lane_unit() { junit simulation surefire:test -pl clients/java,agent,operator,e2e; }
+# Fuzzing, Raft groups and servers under load take most of the unit tests' time, which make test does not have.
+SLOW_UNIT_TESTS=$(printf '**/%s.java,' '*PropertyTest' '*ArchitectureTest' agent/{ratis,sim,state/backup}/'**/*Test' \
+  {WaitList,MessageCodec,StateTime,HostileHttp,EventStreams,TlsServer,ManyAgents,ManyClusters,SlowHandshake}Test)
+lane_unit() { junit simulation surefire:test -pl clients/java,agent,operator,e2e "-Dsurefire.excludes=$SLOW_UNIT_TESTS$PROPERTY_TESTS"; }
+lane_unit_slow() { junit simulation surefire:test -pl agent,operator "-Dsurefire.includes=${SLOW_UNIT_TESTS%,}"; }
+lane_python_unit() { "$ROOT/hack/python" marked 'not agents and not long'; }
+lane_smoke() { "$ROOT/hack/python" marked smoke; }
+
+lane_operator_smoke() {
+  use_clients
+  RINGRIFT_KUBE_VERSION=released integration operator simulation -Papi-server -Dgroups=smoke -Dtest.forks=1
+}
+
 lane_plugin() { "$ROOT/hack/plugin" test; }
 lane_chart() { use_clients; junit simulation surefire:test -pl e2e '-Dtest=**/chart/*Test'; }
 
@@ -118,6 +141,7 @@ lane_faults() {
 
 lane_pods() {
   use_clients
+  "$ROOT/hack/plugin"
   prepare_images
   trap '[ -n "${RINGRIFT_E2E_KEEP:-}" ] || "$ROOT/hack/cluster" down e2e' EXIT
   # The tests make a cluster by hack/cluster themselves; one that is given gets the images here.

@@ -9,3 +9,13 @@ jobs:
   test-all:
     uses: ./.github/workflows/test.yml
     with: {target: test-all}
+  audit:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: 25, cache: maven}
+      - uses: actions/setup-go@v6
+        with: {go-version: stable, cache: false}
+      - run: make audit

@@ -14,6 +14,19 @@ concurrency:
   cancel-in-progress: true
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        lanes:
+          - quick
+          - lint-java lint-shell lint-python lint-go simulations chart page
+          - agents releases faults
+          - python
+          - operator operator-oldest
+          - pods
+          - pods-oldest
+        exclude:
+          - lanes: ${{ !inputs.target && 'pods-oldest' || '' }}
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ inputs.target && 300 || 90 }}
     steps:
@@ -37,14 +50,14 @@ jobs:
           path: |
             ~/.cache/ringrift
             ~/.cache/ringrift-kube/bin
-            ~/.cache/ringrift-kube/k8s
             ~/.cache/ringrift-kube/versions
-          key: tools-${{ runner.arch }}-${{ hashFiles('e2e/kube/**', 'hack/**') }}
-          restore-keys: tools-${{ runner.arch }}-
+          key: tools-${{ runner.arch }}-${{ strategy.job-index }}-${{ hashFiles('e2e/kube/**', 'hack/**') }}
+          restore-keys: tools-${{ runner.arch }}-${{ strategy.job-index }}-
       # Root for namespaces and mounts, with this user's tools and caches. Maven asks the system for root's home, not HOME.
-      - run: sudo env "HOME=$HOME" "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Duser.home=$HOME" .ci/run "$TARGET"
+      - run: sudo env "HOME=$HOME" "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Duser.home=$HOME" .ci/run "$TARGET" "$LANES"
         env:
           TARGET: ${{ inputs.target || 'test' }}
+          LANES: ${{ matrix.lanes }}
       # This user saves the caches and logs, and may not read all that root has written.
       - if: always()
         run: sudo chown -R "$(id -u)" ~/.cache ~/.m2 .
@@ -54,13 +67,12 @@ jobs:
           path: |
             ~/.cache/ringrift
             ~/.cache/ringrift-kube/bin
-            ~/.cache/ringrift-kube/k8s
             ~/.cache/ringrift-kube/versions
           key: ${{ steps.tools.outputs.cache-primary-key }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: logs
+          name: logs-${{ strategy.job-index }}
           path: |
             target/test/*.log
             e2e/target/e2e/
@@ -80,4 +92,4 @@ jobs:
       - uses: actions/setup-go@v6
         with: {go-version: stable, cache: false}
       - run: make demo && make demo-down
-      - run: make check
+      - run: make test

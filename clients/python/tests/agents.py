@@ -19,9 +19,12 @@ T = TypeVar("T")
 
 ROOT = Path(__file__).resolve().parents[3]
 JAR = Path(os.environ.get("RINGRIFT_AGENT_JAR", ROOT / "agent/target/ringrift-agent.jar"))
-RELEASED_JAR = os.environ.get("RINGRIFT_RELEASED_AGENT_JAR")
-SECOND_RELEASED_JAR = os.environ.get("RINGRIFT_SECOND_RELEASED_AGENT_JAR")
-THIRD_RELEASED_JAR = os.environ.get("RINGRIFT_THIRD_RELEASED_AGENT_JAR")
+# The jar of each release, oldest first. hack/python names them if the clone has their commits.
+RELEASED_JARS = {
+    name: os.environ.get(f"RINGRIFT_RELEASED_{name}_JAR")
+    for name, *_ in map(str.split, (ROOT / "e2e/src/test/resources/released/releases.txt").read_text().splitlines())
+}
+THIRD_RELEASED_JAR = RELEASED_JARS["5135b53"]
 SEED = int(os.environ.get("RINGRIFT_SEED", "0"))
 TOKEN = "a-credential-for-tests"
 

@@ -8,6 +8,7 @@ import re
 import subprocess
 import sys
 import urllib.request
+import zipfile
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -77,15 +78,16 @@ def start(installed: Path, tmp_path: Path) -> Iterator[Callable[..., Local]]:
 
 
 @pytest.mark.agents
-@pytest.mark.parametrize("count", [100, pytest.param(10_000, marks=pytest.mark.long)])
-def test_the_readmes_worker_and_sweep_run_as_written(start, programs: Programs, tmp_path: Path, count: int) -> None:
+@pytest.mark.parametrize("count", [pytest.param(100, marks=pytest.mark.smoke), pytest.param(10_000, marks=pytest.mark.long)])
+def test_the_readmes_programs_run_as_written(start, programs: Programs, tmp_path: Path, count: int) -> None:
     local = start(stdin=subprocess.DEVNULL)
     url = local.printed(r"RINGRIFT_URL=(\S+)")
     blocks = re.findall(r"(?ms)^```python\n(.*?)^```$", (ROOT / "README.md").read_text())
-    for name, call in {"worker.py": "client.run(", "sweep.py": "client.work.map("}.items():
+    for name, call in {"leader.py": ".lead(", "worker.py": "client.run(", "sweep.py": ".work.map("}.items():
         (tmp_path / name).write_text(next(block for block in blocks if call in block))
 
     programs.start(sys.executable, "worker.py", RINGRIFT_URL=url)
+    leader = programs.start(sys.executable, "leader.py", RINGRIFT_URL=url)
     sweep = programs.start(sys.executable, "-u", "sweep.py", RINGRIFT_URL=url)
 
     def results() -> list[int]:
@@ -94,11 +96,42 @@ def test_the_readmes_worker_and_sweep_run_as_written(start, programs: Programs, 
     until("the results", lambda: sweep.poll() is not None or len(results()) >= count, 600)
     assert not sweep.poll()
     assert results()[:count] == [(n - 1) * n * (2 * n - 1) // 6 for n in range(count)]
+    until("the leader", lambda: "leading in epoch" in leader.output())
     local.terminate()
     local.wait(60)
     assert not Path(local.printed(r"State +(.*) \(removed")).exists()
 
 
+@pytest.mark.agents
+def test_make_worker_and_make_sweep_run_from_the_clone(programs: Programs, tmp_path: Path) -> None:
+    example = str(ROOT / "hack/example")
+    (tmp_path / "my sweep.py").write_text("import ringrift; print(*ringrift.Client().work.map('squares', [{'up_to': 4}]))")
+    # These tests run in the environment that the script looks for in its cache.
+    cache = {"RINGRIFT_CACHE": str(Path(sys.prefix).parent)}
+    worker = programs.start(example, "worker", **cache)
+    try:
+        until("the worker", lambda: worker.poll() is not None or "make sweep" in worker.output(), 200)
+        sweep = programs.start(example, "sweep", "my sweep.py", **cache)
+        assert (sweep.wait(120), sweep.output().splitlines()[-1]) == (0, "14")
+    finally:
+        worker.terminate()
+        worker.wait(60)
+    late = programs.start(example, "sweep", **cache)
+    assert late.wait(60) == 1
+    assert "make worker" in late.output()
+
+
+@pytest.mark.smoke
+@pytest.mark.agents
+@pytest.mark.parametrize(("program", "library"), [("agent", "ratis-server"), ("operator", "jackson-core")])
+def test_the_wheel_and_its_jars_carry_the_libraries_notices(installed: Path, program: str, library: str) -> None:
+    notices = (installed / f"ringrift_local/licenses/{program}/THIRD-PARTY.txt").read_bytes()
+    assert re.search(rf"======== {library}-\S+: META-INF/NOTICE", notices.decode())
+    with zipfile.ZipFile(installed / f"ringrift_local/ringrift-{program}.jar") as jar:
+        assert jar.read("THIRD-PARTY.txt") == notices
+
+
+@pytest.mark.smoke
 @pytest.mark.agents
 def test_it_rolls_back_and_walks_without_restarts_and_nothing_outlives_it(start) -> None:
     local = start("--stage", "0", "--replicas", "3")
@@ -117,6 +150,14 @@ def test_it_rolls_back_and_walks_without_restarts_and_nothing_outlives_it(start)
     page = local.printed(r"Live page +(\S+)/ui")
     with urllib.request.urlopen(f"{page}/status/local/local") as answer:
         assert json.load(answer)["status"]["consensus"]["mode"] == "raft"
+    assert local.pids() == pids
+
+    with ringrift.Client(local.printed(r"RINGRIFT_URL=(\S+)")) as client:
+        client.kv.put("kept", 7)
+        assert re.search(r"Measured: local-\d leads after", local.type("kill leader"))
+        assert client.kv.get("kept") == 7
+    local.type("start all")
+    pids = local.pids()
 
     assert "StageReached: every agent runs stage 0" in local.type("stage 0")
     assert local.pids() == pids

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shutil
 import time
 from collections import Counter
 from contextlib import contextmanager
@@ -16,11 +15,10 @@ from .limited_tokens import Tokens
 from .programs import Program
 from .test_outside import OutsideCluster
 
-NGINX = shutil.which("nginx")
 JOBS = 30
 ERRORS = ("404", "500", "521")
 
-pytestmark = [pytest.mark.agents, pytest.mark.long, pytest.mark.skipif(not NGINX, reason="needs nginx on the PATH")]
+pytestmark = [pytest.mark.agents, pytest.mark.long]
 
 
 @contextmanager
@@ -44,7 +42,7 @@ def nginx(directory, port: int, upstream: int, keepalive: bool):
             }}
         }}
         """)
-    with Program([NGINX, "-p", str(directory), "-c", "nginx.conf"], directory / "nginx.log", {}) as process:
+    with Program(["nginx", "-p", str(directory), "-c", "nginx.conf"], directory / "nginx.log", {}) as process:
         try:
             until("nginx", (directory / "nginx.pid").exists)
             yield

@@ -7,25 +7,28 @@ import pytest
 
 import ringrift
 
-from .agents import RELEASED_JAR, SECOND_RELEASED_JAR, THIRD_RELEASED_JAR, TOKEN, Cluster, until
+from .agents import RELEASED_JARS, TOKEN, Cluster, until
 from .programs import working
 
 pytestmark = pytest.mark.agents
 
+NAMES = list(RELEASED_JARS)
+QUICK = {(NAMES[0], 1), ("5135b53", 2), ("8d872db", 1), (NAMES[-1], 1)}
 RELEASES = [
-    pytest.param(RELEASED_JAR, 1, id="first"),
-    pytest.param(RELEASED_JAR, 2, id="first-beside-this", marks=pytest.mark.long),
-    pytest.param(SECOND_RELEASED_JAR, 1, id="second", marks=pytest.mark.long),
-    pytest.param(SECOND_RELEASED_JAR, 2, id="second-beside-this", marks=pytest.mark.long),
-    pytest.param(THIRD_RELEASED_JAR, 1, id="third", marks=pytest.mark.long),
-    pytest.param(THIRD_RELEASED_JAR, 2, id="third-beside-this"),
+    pytest.param(name, size, marks=() if (name, size) in QUICK else pytest.mark.long)
+    for name in NAMES
+    for size in (1, 2)
 ]
 
 
-@pytest.mark.parametrize(("jar", "size"), RELEASES)
+@pytest.mark.parametrize(("release", "size"), RELEASES)
 def test_released_agents_do_what_they_can(
-    tmp_path: Path, caplog: pytest.LogCaptureFixture, jar: str | None, size: int
+    tmp_path: Path, caplog: pytest.LogCaptureFixture, release: str, size: int
 ) -> None:
+    """In a cluster of two, the second agent is this version's."""
+    jar = RELEASED_JARS[release]
+    first = release == NAMES[0]
+    includes = NAMES[: NAMES.index(release) + 1]
     if jar is None:
         pytest.skip("no released jar is named; hack/python does that")
     began = threading.Event()
@@ -53,8 +56,11 @@ def test_released_agents_do_what_they_can(
 
         with working(client), client.lock("old"):
             postponed = client.work.submit("late", max_attempts=1)
-            assert "Postpone costs an attempt" in client.work.wait(postponed.work_id, 60).error
-            assert jar == RELEASED_JAR or size == 2 or "3600 s at most" in client.work.get(postponed.work_id).error
+            if "8d872db" in includes:
+                until("the postponement", lambda: client.work.get(postponed.work_id).pending_reason == "postponed")
+            else:
+                assert "Postpone costs an attempt" in client.work.wait(postponed.work_id, 60).error
+                assert first or size == 2 or "3600 s at most" in client.work.get(postponed.work_id).error
             mixed = [client.work.submit("mixed", config, retry_seconds=0) for config in ({}, {}, {"key": 1})]
             assert [client.work.wait(item.work_id, 60).status for item in mixed] == ["failed", "failed", "completed"]
             items = [client.work.submit("old") for _ in range(2)]
@@ -69,7 +75,7 @@ def test_released_agents_do_what_they_can(
         assert next(changes).version is None
 
         after = client.work.get(interrupted.work_id)
-        if jar == THIRD_RELEASED_JAR:
+        if "5135b53" in includes:
             assert (after.status, after.interruptions) == ("pending", 1)
         else:
             assert (after.status, after.error) == ("pending", "its worker was ended")
@@ -80,7 +86,7 @@ def test_released_agents_do_what_they_can(
             if size == 1:
                 with pytest.raises(ringrift.UpgradePending, match="too old to count work by type"):
                     client.work.types()
-        if jar == RELEASED_JAR:
+        if first:
             with pytest.raises((ringrift.InvalidRequest, ringrift.UpgradePending)):
                 client.work.submit("old", depends_on=[items[0].work_id])
     assert len([record for record in caplog.records if "too old for work heartbeats" in record.message]) <= 1

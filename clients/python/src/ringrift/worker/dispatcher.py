@@ -90,7 +90,7 @@ class Worker:
         self._stopping = False
 
     def stop(self) -> None:
-        """Stopped claiming work, and gives running work its grace period. Call it on the event loop."""
+        """Stops claiming work, and gives running work its grace period. Call it on the event loop."""
         self._note_shutdown(self._grace)
         if self._halted.done():
             return

@@ -25,7 +25,7 @@ class TestRunnerTest {
             old       quiet  history
             last      alone
             '
-            CHECK_LANES='linter green' LONG_LANES=
+            QUICK_LANES=green CHECK_LANES='linter green' LONG_LANES=
             lane_build() { false; }
             lane_linter() { touch "$ROOT/linted"; }
             lane_red() { echo '[ERROR] Tests run: 5, Failures: 1, Errors: 1, Skipped: 0'; false; echo 'went on'; }
@@ -48,7 +48,7 @@ class TestRunnerTest {
 
     @Test
     void goesOnAfterAFailureAndReportsEveryLane() {
-        Command.Result result = run();
+        Command.Result result = run("ci");
 
         assertThat(result.exit()).isOne();
         assertThat(result.out())
@@ -67,6 +67,18 @@ class TestRunnerTest {
         assertThat(run("check", "old").ok()).endsWith("\n7 passed, 0 failed, 2 skipped\n");
         assertThat(run("--strict", "check", "old").exit()).isOne();
         assertThat(run("old").exit()).isOne();
+    }
+
+    @Test
+    void byDefaultItRunsTheQuickLanesAndNamesTheOthers() {
+        Command.Result result = run();
+
+        assertThat(result.ok())
+                .contains("Left out: linter red compiled old last.", "LANES=rest")
+                .doesNotContain("in 0.1s");
+        assertThat(result.err()).containsPattern("green +passed in");
+        assertThat(root.resolve("target/test/green.log")).content().contains("in 0.1s");
+        assertThat(run("rest").out()).containsPattern("last +passed").doesNotContain("green");
     }
 
     @Test
