@@ -115,7 +115,7 @@ mvn() {
 CLASSPATHS=(dependency:build-classpath '-Dmdep.outputFile=${project.build.directory}/classpath')       # goals that leave what hack/lint compiles with
 
 docker_runs() { have docker && docker info >/dev/null 2>&1; }   # the client alone is not enough
-docker_error() { { docker info 2>&1 >/dev/null || true; } | sed -n '1{s/^ERROR: //;s/[.]$//;p;}'; }
+docker_error() { { docker info 2>&1 >/dev/null || true; } | sed -n '1{s/^ERROR: //;s/[.?]$//;p;}'; }
 
 native_platform() {
   if docker_runs; then docker version --format 'linux/{{.Server.Arch}}'; else echo "linux/$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')"; fi

@@ -78,7 +78,9 @@ def start(installed: Path, tmp_path: Path) -> Iterator[Callable[..., Local]]:
 
 
 @pytest.mark.agents
-@pytest.mark.parametrize("count", [pytest.param(100, marks=pytest.mark.smoke), pytest.param(10_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize(
+    "count", [pytest.param(100, marks=pytest.mark.smoke), pytest.param(10_000, marks=pytest.mark.long)]
+)
 def test_the_readmes_programs_run_as_written(start, programs: Programs, tmp_path: Path, count: int) -> None:
     local = start(stdin=subprocess.DEVNULL)
     url = local.printed(r"RINGRIFT_URL=(\S+)")
@@ -105,7 +107,9 @@ def test_the_readmes_programs_run_as_written(start, programs: Programs, tmp_path
 @pytest.mark.agents
 def test_make_worker_and_make_sweep_run_from_the_clone(programs: Programs, tmp_path: Path) -> None:
     example = str(ROOT / "hack/example")
-    (tmp_path / "my sweep.py").write_text("import ringrift; print(*ringrift.Client().work.map('squares', [{'up_to': 4}]))")
+    (tmp_path / "my sweep.py").write_text(
+        "import ringrift; print(*ringrift.Client().work.map('squares', [{'up_to': 4}]))"
+    )
     # These tests run in the environment that the script looks for in its cache.
     cache = {"RINGRIFT_CACHE": str(Path(sys.prefix).parent)}
     worker = programs.start(example, "worker", **cache)

@@ -89,8 +89,11 @@ class CrossFeatureProperties {
         /** The message names what the roll waits for, with a true deadline or a way out. */
         private void assertExplained(String message) {
             assertThat(message).containsPattern("; ([^.]*demo-\\d|waiting for the stage change|a pod is evicted)");
-            DEADLINE.matcher(message).results().forEach(named ->
-                    assertThat(operator.deadlines()).as(message).containsEntry(named.group(1), Instant.parse(named.group(2))));
+            DEADLINE.matcher(message)
+                    .results()
+                    .forEach(named -> assertThat(operator.deadlines())
+                            .as(message)
+                            .containsEntry(named.group(1), Instant.parse(named.group(2))));
             if (message.contains("emptyDirs")) {
                 assertThat(volumes).as(message).isFalse();
                 assertThat(message).contains("bring the queue back", "ringrift.io/give-up-state=");
