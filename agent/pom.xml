@@ -270,6 +270,7 @@
                     <arg value="${java.home}/lib/modules"/>
                   </exec>
                   <java classname="proguard.ProGuard" classpathref="maven.plugin.classpath" fork="true" maxmemory="1g" failonerror="true">
+                    <jvmarg value="-Xms1g"/>
                     <jvmarg value="-XX:+UseSerialGC"/>
                     <jvmarg value="-XX:TieredStopAtLevel=1"/>
                     <arg value="@${project.basedir}/shrink.pro"/>

@@ -108,6 +108,7 @@ find_maven() {                                                  # sets MAVEN: th
 mvn() {
   local options='-XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED'
   [[ $HOME = *' '* ]] || options+=" -Duser.home=$HOME"          # Java ignores HOME, and Maven splits its options at spaces.
+  [[ ${MAVEN_OPTS:-}${JAVA_TOOL_OPTIONS:-}${JDK_JAVA_OPTIONS:-} = *GC* ]] || options+=' -XX:+UseParallelGC'
   find_maven
   MAVEN_OPTS="$options ${MAVEN_OPTS:-}" "$MAVEN" -B -ntp -Dstyle.color=never -f "$ROOT/pom.xml" "$@"
 }

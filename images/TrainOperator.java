@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Records the operator's AOT cache: the operator with one resource, in front of something that answers like an API server as far
@@ -36,11 +37,11 @@ class TrainOperator {
         Path work = Files.createTempDirectory("training");
         TrainingKeys keys = TrainingKeys.in(work);
         keys.writeCertificate(work.resolve("ca.crt"));
-        HttpsServer apiServer = apiServer(keys);
-        apiServer.start();
+        int apiPort = Training.freePort();
+        AtomicReference<HttpsServer> apiServer = new AtomicReference<>(apiServer(keys, apiPort));
         try {
             Map<String, String> environment = new HashMap<>();
-            environment.put("KUBERNETES_MASTER", "https://127.0.0.1:" + apiServer.getAddress().getPort());
+            environment.put("KUBERNETES_MASTER", "https://127.0.0.1:" + apiPort);
             environment.put("KUBERNETES_CERTS_CA_FILE", work.resolve("ca.crt").toString());
             environment.put("KUBERNETES_AUTH_TOKEN", "only-for-the-training-run");
             environment.put("KUBERNETES_NAMESPACE", "ringrift-system");
@@ -56,17 +57,21 @@ class TrainOperator {
                     Training.get(operator.resolve("/q/metrics"));
                     Thread.sleep(500); // what the operator does by itself is part of what is recorded
                 }
+                // This server cannot close a web socket, for which the operator's shutdown would wait 10 s.
+                apiServer.get().stop(0);
+                apiServer.set(apiServer(keys, apiPort));
             });
         } finally {
-            apiServer.stop(0);
+            apiServer.get().stop(0);
         }
     }
 
-    private static HttpsServer apiServer(TrainingKeys keys) throws Exception {
-        HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private static HttpsServer apiServer(TrainingKeys keys, int port) throws Exception {
+        HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(keys.tls()));
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
         server.createContext("/", TrainOperator::answer);
+        server.start();
         return server;
     }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Runs a program of the image as the image will run it, once to record its AOT cache and once to see that the cache is taken.
@@ -37,7 +38,7 @@ record Training(Path home, String name, Map<String, String> environment) {
         List<String> recording = new ArrayList<>(arguments());
         recording.removeIf(argument -> argument.startsWith("-XX:AOTCache="));
         recording.add(0, "-XX:AOTCacheOutput=" + cache);
-        runOnce(recording, ready, exercise);
+        runOnce(recording, ready, exercise, Process::destroy);
         if (!Files.exists(cache)) {
             throw new IOException(name + " ended without writing " + cache);
         }
@@ -45,7 +46,7 @@ record Training(Path home, String name, Map<String, String> environment) {
         strict.add(0, "-XX:AOTMode=on"); // a cache that does not fit is fatal, where the image only starts more slowly
         long start = System.nanoTime();
         runOnce(strict, ready, () -> System.out.printf("%s: ready with its cache in %d ms, %d MB of cache%n",
-                name, Duration.ofNanos(System.nanoTime() - start).toMillis(), Files.size(cache) >> 20));
+                name, Duration.ofNanos(System.nanoTime() - start).toMillis(), Files.size(cache) >> 20), Process::destroyForcibly);
     }
 
     private List<String> arguments() throws IOException {
@@ -54,7 +55,7 @@ record Training(Path home, String name, Map<String, String> environment) {
                 .toList();
     }
 
-    private void runOnce(List<String> arguments, URI ready, Exercise exercise) throws Exception {
+    private void runOnce(List<String> arguments, URI ready, Exercise exercise, Consumer<Process> end) throws Exception {
         List<String> command = new ArrayList<>(List.of(home.resolve("jre/bin/java").toString()));
         command.addAll(arguments);
         command.addAll(List.of("-jar", home.resolve("ringrift-" + name + ".jar").toString()));
@@ -64,7 +65,7 @@ record Training(Path home, String name, Map<String, String> environment) {
         try {
             awaitReady(process, ready);
             exercise.run();
-            process.destroy();
+            end.accept(process);
             if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
                 throw new IOException(name + " did not end within " + PATIENCE.toSeconds() + " s of SIGTERM");
             }
