@@ -70,6 +70,12 @@ choose_cluster() {                                              # Faults below K
   if "$KUBE" probe 2>/dev/null; then RINGRIFT_KUBE_VERSION=$(kubernetes_version); export RINGRIFT_KUBE_VERSION; fi
 }
 
+# These are compiled and installed while Maven downloads, and while tests wait.
+prepare_tools() {                                               # prepare_tools LANES
+  [[ "$1 " != *' python-unit '* ]] || "$ROOT/hack/python" interpreter || true
+  [[ "$1 " != *' plugin '* ]] || "$ROOT/hack/plugin"
+}
+
 # What the later lanes need and can be made beside the first ones. Each step does nothing when it is repeated.
 prepare_images() {
   choose_cluster
@@ -103,9 +109,9 @@ lane_simulations() {
 
 # Fuzzing, Raft groups and servers under load take most of the unit tests' time, which make test does not have.
 SLOW_UNIT_TESTS=$(printf '**/%s.java,' '*PropertyTest' '*ArchitectureTest' agent/{ratis,sim,state/backup}/'**/*Test' \
-  {WaitList,MessageCodec,StateTime,HostileHttp,EventStreams,TlsServer,ManyAgents,ManyClusters,SlowHandshake}Test)
-lane_unit() { junit simulation surefire:test -pl clients/java,agent,operator,e2e "-Dsurefire.excludes=$SLOW_UNIT_TESTS$PROPERTY_TESTS"; }
-lane_unit_slow() { junit simulation surefire:test -pl agent,operator "-Dsurefire.includes=${SLOW_UNIT_TESTS%,}"; }
+  {client/Worker,WaitList,MessageCodec,StateTime,HostileHttp,EventStreams,TlsServer,ManyAgents,ManyClusters,SlowHandshake}Test)
+lane_unit() { junit simulation surefire:test -pl clients/java,agent,operator,e2e "-Dsurefire.excludes=$SLOW_UNIT_TESTS$PROPERTY_TESTS,**/chart/*"; }
+lane_unit_slow() { junit simulation surefire:test -pl clients/java,agent,operator "-Dsurefire.includes=${SLOW_UNIT_TESTS%,}"; }
 lane_python_unit() { "$ROOT/hack/python" marked 'not agents and not long'; }
 lane_smoke() { "$ROOT/hack/python" marked smoke; }
 
