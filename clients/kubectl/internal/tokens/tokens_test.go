@@ -36,10 +36,10 @@ func TestWrongRightsAreRefusedByName(t *testing.T) {
 	for want, token := range map[string]Token{
 		`Invalid token name "a--b"`: {Name: "a--b", Role: "read"},
 		`Invalid token name ""`:     {Role: "read"},
-		"--role":            {Name: "a", Role: "admin"},
-		"--types is":        {Name: "a", Role: "read", Types: []string{"x", ""}},
-		"--lease":           {Name: "a", Role: "worker", LeaseSeconds: 1},
-		"several tokens":    {Name: "a", Role: "read", Types: strings.Fields(strings.Repeat("a-long-type ", 99))},
+		"--role":                    {Name: "a", Role: "admin"},
+		"--types is":                {Name: "a", Role: "read", Types: []string{"x", ""}},
+		"--lease":                   {Name: "a", Role: "worker", LeaseSeconds: 1},
+		"several tokens":            {Name: "a", Role: "read", Types: strings.Fields(strings.Repeat("a-long-type ", 99))},
 	} {
 		if _, err := token.Issue(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", want, err)

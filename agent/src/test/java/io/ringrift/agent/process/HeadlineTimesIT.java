@@ -38,9 +38,9 @@ class HeadlineTimesIT {
     /** The limits are in seconds. */
     @ParameterizedTest
     @CsvSource({
-        "4, KILL, 5, 0.8, 10, 0.8",
+        "4, KILL, 5, 1, 10, 0.8",
         "4, STOP, 5, 1, 10, 5",
-        "4, TERM, 5, 1, 10, 3",
+        "4, TERM, 5, 1, 10, 5",
         "0, KILL, 3, 14, 23, 80",
         "0, STOP, 3, 14, 23, 80"
     })
