@@ -216,7 +216,7 @@ public final class RulesCorpus {
                 new Bad(
                         "an unknown Raft profile",
                         "{stage: 0, consensus: {profile: slow}}",
-                        "supported values: \"default\", \"steady\", \"throttled\""),
+                        "supported values: \"default\", \"patient\", \"steady\", \"throttled\""),
                 new Bad(
                         "an unknown log level",
                         "{stage: 0, agent: {logLevel: verbose}}",
