@@ -32,11 +32,13 @@ class LockTest {
 
     @Test
     void itIsLostBeforeItsTimeIsOverWhereItCannotBeRenewed() throws Exception {
-        try (StubAgent agent = new StubAgent(question ->
-                question.target().endsWith("/acquire") ? heldBy("n-0") : Answer.refused(503, "NO_QUORUM"))) {
+        // A slow grant is confirmed by a renewal, so the outage must begin after the lock is returned.
+        AtomicReference<Answer> answer = new AtomicReference<>(heldBy("n-0"));
+        try (StubAgent agent = new StubAgent(question -> answer.get())) {
             CountDownLatch told = new CountDownLatch(1);
             long began = System.nanoTime();
             Lock lock = client(agent).lock("shard", Duration.ofSeconds(1));
+            answer.set(Answer.refused(503, "NO_QUORUM"));
             lock.onLost(told::countDown);
 
             assertThat(told.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
