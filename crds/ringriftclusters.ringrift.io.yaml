@@ -682,7 +682,7 @@ spec:
                         type: "string"
                       holdWhile:
                         description: "A PromQL query. While it returns a series, no\
-                          \ higher stage begins."
+                          \ higher stage begins, except in a return."
                         maxLength: 2000
                         minLength: 1
                         type: "string"
@@ -4943,6 +4943,10 @@ spec:
                     description: "The incidents and unhealthy time of the current\
                       \ soak. The condition Soaked summarizes them."
                     properties:
+                      checkedUntil:
+                        description: "The soak counts only up to this time, when failIf\
+                          \ last answered. Unset once it has passed."
+                        type: "string"
                       incidents:
                         description: "The latest incidents, oldest first. Only those\
                           \ after healthySince count."
@@ -4964,6 +4968,10 @@ spec:
                         description: "Problems are ignored until this time, because\
                           \ of a pod replacement or a drill."
                         type: "string"
+                      unanswered:
+                        description: "True while the soak is paused because failIf\
+                          \ has no answer."
+                        type: "boolean"
                       unhealthyFrom:
                         description: "When the first unhealthy period in that total\
                           \ began."

@@ -53,6 +53,10 @@ prometheus:
   tokenSecret:
     name: ""
     key: token
+  # Likewise for other headers, such as X-Scope-OrgID or basic authentication: "Name: value" on each line.
+  headersSecret:
+    name: ""
+    key: headers
 
 newClusters:
   # Clusters that are created from now on need the credential for reading their state, unless spec.security.protectReads is false.

@@ -143,11 +143,16 @@ annotations:
 {{- $env = append $env (dict "name" (index $pair 0) "value" (index $pair 1)) -}}
 {{- end -}}
 {{- end -}}
-{{- $token := default (dict) $prometheus.tokenSecret -}}
-{{- if $token.name -}}
+{{- range $key := list "token" "headers" -}}
+{{- $secret := default (dict) (get $prometheus (print $key "Secret")) -}}
+{{- if $secret.name -}}
 {{- /* Optional, because a missing Secret must hold only the roll-outs that ask, not the operator. */ -}}
-{{- $ref := dict "name" $token.name "key" (default "token" $token.key) "optional" true -}}
-{{- $env = append $env (dict "name" "RINGRIFT_PROMETHEUS_TOKEN" "valueFrom" (dict "secretKeyRef" $ref)) -}}
+{{- $ref := dict "name" $secret.name "key" (default $key $secret.key) "optional" true -}}
+{{- $env = append $env (dict "name" (print "RINGRIFT_PROMETHEUS_" (upper $key)) "valueFrom" (dict "secretKeyRef" $ref)) -}}
+{{- end -}}
+{{- end -}}
+{{- with (default (dict) $prometheus.headersSecret).name -}}
+{{- $env = append $env (dict "name" "RINGRIFT_PROMETHEUS_HEADERS_REQUIRED" "value" "true") -}}
 {{- end -}}
 {{- $extra := dict -}}
 {{- range .Values.extraEnv -}}

@@ -12,7 +12,9 @@ import io.ringrift.operator.rollout.hooks.PrometheusQueries;
 import io.ringrift.operator.rollout.hooks.PrometheusServer;
 import io.ringrift.operator.testing.KubeApi;
 import io.ringrift.operator.testing.SharedKubeApi;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,6 +25,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +55,9 @@ class PrometheusQueriesIT {
                 directory.resolve("rules.yaml"),
                 "groups: [{name: a, rules: [{alert: LossIsNaN, expr: vector(1), labels: {team: secret}}]}]");
         Path config = Files.writeString(
-                directory.resolve("prometheus.yaml"), "{global: {evaluation_interval: 1s}, rule_files: [rules.yaml]}");
+                directory.resolve("prometheus.yaml"),
+                "{global: {evaluation_interval: 1s}, rule_files: [rules.yaml], remote_read: [{read_recent: true,"
+                        + " required_matchers: {store: down}, url: 'http://127.0.0.1:" + freePort() + "'}]}");
         Process finder = new ProcessBuilder("../hack/prometheus")
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
@@ -108,24 +114,53 @@ class PrometheusQueriesIT {
     @Test
     void theTokenIsSentAndAnEndlessAnswerIsCutOff() {
         var authorization = new CompletableFuture<String>();
-        int port = vertx.createHttpServer()
-                .requestHandler(request -> {
-                    authorization.complete(request.getHeader("Authorization"));
-                    request.response().setChunked(true).write("x".repeat(1 << 20));
-                })
-                .listen(0, "127.0.0.1")
-                .toCompletionStage()
-                .toCompletableFuture()
-                .join()
-                .actualPort();
-        assertError(ask("http://127.0.0.1:" + port, QUIET), "Prometheus did not answer");
+        String server = serve(request -> {
+            authorization.complete(request.getHeader("Authorization"));
+            request.response().setChunked(true).write("x".repeat(1 << 20));
+        });
+        assertError(ask(server, QUIET), "Prometheus did not answer");
         assertThat(authorization).isCompletedWithValue("Bearer token");
+    }
+
+    @Test
+    void anEmptyResultCountsOnlyIfItIsComplete() {
+        assertError(ask(url, "up{store='down'}"), "may be incomplete");
+        assertThat(ask(url, "up{store='down'} or vector(1)").outcome()).isEqualTo(Outcome.SERIES);
+        assertThat(ask(url, "quantile(2, vector(1)) < 0"))
+                .as("a warning about the expression")
+                .isEqualTo(Result.EMPTY);
+
+        var form = new CompletableFuture<String>();
+        String partial = serve(request -> request.bodyHandler(body -> {
+            form.complete(body.toString());
+            request.response().end("{\"isPartial\": true, \"data\": {\"result\": []}}");
+        }));
+        assertError(ask(partial, QUIET), "may be incomplete");
+        assertThat(form.join()).contains("&partial_response=false&deny_partial_response=1&");
+    }
+
+    @Test
+    void headersAreSentAndNeverQuoted() {
+        var sent = new CompletableFuture<String>();
+        String server = serve(request -> {
+            sent.complete(request.getHeader("X-Scope-OrgID") + ", " + request.getHeader("Authorization"));
+            request.response().end("{\"data\": {\"result\": []}}");
+        });
+        var environment = new HashMap<>(
+                Map.of("RINGRIFT_PROMETHEUS_URL", server, "RINGRIFT_PROMETHEUS_HEADERS_REQUIRED", "true"));
+        assertError(ask(environment, QUIET), "headersSecret is missing");
+        environment.put("RINGRIFT_PROMETHEUS_HEADERS", "X-Scope-OrgID: a\nBasic dTpw");
+        assertThat(ask(environment, QUIET).words()).contains("line 2").doesNotContain("dTpw");
+        environment.put("RINGRIFT_PROMETHEUS_HEADERS", "X-Scope-OrgID: a|b\r\n\nauthorization: Basic dTpw\n");
+        assertThat(ask(environment, QUIET)).isEqualTo(Result.EMPTY);
+        assertThat(sent).isCompletedWithValue("a|b, Basic dTpw");
     }
 
     @Test
     void theQueriesHoldAndFailARollout(KubeApi api) {
         String namespace = api.newNamespace();
-        try (var _ = RunningOperator.withPrometheus(new PrometheusServer(url, Optional.empty()), api, namespace);
+        try (var _ = RunningOperator.withPrometheus(
+                        new PrometheusServer(url, Optional.empty(), Optional.empty()), api, namespace);
                 var cluster = new TestCluster(api.client(), namespace, "queries")
                         .create("{stage: 0, replicas: 3, rollout: {soak: 0s, verify: 5m}}")
                         .run(3)) {
@@ -143,7 +178,21 @@ class PrometheusQueriesIT {
             cluster.awaitStatus("the rollback", status -> status.phase() == Phase.DEGRADED);
             assertThat(cluster.status().stage()).isZero();
             assertThat(cluster.status().rollout().failure()).contains("failIf returns 1 series (LossIsNaN)");
+
+            cluster.edit("{stage: 0, rollout: {soak: 2s, prometheus: {failIf: \"up{store='down'}\"}}}");
+            cluster.awaitMessage("Soaked", "paused until Prometheus answers");
+            await().during(Duration.ofSeconds(3))
+                    .atMost(PATIENCE)
+                    .until(() -> !cluster.condition("Soaked").getStatus().equals("True"));
+            cluster.edit("{rollout: {prometheus: {failIf: up}}}");
+            cluster.awaitCondition("Soaked", "True");
         }
+    }
+
+    private static String serve(Handler<HttpServerRequest> handler) {
+        var listening = vertx.createHttpServer().requestHandler(handler).listen(0, "127.0.0.1");
+        return "http://127.0.0.1:"
+                + listening.toCompletionStage().toCompletableFuture().join().actualPort();
     }
 
     private static void edit(TestCluster cluster, String failIf, String holdWhile) {
@@ -162,7 +211,11 @@ class PrometheusQueriesIT {
     }
 
     private static Result ask(String server, String query) {
-        PrometheusQueries queries = queries(Optional.of(new PrometheusServer(server, Optional.of("token"))));
+        return ask(Map.of("RINGRIFT_PROMETHEUS_URL", server, "RINGRIFT_PROMETHEUS_TOKEN", "token"), query);
+    }
+
+    private static Result ask(Map<String, String> environment, String query) {
+        PrometheusQueries queries = queries(PrometheusServer.of(environment));
         queries.ask(failIf(query));
         return await().atMost(PATIENCE)
                 .until(() -> queries.results(failIf(query)).failIf(), result -> result.outcome() != Outcome.PENDING);

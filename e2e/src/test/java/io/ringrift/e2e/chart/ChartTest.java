@@ -385,7 +385,7 @@ class ChartTest {
                 hooks: {hosts: [ci.example.com, chat.example.com], ca: "-----BEGIN CERTIFICATE-----\\nMIIB\\n"}
                 agent: {imagePullPolicy: Always, imagePullSecrets: [{name: pull}, {name: mirror}]}
                 metrics: {podMonitors: {labels: {release: prometheus, team: a}}}
-                prometheus: {url: "https://metrics.example.com/prometheus", tokenSecret: {name: reader}}
+                prometheus: {url: "https://metrics.example.com/prometheus", tokenSecret: {name: reader}, headersSecret: {name: tenant}}
                 page: {access: none}
                 newClusters: {protectReads: true}
                 """);
@@ -394,6 +394,11 @@ class ChartTest {
         assertThat(rendered.env("RINGRIFT_PROMETHEUS_URL")).isEqualTo("https://metrics.example.com/prometheus");
         assertThat(rendered.one("Deployment").findValue("secretKeyRef").toString())
                 .contains("\"name\":\"reader\"", "\"key\":\"token\"");
+        assertThat(rendered.one("Deployment")
+                        .findValues("secretKeyRef")
+                        .getLast()
+                        .toString())
+                .contains("\"name\":\"tenant\"", "\"key\":\"headers\"");
         assertThat(rendered.env("RINGRIFT_HOOK_HOSTS")).isEqualTo("ci.example.com,chat.example.com");
         assertThat(rendered.env("RINGRIFT_HOOK_CA")).isEqualTo("-----BEGIN CERTIFICATE-----\nMIIB\n");
         assertThat(rendered.env("RINGRIFT_AGENT_IMAGE_PULL_POLICY")).isEqualTo("Always");

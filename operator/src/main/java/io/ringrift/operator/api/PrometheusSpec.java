@@ -12,7 +12,8 @@ public record PrometheusSpec(
         @JsonPropertyDescription("A PromQL query. If it returns a series, a step up fails and a soak restarts.")
         @Size(min = 1, max = 2000) String failIf,
 
-        @JsonPropertyDescription("A PromQL query. While it returns a series, no higher stage begins.")
+        @JsonPropertyDescription(
+                "A PromQL query. While it returns a series, no higher stage begins, except in a return.")
         @Size(min = 1, max = 2000) String holdWhile) {
     static final PrometheusSpec UNSET = new PrometheusSpec(null, null);
 }

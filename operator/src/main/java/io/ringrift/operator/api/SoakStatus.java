@@ -19,7 +19,14 @@ public record SoakStatus(
         String unhealthyFrom,
 
         @JsonPropertyDescription("Problems are ignored until this time, because of a pod replacement or a drill.")
-        String plannedUntil) {
+        String plannedUntil,
+
+        @JsonPropertyDescription(
+                "The soak counts only up to this time, when failIf last answered. Unset once it has passed.")
+        String checkedUntil,
+
+        @JsonPropertyDescription("True while the soak is paused because failIf has no answer.")
+        Boolean unanswered) {
     public SoakStatus {
         incidents = incidents == null ? List.of() : List.copyOf(incidents);
     }

@@ -28,9 +28,18 @@ final class Gates {
     }
 
     List<Gate> ask() {
+        return ask(reports.values());
+    }
+
+    /** The same gates, of which Raft's pass. */
+    List<Gate> askWithoutRaft() {
+        return ask(List.of());
+    }
+
+    private List<Gate> ask(Collection<NodeReport> ofRaft) {
         List<Gate> gates = new ArrayList<>(
                 List.of(acknowledged(), modes(), noFallback(), viewsAgree(), oneLeader(), noFalseFailure()));
-        gates.addAll(new RaftGates(assignment, spec.ladder(), reports.values()).ask());
+        gates.addAll(new RaftGates(assignment, spec.ladder(), ofRaft).ask());
         return gates;
     }
 

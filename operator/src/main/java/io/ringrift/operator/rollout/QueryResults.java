@@ -7,11 +7,13 @@ import java.util.stream.Stream;
 /** What Prometheus has lately answered to the queries of {@code spec.rollout.prometheus}. */
 public record QueryResults(Result failIf, Result holdWhile) {
     /** For a resource without queries. */
-    public static final QueryResults NONE = new QueryResults(Result.EMPTY, Result.EMPTY);
+    public static final QueryResults NONE = new QueryResults(Result.UNSET, Result.UNSET);
 
     /** How a query has ended. */
     public enum Outcome {
-        /** It returned no series, or is not set. */
+        /** The resource has no such query. */
+        UNSET,
+        /** It returned no series. */
         EMPTY,
         SERIES,
         PENDING,
@@ -20,6 +22,7 @@ public record QueryResults(Result failIf, Result holdWhile) {
 
     /** @param words a sentence that names the query; empty if it has no objection */
     public record Result(Outcome outcome, String words) {
+        public static final Result UNSET = new Result(Outcome.UNSET, "");
         public static final Result EMPTY = new Result(Outcome.EMPTY, "");
 
         private Optional<String> wordsIf(Outcome wanted) {
@@ -28,7 +31,7 @@ public record QueryResults(Result failIf, Result holdWhile) {
 
         private Optional<Gate> obstacle(Name name) {
             return switch (outcome) {
-                case EMPTY -> Optional.empty();
+                case UNSET, EMPTY -> Optional.empty();
                 case SERIES -> Optional.of(Gate.wait(name, words));
                 case PENDING, ERROR -> Optional.of(Gate.wait(Name.PROMETHEUS_ANSWERS, words));
             };
@@ -45,6 +48,11 @@ public record QueryResults(Result failIf, Result holdWhile) {
     /** Why a step or a soak has failed. */
     Optional<String> failure() {
         return failIf.wordsIf(Outcome.SERIES);
+    }
+
+    /** Whether nobody knows what {@code failIf} would say. */
+    boolean isUnanswered() {
+        return failIf.outcome() == Outcome.PENDING || failIf.outcome() == Outcome.ERROR;
     }
 
     /** Why a step does not count as verified. */

@@ -32,6 +32,18 @@ final class QuickReturn {
         return isReturn(state, move) ? spec.briefVerify() : spec.verify();
     }
 
+    /**
+     * The queries that apply on the way to that stage. No window delays a return. Nor does {@code failIf} delay the
+     * return of the queue, because it may fire for the very reason that the queue is off.
+     */
+    QueryResults queries(RolloutState state, int stage, QueryResults all) {
+        int queue = Modes.FIRST_RAFT_STAGE;
+        if (stage <= queue && spec.targetStage() >= queue && covers(state, queue)) {
+            return QueryResults.NONE;
+        }
+        return covers(state, stage) ? new QueryResults(all.failIf(), QueryResults.Result.UNSET) : all;
+    }
+
     /** Begins the move. A move down remembers the stage that it leaves, and a return skips the canary. */
     RolloutState begin(RolloutState state, Move move) {
         // A new cluster was entitled to its first stage without a soak, so a failed start does not cost it one.

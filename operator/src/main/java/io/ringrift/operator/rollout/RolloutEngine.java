@@ -48,7 +48,7 @@ public final class RolloutEngine {
         this.ascent = new Ascent(spec);
         this.startup = new Startup(spec, reports);
         this.returns = new QuickReturn(spec, now);
-        this.soak = new Soak(spec, input, queries.failure(), now);
+        this.soak = new Soak(spec, input, queries, now);
         this.queries = queries;
         this.reports = reports;
         this.now = now;
@@ -113,7 +113,11 @@ public final class RolloutEngine {
         } else if (state.move().isEmpty() && target > state.stage()) {
             return soak(state, target);
         }
-        directiveDone |= spec.directive() == Directive.PROMOTE; // there is no soak to skip
+        // There is no soak to skip, but a retry that is asked for during a rollback follows it.
+        boolean rollsBack = state.move().isPresent()
+                && !state.goesUp()
+                && state.failedGeneration().isPresent();
+        directiveDone |= spec.directive() == Directive.PROMOTE && !rollsBack;
         if (state.move().isEmpty()) {
             return rest(state);
         }
@@ -221,7 +225,7 @@ public final class RolloutEngine {
         if (mayRetry
                 && next <= spec.targetStage()
                 && soak.obstacle(state, answers).isEmpty()) {
-            Optional<Gate> withheld = queries.beforeStage().or(() -> withheld(state));
+            Optional<Gate> withheld = beforeStage(state, next);
             if (withheld.isEmpty()) {
                 return climb(goUp(state, next));
             }
@@ -265,7 +269,7 @@ public final class RolloutEngine {
                 .map(since -> since.plus(returns.soak(state)))
                 .orElse(now);
         if (promoted || !now.isBefore(until)) {
-            Optional<Gate> withheld = queries.beforeStage().or(() -> withheld(seen));
+            Optional<Gate> withheld = beforeStage(seen, next);
             if (withheld.isPresent()) {
                 return waitFor(withheld.get(), next, seen, answers);
             }
@@ -274,6 +278,10 @@ public final class RolloutEngine {
         }
         String message = "stage " + next + " of " + target + " not before " + wholeSecond(until) + soak.history(seen);
         return decision(seen, assignment, Phase.SOAKING, message, answers, Optional.of(Duration.between(now, until)));
+    }
+
+    private Optional<Gate> beforeStage(RolloutState state, int stage) {
+        return returns.queries(state, stage, queries).beforeStage().or(() -> withheld(state));
     }
 
     private Decision waitFor(Gate gate, int stage, RolloutState state, Answers answers) {
@@ -327,7 +335,7 @@ public final class RolloutEngine {
         if (state.pausedSince().isPresent() && !answers.passing()) {
             return held(seen, assignment);
         }
-        Optional<String> failure = failure(judged, answers);
+        Optional<String> failure = failure(judged, answers, QueryResults.NONE);
         if (failure.isPresent()) {
             return fail(seen, failure.get(), answers);
         }
@@ -363,15 +371,21 @@ public final class RolloutEngine {
     private Decision climb(RolloutState state) {
         Move move = state.move().get();
         Assignment assignment = assignment(state);
-        Answers answers = ask(assignment);
+        Answers answers = ask(assignment, Ascent.changesVoters(move));
         if (state.pausedSince().isPresent()) {
             return held(state, assignment);
         }
+        // A change of voters may be a repair.
+        QueryResults asked =
+                Ascent.changesVoters(move) ? QueryResults.NONE : returns.queries(state, move.to(), queries);
         boolean passing = answers.passing();
+        if (passing && asked.isUnanswered()) {
+            return awaitPrometheus(state, answers.with(asked.beforeNextStep().orElseThrow()));
+        }
         Move judged = move.judged(since(passing, move.passingSince()), since(answers.failing(), move.failingSince()));
         RolloutState seen = state.withMove(Optional.of(judged));
         Duration verify = returns.verify(state, move);
-        Optional<String> failure = failure(judged, answers);
+        Optional<String> failure = failure(judged, answers, asked);
         if (failure.isPresent() && ascent.followsScaleIn(state, judged)) {
             String message = describe(move, answers, verify) + "; " + ascent.afterScaleIn(state);
             return decision(seen, assignment, Phase.PENDING, message, answers, Optional.empty());
@@ -384,7 +398,6 @@ public final class RolloutEngine {
                     .filter(to -> to > move.from())
                     .flatMap(to -> soak.missingVoters(seen, to))
                     .map(why -> Gate.wait(Gate.Name.VOTERS_CAUGHT_UP, why))
-                    .or(queriesOf(move)::beforeNextStep)
                     .or(() -> ascent.isLast(judged) ? Optional.empty() : withheld(seen));
             if (withheld.isEmpty()) {
                 return advance(seen, judged);
@@ -393,6 +406,15 @@ public final class RolloutEngine {
         }
         Phase phase = passing ? Phase.VERIFYING : Phase.CANARY;
         return decision(seen, assignment, phase, describe(move, answers, verify), answers, Optional.of(WATCHFUL));
+    }
+
+    /** The step is verified once there are answers. Its deadline is pushed back now and then, so that waiting never fails it. */
+    private Decision awaitPrometheus(RolloutState state, Answers answers) {
+        Move move = state.move().get();
+        Instant since = elapsed(move.stepSince(), spec.progressDeadline().dividedBy(2)) ? now : move.stepSince();
+        RolloutState waiting = state.withMove(Optional.of(move.atStep(move.step(), since)));
+        String message = describe(move, answers, spec.verify());
+        return decision(waiting, assignment(state), Phase.VERIFYING, message, answers, Optional.of(WATCHFUL));
     }
 
     private String describe(Move move, Answers answers, Duration verify) {
@@ -413,26 +435,19 @@ public final class RolloutEngine {
                 .filter(gate -> gate.verdict() != Gate.Verdict.PASS);
     }
 
-    /** A new cluster has no workload to protect yet, and a change of voters may be a repair. */
-    private QueryResults queriesOf(Move move) {
-        return move.direction() == Direction.START || Ascent.changesVoters(move) ? QueryResults.NONE : queries;
-    }
-
     private Optional<Instant> since(boolean holds, Optional<Instant> before) {
         return holds ? Optional.of(before.orElse(now)) : Optional.empty();
     }
 
     /** Why the step has failed; empty while it may still succeed. */
-    private Optional<String> failure(Move move, Answers answers) {
+    private Optional<String> failure(Move move, Answers answers, QueryResults asked) {
         boolean settled = move.failingSince()
                 .map(since -> elapsed(since, ascent.settle(move)))
                 .orElse(false);
         if (answers.refused() || settled) {
             return answers.objection().map(why -> ascent.describe(move) + ": " + why);
         }
-        QueryResults asked = queriesOf(move);
-        if (asked.beforeNextStep().isPresent()) {
-            // A step that waits for Prometheus has no deadline.
+        if (asked.failure().isPresent()) {
             return asked.failure().map(why -> ascent.describe(move) + ": " + why);
         }
         boolean late = elapsed(move.stepSince(), spec.progressDeadline())
@@ -517,8 +532,15 @@ public final class RolloutEngine {
     }
 
     private Answers ask(Assignment assignment) {
+        return ask(assignment, false);
+    }
+
+    /** Raft in the shadow decides nothing, so only a change of its voters depends on it. */
+    private Answers ask(Assignment assignment, boolean changesVoters) {
         Gates gates = new Gates(assignment, spec, reports);
-        return new Answers(gates.ask(), gates.reached());
+        boolean needsRaft =
+                changesVoters || spec.ladder().get(assignment.base().stage()).raftDecides();
+        return new Answers(needsRaft ? gates.ask() : gates.askWithoutRaft(), gates.reached());
     }
 
     private boolean elapsed(Instant since, Duration time) {

@@ -4,8 +4,10 @@ import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.model.Incident;
 import io.ringrift.operator.rollout.Decision.Kind;
 import io.ringrift.operator.rollout.Decision.Transition;
+import io.ringrift.operator.rollout.QueryResults.Outcome;
 import io.ringrift.operator.rollout.soak.SoakInput;
 import io.ringrift.operator.rollout.soak.SoakLedger;
+import io.ringrift.operator.rollout.soak.SoakLedger.Checked;
 import io.ringrift.operator.rollout.soak.SoakLimits;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,29 +17,70 @@ import java.util.function.Consumer;
 
 /**
  * Watches the stage that a cluster rests at. The soak starts when all gates hold. It restarts after too many incidents,
- * after too much trouble, and if {@code failIf} objects. It never lowers a stage.
+ * after too much trouble, and if {@code failIf} objects. It pauses while that query has no answer. It never
+ * lowers a stage.
  */
 final class Soak {
     /** A trouble that has outlasted its limit by more was not watched: the operator was down. */
     private static final Duration UNWATCHED = Duration.ofMinutes(1);
 
+    /** A running operator gets answers from Prometheus more often than this. */
+    private static final Duration BETWEEN_ANSWERS = Duration.ofSeconds(20);
+
     private final RolloutRequest spec;
     private final SoakInput input;
     private final SoakLimits limits;
-    private final Optional<String> objection;
+    private final QueryResults queries;
     private final Instant now;
 
-    /** @param objection what {@code failIf} has found */
-    Soak(RolloutRequest spec, SoakInput input, Optional<String> objection, Instant now) {
+    Soak(RolloutRequest spec, SoakInput input, QueryResults queries, Instant now) {
         this.spec = spec;
         this.input = input;
         this.limits = new SoakLimits(spec.soak(), input.maxIncidents());
-        this.objection = objection;
+        this.queries = queries;
         this.now = now;
     }
 
     /** Takes one look at the cluster. */
     RolloutState follow(RolloutState before, Answers answers, Consumer<Transition> transitions) {
+        RolloutState state = judge(before, answers, transitions);
+        return state.healthySince()
+                .filter(start -> isOn())
+                .map(start -> countAnsweredTime(state, start))
+                .orElseGet(() -> withChecked(state, Optional.empty()));
+    }
+
+    /** Moves the soak's start by the time in which Prometheus did not answer, or no operator asked it. */
+    private RolloutState countAnsweredTime(RolloutState state, Instant start) {
+        Optional<Checked> recorded =
+                state.ledger().checked().filter(known -> !known.until().isBefore(start));
+        if (recorded.isEmpty() && !needsAnswers(start)) {
+            return withChecked(state, Optional.empty());
+        }
+        Checked last = recorded.orElseGet(() -> new Checked(now, false));
+        Duration age = Duration.between(last.until(), now);
+        boolean missed = last.unanswered() || age.compareTo(limits.gap().plus(BETWEEN_ANSWERS)) > 0;
+        if (queries.isUnanswered()) {
+            boolean justFailed = !missed && queries.failIf().outcome() == Outcome.ERROR && needsAnswers(start);
+            return withChecked(state, Optional.of(new Checked(justFailed ? now : last.until(), true)));
+        }
+        Instant moved = missed ? start.plus(age) : start;
+        // Not every answer is recorded, because that takes a write to the API server.
+        Checked next = missed || age.compareTo(limits.gap()) >= 0 ? new Checked(now, false) : last;
+        return withChecked(
+                state.withHealthySince(Optional.of(moved)), needsAnswers(moved) ? Optional.of(next) : Optional.empty());
+    }
+
+    private boolean needsAnswers(Instant start) {
+        return queries.failIf().outcome() != Outcome.UNSET && now.isBefore(start.plus(spec.soak()));
+    }
+
+    private static RolloutState withChecked(RolloutState state, Optional<Checked> checked) {
+        return state.withLedger(state.ledger().withChecked(checked));
+    }
+
+    private RolloutState judge(RolloutState before, Answers answers, Consumer<Transition> transitions) {
+        Optional<String> objection = queries.failure();
         Optional<Instant> restart = answers.passing() && objection.isEmpty() ? Optional.of(now) : Optional.empty();
         if (before.healthySince().isEmpty()) {
             return before.withHealthySince(restart).withUnhealthySince(Optional.empty());

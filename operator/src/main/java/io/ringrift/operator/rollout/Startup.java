@@ -68,7 +68,7 @@ final class Startup {
 
     private Optional<String> missingVoters(int stage, List<String> voters) {
         List<String> silent = silent(voters);
-        return spec.ladder().get(stage).raftEnabled() && !silent.isEmpty()
+        return spec.ladder().get(stage).raftDecides() && !silent.isEmpty()
                 ? Optional.of("Raft needs every voter to begin; " + UnreachableMembers.describe(silent, spec.absent()))
                 : Optional.empty();
     }

@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.rollout.QueryResults.Outcome;
+import io.ringrift.operator.rollout.QueryResults.Result;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 /** Five members with the default soak, steps and verification. */
 class QuickReturnTest {
+    private static final Result FIRING = new Result(Outcome.SERIES, "it fires");
+
     private final Script script = new Script();
 
     @Test
@@ -31,6 +35,27 @@ class QuickReturnTest {
         lower(2, 0);
         script.target = 4;
         script.untilMessage("stage 3 of 4 not before");
+    }
+
+    @Test
+    void aWindowHoldsOnlyStagesThatNeverRan() {
+        lower(2, 0);
+        script.soak = Duration.ZERO;
+        script.queries = new QueryResults(Result.EMPTY, FIRING);
+        script.target = 4;
+        script.untilMessage("stage 3 waits: it fires");
+    }
+
+    @Test
+    void failIfHoldsEveryReturnButThatOfTheQueue() {
+        lower(4, 0);
+        script.queries = new QueryResults(FIRING, FIRING);
+        script.target = 2;
+        script.untilMessage("stage 1 waits: it fires");
+        script.target = 4;
+        script.untilMessage("stage 4 waits: it fires");
+        script.queries = new QueryResults(Result.EMPTY, FIRING);
+        script.settleAt(4);
     }
 
     @Test

@@ -50,7 +50,7 @@ final class Script {
                 "wish-" + specGeneration,
                 target,
                 content,
-                SimulatedAgents.LADDER,
+                agents.ladder,
                 voters,
                 raftHasRun,
                 neverRan,

@@ -27,6 +27,7 @@ final class SimulatedAgents {
     OptionalLong refusedGeneration = OptionalLong.empty();
     Set<String> silent = Set.of();
     long epoch = 7;
+    List<Modes> ladder = LADDER;
     private final Map<String, Long> generations = new TreeMap<>();
     private final Map<String, Setting> settings = new TreeMap<>();
     private Set<String> group = new TreeSet<>();
@@ -79,7 +80,7 @@ final class SimulatedAgents {
 
     NodeReport report(String node) {
         boolean answers = !silent.contains(node) && generations.containsKey(node);
-        Optional<Modes> modes = setting(node).map(setting -> setting.modes(LADDER));
+        Optional<Modes> modes = setting(node).map(setting -> setting.modes(ladder));
         Optional<NodeReport.Raft> raft =
                 modes.filter(Modes::raftEnabled).map(runs -> raft(node, runs.consensus() != ConsensusMode.BULLY));
         return new NodeReport(
@@ -119,7 +120,7 @@ final class SimulatedAgents {
 
     private boolean runsRaft(String node) {
         return setting(node)
-                .filter(setting -> setting.modes(LADDER).raftEnabled())
+                .filter(setting -> setting.modes(ladder).raftEnabled())
                 .isPresent();
     }
 }

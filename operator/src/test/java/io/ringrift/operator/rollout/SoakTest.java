@@ -13,6 +13,7 @@ import io.ringrift.operator.rollout.RolloutRequest.Directive;
 import io.ringrift.operator.rollout.soak.SoakProgress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.Test;
 class SoakTest {
     private static final Result FIRING = new Result(Outcome.SERIES, "it returns 1 series");
     private static final Result DOWN = new Result(Outcome.ERROR, "Prometheus did not answer");
+
+    private static final QueryResults QUIET = new QueryResults(Result.EMPTY, Result.EMPTY);
 
     private final Script script = new Script();
     private Instant start;
@@ -154,6 +157,61 @@ class SoakTest {
 
         script.queries = new QueryResults(FIRING, DOWN);
         script.settleAt(0);
+    }
+
+    @Test
+    void timeWithoutAnAnswerDoesNotCount() {
+        script.target = 0;
+        script.queries = QUIET;
+        pass(99);
+        script.queries = new QueryResults(DOWN, Result.EMPTY);
+        pass(1_000);
+        assertThat(progress().hasPassed()).isFalse();
+        assertThat(progress().evidence(false)).startsWith("90 s of 300 s").endsWith("Prometheus answers failIf");
+
+        script.queries = QUIET;
+        pass(200);
+        assertThat(progress().hasPassed()).isFalse();
+        pass(1);
+        assertThat(progress().hasPassed()).isTrue();
+        script.queries = new QueryResults(DOWN, Result.EMPTY);
+        pass(10);
+        assertThat(progress().hasPassed()).as("it stays passed").isTrue();
+    }
+
+    @Test
+    void timeInWhichNoOperatorAskedDoesNotCount() {
+        script.queries = QUIET;
+        pass(101);
+        script.state = RolloutRecord.read(RingRiftClusterStatus.UNKNOWN.withRollout(recorded()), 0);
+        script.now = script.now.plusSeconds(999);
+        script.until(Phase.CANARY);
+        assertThat(script.asked).isEqualTo(start.plus(script.soak).plusSeconds(1_000));
+    }
+
+    @Test
+    void aStepIsVerifiedOnlyWhilePrometheusAnswers() {
+        script.until(Phase.VERIFYING);
+        script.queries = new QueryResults(DOWN, Result.EMPTY);
+        pass(1_000);
+        script.queries = QUIET;
+        pass(30);
+        assertThat(script.story).doesNotContain("StepVerified");
+        pass(1);
+        assertThat(script.story).contains("StepVerified");
+    }
+
+    @Test
+    void aStepWithoutProgressIsRolledBackWhilePrometheusIsDown() {
+        script.until(Phase.CANARY);
+        script.queries = new QueryResults(DOWN, Result.EMPTY);
+        script.agents.silent = Set.of("n-4");
+        assertThat(script.until(Phase.ROLLING_BACK).message()).contains("no progress");
+
+        script.directive = Directive.PROMOTE;
+        assertThat(script.step().directiveDone())
+                .as("a retry waits for the rollback")
+                .isFalse();
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.vertx.core.net.TrustOptions;
 import java.net.URI;
 import java.security.cert.CertificateException;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -60,10 +61,10 @@ final class HookCalls {
     record Reply(int code, Buffer body) {}
 
     /** Posts to a URL that the administrator has named, not a resource, and reads a short answer. */
-    Future<Reply> postForm(String url, Optional<String> token, Buffer form) {
+    Future<Reply> postForm(String url, Map<String, String> headers, Buffer form) {
         return Future.succeededFuture(new RequestOptions())
                 .map(options -> {
-                    token.ifPresent(bearer -> options.putHeader("Authorization", "Bearer " + bearer));
+                    headers.forEach(options::putHeader);
                     return options.setAbsoluteURI(url)
                             .setMethod(HttpMethod.POST)
                             .setFollowRedirects(false)

@@ -39,8 +39,8 @@ public final class PrometheusQueries {
     /** What was answered lately. */
     public synchronized QueryResults results(PrometheusSpec spec) {
         return new QueryResults(
-                failIf(spec).map(this::result).orElse(Result.EMPTY),
-                holdWhile(spec).map(this::result).orElse(Result.EMPTY));
+                failIf(spec).map(this::result).orElse(Result.UNSET),
+                holdWhile(spec).map(this::result).orElse(Result.UNSET));
     }
 
     /** Sends the queries, unless they were sent a moment ago. */
@@ -74,8 +74,12 @@ public final class PrometheusQueries {
     }
 
     private Future<Result> send(PrometheusServer to, PrometheusQuery query) {
+        Optional<String> problem = to.problem();
+        if (problem.isPresent()) {
+            return Future.succeededFuture(query.error(problem.get()));
+        }
         HookCalls http = calls.get();
-        return http.postForm(to.url() + "/api/v1/query", to.token(), query.form())
+        return http.postForm(to.url() + "/api/v1/query", to.headers(), query.form())
                 .map(reply -> query.read(reply.code(), reply.body()))
                 .otherwise(failure -> query.error(http.explain("Prometheus", failure)));
     }

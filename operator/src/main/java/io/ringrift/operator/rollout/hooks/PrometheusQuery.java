@@ -22,10 +22,13 @@ record PrometheusQuery(String field, String expression) {
     private static final int LONGEST_NAME = 100;
     private static final int LONGEST_ERROR = 300;
 
+    /** By default, Thanos and VictoriaMetrics leave out the series of a store that fails. */
+    private static final String OPTIONS = "timeout=4s&partial_response=false&deny_partial_response=1";
+
     /** The server does the counting, so the answer is small. The line break ends a comment in the expression. */
     Buffer form() {
         String counted = "topk(" + MOST_NAMES + ", count by (alertname) (" + expression + "\n))";
-        return Buffer.buffer("timeout=4s&query=" + URLEncoder.encode(counted, StandardCharsets.UTF_8));
+        return Buffer.buffer(OPTIONS + "&query=" + URLEncoder.encode(counted, StandardCharsets.UTF_8));
     }
 
     Result pending() {
@@ -39,8 +42,12 @@ record PrometheusQuery(String field, String expression) {
     Result read(int code, Buffer body) {
         try {
             JsonObject answer = new JsonObject(body);
-            if (code == 200 && answer.getValue("data") instanceof JsonObject data && data.containsKey("result")) {
-                return series(data.getJsonArray("result"));
+            if (code == 200
+                    && answer.getValue("data") instanceof JsonObject data
+                    && data.getValue("result") instanceof JsonArray result) {
+                return result.isEmpty() && isPartial(answer)
+                        ? error("Prometheus warns that its result may be incomplete; try the query there")
+                        : series(result);
             }
             // Other errors may quote series. The position refers to the text that was sent, not to the user's.
             if (code == 400 && answer.getValue("error") instanceof String error) {
@@ -53,10 +60,18 @@ record PrometheusQuery(String field, String expression) {
         }
     }
 
+    /** Remarks on the expression begin with "PromQL". Other warnings come from a store that could not be read. */
+    private static boolean isPartial(JsonObject answer) {
+        return Boolean.TRUE.equals(answer.getValue("isPartial"))
+                || (answer.getValue("warnings") instanceof JsonArray warnings
+                        && warnings.stream()
+                                .anyMatch(warning -> !String.valueOf(warning).startsWith("PromQL ")));
+    }
+
     private static String unexpected(int code) {
         return "Prometheus answered " + code
                 + switch (code) {
-                    case 401, 403 -> "; check the chart's prometheus.tokenSecret";
+                    case 401, 403 -> "; check the chart's prometheus.tokenSecret and headersSecret";
                     case 422, 503 -> "; try the query there";
                     default -> " without a result; check the chart's prometheus.url";
                 };

@@ -15,12 +15,21 @@ import java.util.Optional;
  * @param incidents oldest first
  * @param unhealthy the total of the troubles that have ended since {@code unhealthyFrom}
  * @param plannedUntil nothing counts until then
+ * @param checked empty unless a running soak depends on {@code failIf}
  */
 public record SoakLedger(
-        List<Incident> incidents, Duration unhealthy, Optional<Instant> unhealthyFrom, Optional<Instant> plannedUntil) {
-    public static final SoakLedger EMPTY = new SoakLedger(List.of(), Duration.ZERO, Optional.empty(), Optional.empty());
+        List<Incident> incidents,
+        Duration unhealthy,
+        Optional<Instant> unhealthyFrom,
+        Optional<Instant> plannedUntil,
+        Optional<Checked> checked) {
+    public static final SoakLedger EMPTY =
+            new SoakLedger(List.of(), Duration.ZERO, Optional.empty(), Optional.empty(), Optional.empty());
 
     private static final int KEPT_AT_LEAST = 10;
+
+    /** The soak counts only until {@code failIf} last answered. */
+    public record Checked(Instant until, boolean unanswered) {}
 
     /** @param status may be null */
     public static SoakLedger read(SoakStatus status) {
@@ -33,7 +42,9 @@ public record SoakLedger(
                         .toList(),
                 Duration.ofMillis(status.unhealthyMillis() == null ? 0 : status.unhealthyMillis()),
                 Optional.ofNullable(status.unhealthyFrom()).map(Instant::parse),
-                Optional.ofNullable(status.plannedUntil()).map(Instant::parse));
+                Optional.ofNullable(status.plannedUntil()).map(Instant::parse),
+                Optional.ofNullable(status.checkedUntil())
+                        .map(until -> new Checked(Instant.parse(until), Boolean.TRUE.equals(status.unanswered()))));
     }
 
     /** Returns null if there is nothing to record. */
@@ -50,7 +61,9 @@ public record SoakLedger(
                         .toList(),
                 unhealthyFrom.map(any -> unhealthy.toMillis()).orElse(null),
                 unhealthyFrom.map(Instant::toString).orElse(null),
-                plannedUntil.map(Instant::toString).orElse(null));
+                plannedUntil.map(Instant::toString).orElse(null),
+                checked.map(known -> known.until().toString()).orElse(null),
+                isUnanswered() ? true : null);
     }
 
     /** Adds what is new and has happened since the soak's start. */
@@ -65,7 +78,7 @@ public record SoakLedger(
         all.addAll(Incident.distinct(
                 unplanned, all.isEmpty() ? Instant.EPOCH : all.getLast().time(), limits.gap()));
         int surplus = Math.max(0, all.size() - Math.max(KEPT_AT_LEAST, limits.maxIncidents() + 1));
-        return new SoakLedger(List.copyOf(all.subList(surplus, all.size())), unhealthy, unhealthyFrom, until);
+        return new SoakLedger(List.copyOf(all.subList(surplus, all.size())), unhealthy, unhealthyFrom, until, checked);
     }
 
     /** Adds a trouble that has ended. A total that began before {@code from} is dropped. */
@@ -74,7 +87,16 @@ public record SoakLedger(
                 incidents,
                 unhealthyAfter(from).plusMillis(Duration.between(began, ended).toMillis()),
                 unhealthyFrom.filter(first -> !first.isBefore(from)).or(() -> Optional.of(began)),
-                plannedUntil);
+                plannedUntil,
+                checked);
+    }
+
+    public SoakLedger withChecked(Optional<Checked> latest) {
+        return new SoakLedger(incidents, unhealthy, unhealthyFrom, plannedUntil, latest);
+    }
+
+    public boolean isUnanswered() {
+        return checked.filter(Checked::unanswered).isPresent();
     }
 
     public boolean isPlanned(Instant time) {

@@ -10,11 +10,12 @@ import java.util.Optional;
 
 /** How far the soak of the present stage is, as the status records it. */
 public final class SoakProgress {
-    /** No event tells that a trouble has lasted too long. */
-    private static final Duration WHILE_UNHEALTHY = Duration.ofSeconds(5);
+    /** No event tells that a trouble has lasted too long, or that Prometheus has answered. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     private final RolloutStatus rollout;
     private final SoakLimits limits;
+    private final SoakLedger ledger;
     private final Optional<Instant> start;
     private final Instant now;
 
@@ -22,6 +23,7 @@ public final class SoakProgress {
         this.rollout = rollout;
         this.limits = SoakLimits.of(spec);
         this.start = Optional.ofNullable(rollout.healthySince()).map(Instant::parse);
+        this.ledger = SoakLedger.read(rollout.soak());
         this.now = now;
     }
 
@@ -30,7 +32,7 @@ public final class SoakProgress {
     }
 
     public boolean hasPassed() {
-        return isOff() || elapsed().compareTo(limits.length()) >= 0;
+        return isOff() || (ledger.checked().isEmpty() && elapsed().compareTo(limits.length()) >= 0);
     }
 
     /**
@@ -39,7 +41,6 @@ public final class SoakProgress {
      * @param notCounted some agents are too old to report incidents
      */
     public String evidence(boolean notCounted) {
-        SoakLedger ledger = SoakLedger.read(rollout.soak());
         Instant from = SoakLedger.countsFrom(start.orElse(now), limits, now);
         List<Incident> incidents = ledger.incidentsAfter(from);
         long unhealthy = ledger.unhealthyAfter(from).toSeconds();
@@ -48,7 +49,8 @@ public final class SoakProgress {
         return words(shown) + " of " + words(limits.length())
                 + (notCounted && incidents.isEmpty() ? "" : "; " + SoakLedger.describe(incidents))
                 + (notCounted ? "; incidents of agents before 0.4.0 are not counted" : "")
-                + (unhealthy == 0 ? "" : "; unhealthy for " + unhealthy + " s in total");
+                + (unhealthy == 0 ? "" : "; unhealthy for " + unhealthy + " s in total")
+                + (ledger.isUnanswered() ? "; paused until Prometheus answers failIf" : "");
     }
 
     /** When the soak or its evidence can change by time alone. */
@@ -56,8 +58,8 @@ public final class SoakProgress {
         if (isOff() || start.isEmpty() || rollout.direction() != null) {
             return Optional.empty();
         }
-        if (!rollout.waitingFor().isEmpty()) {
-            return Optional.of(WHILE_UNHEALTHY);
+        if (!rollout.waitingFor().isEmpty() || ledger.checked().isPresent()) {
+            return Optional.of(POLL_INTERVAL);
         }
         Duration next = step().multipliedBy(elapsed().dividedBy(step()) + 1);
         Duration due = next.compareTo(limits.length()) < 0 ? next : limits.length();
@@ -65,8 +67,9 @@ public final class SoakProgress {
     }
 
     private Duration elapsed() {
-        return start.filter(now::isAfter)
-                .map(since -> Duration.between(since, now))
+        Instant end = ledger.checked().map(SoakLedger.Checked::until).orElse(now);
+        return start.filter(end::isAfter)
+                .map(since -> Duration.between(since, end))
                 .orElse(Duration.ZERO);
     }
 
