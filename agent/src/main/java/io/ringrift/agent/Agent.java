@@ -283,7 +283,7 @@ final class Agent {
     private Future<Void> drain() {
         log.log(
                 Level.INFO,
-                "[Agent] Draining: hands leadership over, and stands for no election until it is started again");
+                "[Agent] Draining: handing over leadership; this node will not be a candidate until it restarts");
         succession.observe();
         return loop.retire();
     }

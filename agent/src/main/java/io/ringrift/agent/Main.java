@@ -59,7 +59,7 @@ public final class Main {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (java.util.concurrent.ExecutionException | TimeoutException e) {
-            log.log(System.Logger.Level.WARNING, "[Agent] Did not end in good order: {0}", e.toString());
+            log.log(System.Logger.Level.WARNING, "[Agent] Shutdown failed: {0}", e.toString());
         }
     }
 }

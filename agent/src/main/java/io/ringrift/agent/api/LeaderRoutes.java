@@ -136,7 +136,8 @@ final class LeaderRoutes {
     private static Future<Void> cannotLead(String to) {
         return Future.failedFuture(new ApiException(
                 ErrorCode.INVALID_REQUEST,
-                "to is " + to + ": allowed is a living member that is not draining. GET /members lists the members."));
+                "to is " + to
+                        + ": it must be a member that is alive and not draining. GET /members lists the members."));
     }
 
     private Future<Reply> renew(Request request) {

@@ -175,7 +175,7 @@ final class PeerChoice {
         List<String> voters = others(config.voters());
         if (report.damaged() && isHeldWithoutThis(disk, voters, heard)) {
             outbox.complain(
-                    "[Raft] What this disk held of the replicated state is damaged; the other voters give it back");
+                    "[Raft] The replicated state on this disk is damaged; it will be copied from the other voters");
             giveUp(disk.self());
             return;
         }

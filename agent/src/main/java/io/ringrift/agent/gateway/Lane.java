@@ -153,7 +153,9 @@ final class Lane {
         } catch (IOException unreadable) {
             return same(new Outcome.Failed(Kind.OUTCOME_UNKNOWN, to + " sent an invalid response."), count);
         }
-        return same(new Outcome.Failed(Kind.OUTCOME_UNKNOWN, to + " answered other requests."), count);
+        return same(
+                new Outcome.Failed(Kind.OUTCOME_UNKNOWN, to + " sent a response that does not match the requests."),
+                count);
     }
 
     private Outcome refused(int status) {

@@ -59,7 +59,8 @@ final class StateLimitUpdater {
                 .compose(this::agree)
                 .onComplete(done -> next = clock.get().plus(done.succeeded() ? AFTER_ANSWERS : AFTER_FAILURE))
                 // Somebody is away, or says nothing of this: the limit stays as it is.
-                .onFailure(unknown -> logger.log(Level.DEBUG, "[Raft] No new limit: {0}", unknown.getMessage()))
+                .onFailure(unknown ->
+                        logger.log(Level.DEBUG, "[Raft] Failed to update the size limit: {0}", unknown.getMessage()))
                 .onComplete(done -> underWay = false);
     }
 

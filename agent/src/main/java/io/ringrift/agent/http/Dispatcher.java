@@ -143,7 +143,7 @@ public final class Dispatcher {
                 exchange,
                 new ApiException(
                         ErrorCode.NOT_FOUND,
-                        "There is nothing at this path; GET /openapi.json lists what there is.",
+                        "There is nothing at this path; GET /openapi.json lists the routes.",
                         new JsonObject().put("reason", "unknown_path")));
     }
 

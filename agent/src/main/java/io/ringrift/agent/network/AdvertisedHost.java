@@ -72,9 +72,7 @@ public record AdvertisedHost(String host, Optional<String> how, boolean certain)
 
     private static AdvertisedHost found(String host, String why, boolean certain) {
         return new AdvertisedHost(
-                host,
-                Optional.of("Others are told to reach this node at " + host + ", " + why + SETS_ANOTHER),
-                certain);
+                host, Optional.of("This node advertises the address " + host + ", " + why + SETS_ANOTHER), certain);
     }
 
     private static String shortened(List<String> all) {

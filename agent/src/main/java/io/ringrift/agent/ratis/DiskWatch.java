@@ -56,19 +56,21 @@ final class DiskWatch {
             }
             case LOW -> {
                 if (before != DiskUse.Room.LOW) {
-                    log.log(Level.WARNING, sentence(use, "soon nothing can be added to the replicated state"));
+                    log.log(Level.WARNING, sentence(use, "additions to the replicated state will soon be rejected"));
                 }
             }
             case SHORT ->
-                limited.log(Level.ERROR, "short", () -> sentence(use, "nothing is added to the replicated state"));
+                limited.log(
+                        Level.ERROR, "short", () -> sentence(use, "additions to the replicated state are rejected"));
             case NONE ->
-                limited.log(Level.ERROR, "none", () -> sentence(use, "nothing is written to the replicated state"));
+                limited.log(
+                        Level.ERROR, "none", () -> sentence(use, "all writes to the replicated state are rejected"));
         }
     }
 
     private String sentence(DiskUse use, String what) {
         return "[Raft] The disk of " + root + " is nearly full (" + (use.freeBytes() >> 20) + " MiB left, "
-                + (use.usedBytes() >> 20) + " MiB are Raft's): " + what
-                + ". Make room there, or enlarge the volume; no restart is needed";
+                + (use.usedBytes() >> 20) + " MiB used by Raft): " + what
+                + ". Free up space, or expand the volume; no restart is needed";
     }
 }

@@ -88,7 +88,7 @@ final class EntryClock implements PeerClock {
                 "clock",
                 () -> "[Raft] This node's clock is " + ahead.abs().toSeconds() + " s "
                         + (ahead.isPositive() ? "ahead of" : "behind")
-                        + " the group's time, by which claims and locks run out; that follows it by one in a hundred only. Look"
-                        + " at the clocks of the nodes (NTP)");
+                        + " the group's time, by which claims and locks expire, and which adjusts by at most 1%. Check"
+                        + " the clocks of the nodes (NTP)");
     }
 }

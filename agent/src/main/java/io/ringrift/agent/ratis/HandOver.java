@@ -88,7 +88,7 @@ final class HandOver {
         if (leader != null && asked.orElse(leader).equals(leader)) {
             return leader;
         }
-        log.log(Level.INFO, "[Raft] {0} does not take over: {1}", voter.nodeId(), failure.getMessage());
+        log.log(Level.INFO, "[Raft] Leadership transfer to {0} failed: {1}", voter.nodeId(), failure.getMessage());
         String instead = leader != null
                 ? leader + " was elected"
                 : now.leads() ? self + " still leads" : "there is no leader now; an election may be in progress";

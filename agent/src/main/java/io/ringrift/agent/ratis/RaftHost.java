@@ -232,7 +232,7 @@ public final class RaftHost implements RaftPort {
                 trouble = Optional.empty();
             }
         } catch (IOException | RuntimeException unreadable) {
-            fail("The log under " + directory.root() + " cannot be read, so no group is founded from it: "
+            fail("The log under " + directory.root() + " cannot be read, so the group cannot be recovered from it: "
                     + reason(unreadable));
         }
         tell();
@@ -243,7 +243,7 @@ public final class RaftHost implements RaftPort {
             return;
         }
         if (!damaged) {
-            log.log(Level.INFO, "[Raft] Peer {0} is given up: the group that it waited for is gone", known);
+            log.log(Level.INFO, "[Raft] Discarding peer {0}: the group that it waited for no longer exists", known);
         }
         change(Optional.empty());
         localLog.queueMemory.forget();
@@ -344,7 +344,7 @@ public final class RaftHost implements RaftPort {
      */
     private void standAgain(Peer same) {
         if (peer == same && !abstains && same.report().role() == RaftRole.CANDIDATE) {
-            log.log(Level.INFO, "[Raft] Starting the peer again: it would have stood while it abstained");
+            log.log(Level.INFO, "[Raft] Restarting the peer so that it can be a candidate again");
             startAgain();
         }
     }
@@ -365,7 +365,7 @@ public final class RaftHost implements RaftPort {
         firstEntry(running, term, epoch)
                 .ifPresent(entry -> running.propose(entry).whenComplete((applied, failure) -> {
                     if (failure != null) {
-                        log.log(Level.DEBUG, "[Raft] Epoch {0} was not begun: {1}", epoch, failure.getMessage());
+                        log.log(Level.DEBUG, "[Raft] Failed to start epoch {0}: {1}", epoch, failure.getMessage());
                     }
                     tellSoon();
                 }));
@@ -553,7 +553,7 @@ public final class RaftHost implements RaftPort {
                 try {
                     step.run();
                 } catch (IOException | RuntimeException defect) {
-                    log.log(Level.ERROR, "[Raft] Unexpected", defect);
+                    log.log(Level.ERROR, "[Raft] Unexpected error", defect);
                 }
             });
         } catch (RejectedExecutionException closed) {

@@ -420,8 +420,8 @@ final class RatisPeer implements Peer {
                         if (failure != null) {
                             log.log(
                                     Level.WARNING,
-                                    "[Raft] This node goes on to {0}: {1}",
-                                    wanted ? "stand for elections" : "stand for none",
+                                    "[Raft] Failed to {0}: {1}",
+                                    wanted ? "withdraw this node from elections" : "make this node a candidate again",
                                     failure.toString());
                         }
                     });
@@ -443,7 +443,7 @@ final class RatisPeer implements Peer {
                             TermIndexProto.newBuilder().setTerm(last.getTerm()).setIndex(last.getIndex()))
                     .build());
         } catch (IOException notNow) {
-            log.log(Level.DEBUG, "[Raft] Could not stand at once: {0}", notNow.toString());
+            log.log(Level.DEBUG, "[Raft] Failed to start an election immediately: {0}", notNow.toString());
         }
     }
 
@@ -497,7 +497,7 @@ final class RatisPeer implements Peer {
         try {
             server.close();
         } catch (IOException notWell) {
-            log.log(Level.WARNING, "[Raft] The peer did not close well: {0}", notWell.toString());
+            log.log(Level.WARNING, "[Raft] Failed to close the peer: {0}", notWell.toString());
         }
     }
 

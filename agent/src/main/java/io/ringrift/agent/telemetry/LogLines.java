@@ -63,7 +63,8 @@ public final class LogLines {
         return status.refused()
                 .map(refusal -> new Line(
                         Level.WARNING,
-                        "[Config] " + generation(refusal.generation()) + " refused, what ran keeps running: "
+                        "[Config] " + generation(refusal.generation())
+                                + " refused; the previous configuration stays active: "
                                 + String.join("; ", refusal.problems())))
                 .orElseGet(() -> new Line(Level.INFO, "[Config] " + generation(status.generation()) + " applied"));
     }

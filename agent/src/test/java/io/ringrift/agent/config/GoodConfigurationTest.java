@@ -358,7 +358,7 @@ class GoodConfigurationTest {
                 .singleElement()
                 .asString()
                 .startsWith(unknown + ": ")
-                .endsWith("nearest known one is " + nearest)
+                .endsWith("most similar key is " + nearest)
                 .doesNotContain("s3cret-value");
     }
 

@@ -59,7 +59,7 @@ class RaftIT {
         assertThat(leaving.stop()).isIn(0, 143);
         JsonObject third = awaitEpochAbove(second.getLong("epoch"), others(leaving));
         assertThat(third.getString("source")).isEqualTo("raft");
-        assertThat(leaving.output()).doesNotContain("Did not end in good order");
+        assertThat(leaving.output()).doesNotContain("Shutdown failed");
 
         long commit = raft(cluster.agent(third.getString("leader"))).getLong("commit_index");
         cluster.agents().forEach(AgentProcess::close);
@@ -157,7 +157,7 @@ class RaftIT {
                     .isEqualTo(1);
             assertThat(raft(voter).getJsonObject("recovered").getString("node")).isEqualTo(leader.nodeId());
         }
-        assertThat(leader.output()).contains("the group is founded from the log on this disk, the newest that is left");
+        assertThat(leader.output()).contains("recovering the group from the log on this disk");
         StateClient client = new StateClient(leader);
         client.post(
                         "/locks/kept/release",

@@ -82,7 +82,7 @@ class SwimIT {
                 .anySatisfy(agent -> assertThat(agent.get("/members/" + leader.nodeId() + "/why")
                                 .orElseThrow()
                                 .encode())
-                        .contains("lost its connection and was refused"));
+                        .contains("lost its connection, and reconnecting was refused"));
         JsonObject second = cluster.awaitLeader(others);
         assertThat(second.getLong("epoch")).isGreaterThan(first.getLong("epoch"));
 
@@ -161,7 +161,7 @@ class SwimIT {
                 .isGreaterThan(sent / 2.0);
         assertThat(deaths(target)).isEqualTo(before);
         assertThat(fallback(target).getBoolean("active")).isFalse();
-        assertThat(target.output()).doesNotContain("An input failed");
+        assertThat(target.output()).doesNotContain("Internal error");
     }
 
     private static AgentProcess target() {

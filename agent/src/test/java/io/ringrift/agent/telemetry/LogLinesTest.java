@@ -64,7 +64,8 @@ class LogLinesTest {
                 Optional.of(new ConfigStatus.Refusal(OptionalLong.of(13), List.of("A is wrong", "B is wrong"))));
         assertThat(LogLines.of(new AgentEvent.ConfigChanged(refused, AT), "node-1")
                         .text())
-                .isEqualTo("[Config] generation 13 refused, what ran keeps running: A is wrong; B is wrong");
+                .isEqualTo(
+                        "[Config] generation 13 refused; the previous configuration stays active: A is wrong; B is wrong");
         assertThat(LogLines.of(
                                 new AgentEvent.ConfigChanged(
                                         new ConfigStatus(OptionalLong.of(14), Optional.empty()), AT),

@@ -19,7 +19,7 @@ final class KeepTimes {
     private static Duration parse(String text) throws InvalidValue {
         Matcher matcher = TIME.matcher(text);
         if (!matcher.matches()) {
-            throw new InvalidValue("is not a time");
+            throw new InvalidValue("is not a duration");
         }
         Duration time = Duration.ofSeconds(Long.parseLong(matcher.group(1)) * SECONDS.get(matcher.group(2)));
         if (time.isZero() || time.compareTo(LONGEST) > 0) {

@@ -55,7 +55,10 @@ public final class Keys {
             "0.0.0.0",
             "The listen address. Both 0.0.0.0 and :: mean all IPv4 and IPv6 addresses.");
     public static final Key<String> ADVERTISE_HOST = Key.fixed(
-            "RINGRIFT_ADVERTISE_HOST", Values.REACHABLE_HOST, "detected", "Where other nodes reach this one.");
+            "RINGRIFT_ADVERTISE_HOST",
+            Values.REACHABLE_HOST,
+            "detected",
+            "The address that this node advertises to the others.");
     public static final Key<Integer> P2P_PORT = Key.fixed(
             "RINGRIFT_P2P_PORT", Values.PORT, "8770", "TCP port of the REST API. The three ports must differ.");
     // Kubernetes sets RINGRIFT_OUTSIDE_PORT for the Service of a cluster that is named ringrift.
@@ -68,7 +71,7 @@ public final class Keys {
             "RINGRIFT_SWIM_ENABLED",
             Values.BOOLEAN,
             "false; true in mode swim or hybrid",
-            "Whether SWIM runs. In mode http it only reports.");
+            "Whether SWIM runs. In mode http it runs in shadow mode.");
     public static final Key<MembershipMode> MEMBERSHIP_MODE =
             Key.live("RINGRIFT_MEMBERSHIP_MODE", Values.oneOf(MembershipMode.class), "http", "The failure detector.");
     public static final Key<Integer> SWIM_PORT = Key.fixed(
@@ -88,7 +91,7 @@ public final class Keys {
             "RINGRIFT_SWIM_SUSPICION_TIMEOUT",
             Values.DURATION_TYPE,
             SWIM.suspicionTimeout(),
-            "How long a suspected member may refute; less than the failure timeout.");
+            "How long a member is SUSPECTED before it is FAILED; less than the failure timeout.");
     public static final Key<Duration> SWIM_PING_INTERVAL = Key.live(
             "RINGRIFT_SWIM_PING_INTERVAL", Values.DURATION_TYPE, SWIM.pingInterval(), "SWIM's protocol period.");
     public static final Key<Integer> SWIM_PING_REQUEST_GROUP_SIZE = Key.live(
@@ -97,12 +100,12 @@ public final class Keys {
             "3",
             "How many members are asked to probe indirectly.");
     public static final Key<Integer> SWIM_MAX_TRANSMISSIONS = Key.live(
-            "RINGRIFT_SWIM_MAX_TRANSMISSIONS", Values.between(1, 100), "10", "How often an update is gossiped.");
+            "RINGRIFT_SWIM_MAX_TRANSMISSIONS", Values.between(1, 100), "10", "How many times an update is gossiped.");
     public static final Key<Boolean> RAFT_ENABLED = Key.live(
             "RINGRIFT_RAFT_ENABLED",
             Values.BOOLEAN,
             "false; true in mode raft or hybrid",
-            "Whether Raft runs. In mode bully it only reports.");
+            "Whether Raft runs. In mode bully it runs in shadow mode.");
     public static final Key<ConsensusMode> CONSENSUS_MODE = Key.live(
             "RINGRIFT_CONSENSUS_MODE",
             Values.oneOf(ConsensusMode.class),
@@ -148,7 +151,7 @@ public final class Keys {
             "RINGRIFT_RAFT_RESTORE_FIRST",
             Values.BOOLEAN,
             "false",
-            "A replicated state that was never written refuses requests until a backup is restored.");
+            "If true, a new replicated state refuses requests until a backup is restored.");
     public static final Key<String> RAFT_DISKS_OF = Key.fixed(
             "RINGRIFT_RAFT_DISKS_OF",
             Values.NAME_OF_CLUSTER,
@@ -158,12 +161,12 @@ public final class Keys {
             "RINGRIFT_HTTP_POLL_INTERVAL",
             Values.DURATION_TYPE,
             "15",
-            "How often every peer is polled; less than the time to suspect.");
+            "The polling interval; less than the SUSPECTED timeout.");
     public static final Key<Duration> HTTP_SUSPECT_AFTER = Key.live(
             "RINGRIFT_HTTP_SUSPECT_AFTER",
             Values.DURATION_TYPE,
             "45",
-            "Silence after which a peer is SUSPECTED; less than the time to fail.");
+            "Silence after which a peer is SUSPECTED; less than the FAILED timeout.");
     public static final Key<Duration> HTTP_FAILED_AFTER =
             Key.live("RINGRIFT_HTTP_FAILED_AFTER", Values.DURATION_TYPE, "75", "Silence after which a peer is FAILED.");
     public static final Key<Long> BULLY_PRIORITY = Key.live(
@@ -180,14 +183,14 @@ public final class Keys {
             "RINGRIFT_DATA_DIR",
             Values.WRITABLE_DIRECTORY,
             "ringrift-data/NODE_ID under the working directory",
-            "Raft's log and the storage id.");
+            "The directory for Raft's log and the storage id.");
     public static final Key<Duration> WORK_KEEP_COMPLETED = Key.live(
             "RINGRIFT_WORK_KEEP_COMPLETED",
             KeepTimes.TYPE,
             "24h",
             "How long completed and cancelled work items stay, if there is space. The value of Raft's leader applies.");
-    public static final Key<Duration> WORK_KEEP_FAILED =
-            Key.live("RINGRIFT_WORK_KEEP_FAILED", KeepTimes.TYPE, "7d", "The same for failed work items.");
+    public static final Key<Duration> WORK_KEEP_FAILED = Key.live(
+            "RINGRIFT_WORK_KEEP_FAILED", KeepTimes.TYPE, "7d", "How long failed work items stay, if there is space.");
     public static final Key<Boolean> WORK_OUTPUT_ENABLED = Key.live(
             "RINGRIFT_WORK_OUTPUT_ENABLED",
             Values.BOOLEAN,
@@ -197,7 +200,7 @@ public final class Keys {
             "RINGRIFT_WORK_OUTPUT_SIZE",
             Sizes.BYTES,
             "64Mi",
-            "The most that the output of jobs takes on this voter's disk. 0 stores none.");
+            "The maximum disk space for job output on this voter. 0 stores none.");
     public static final Key<Secret> AUTH_TOKEN = Key.live(
                     "RINGRIFT_CLUSTER_AUTH_TOKEN",
                     Values.AUTH_TOKEN,
@@ -220,7 +223,7 @@ public final class Keys {
                     "RINGRIFT_LIMITED_TOKENS",
                     new ValueType<>("one line for each token", LimitedTokens::parse),
                     "none",
-                    "The names, rights and hashes of the tokens with limited rights. A line that is not valid is ignored, with a warning.")
+                    "The names, permissions and hashes of the limited tokens. An invalid line is ignored, with a warning.")
             .shown(Key.Shown.NEVER);
     public static final Key<Boolean> PROTECT_READS = Key.live(
             "RINGRIFT_PROTECT_READS",

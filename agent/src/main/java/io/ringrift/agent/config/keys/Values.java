@@ -130,7 +130,7 @@ public final class Values {
     private static Duration duration(String text) throws InvalidValue {
         Matcher matcher = DURATION.matcher(text);
         if (!matcher.matches()) {
-            throw new InvalidValue("is not a time");
+            throw new InvalidValue("is not a duration");
         }
         String unit = matcher.group(2) == null ? "s" : matcher.group(2).toLowerCase(Locale.ROOT);
         long millis = millisOf(unit);

@@ -90,7 +90,7 @@ final class ConfigParser {
             findings.add(new Problem(
                     settings.name(flag),
                     settings.printable(flag).orElse(""),
-                    "switches off what %s=%s needs".formatted(modeKey.name(), mode.token()),
+                    "disables a protocol that %s=%s needs".formatted(modeKey.name(), mode.token()),
                     "true or not set in this mode"));
         }
         return set.orElse(needed);

@@ -192,7 +192,7 @@ public final class ConfigState {
                     List.of(Keys.CONFIG_GENERATION.problem(
                             Keys.CONFIG_GENERATION.name(),
                             before,
-                            "differs from the generation %d beside it".formatted(generation))));
+                            "differs from the request's generation %d".formatted(generation))));
         }
         Document document = Document.of(numbered);
         return document.equals(running.document()) ? new Unchanged() : change(Refusals.Origin.PUSH, document);
@@ -230,7 +230,7 @@ public final class ConfigState {
         }
         String wrong = wanted.getAsLong() < current.getAsLong()
                 ? "is lower than the running generation %d"
-                : "is the running generation %d, with other content";
+                : "is the running generation %d, but the content differs";
         findings.add(new Problem(
                 Keys.CONFIG_GENERATION.name(),
                 Long.toString(wanted.getAsLong()),

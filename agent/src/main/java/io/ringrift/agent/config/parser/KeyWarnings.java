@@ -54,7 +54,7 @@ final class KeyWarnings {
         unknown.removeIf(name -> !name.startsWith("RINGRIFT_") && distance(name, nearest(name)) > TYPING_ERROR);
         unknown.stream()
                 .limit(MOST_REPORTED)
-                .forEach(name -> findings.warn("%s: unknown key, ignored; the nearest known one is %s"
+                .forEach(name -> findings.warn("%s: unknown key, ignored; the most similar key is %s"
                         .formatted(Printable.of(name), nearest(name))));
         if (unknown.size() > MOST_REPORTED) {
             findings.warn("%d more unknown keys, ignored".formatted(unknown.size() - MOST_REPORTED));

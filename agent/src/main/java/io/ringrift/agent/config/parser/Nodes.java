@@ -126,8 +126,8 @@ final class Nodes {
         if (everyIdIsKnown) {
             wrong(Keys.RAFT_VOTERS, wrong);
         } else {
-            findings.warn(
-                    "%s: %s; they may be behind the DNS names there".formatted(settings.name(Keys.RAFT_VOTERS), wrong));
+            findings.warn("%s: %s; ignore this if its DNS names resolve to them"
+                    .formatted(settings.name(Keys.RAFT_VOTERS), wrong));
         }
     }
 

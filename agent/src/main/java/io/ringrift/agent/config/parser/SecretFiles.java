@@ -162,7 +162,8 @@ final class SecretFiles {
                 String block = name.endsWith(".key") ? "PRIVATE KEY-----" : "-----BEGIN CERTIFICATE-----";
                 text(Keys.TLS_DIR, directory.resolve(name), name)
                         .filter(text -> !text.contains(block))
-                        .ifPresent(text -> wrong(Keys.TLS_DIR, name + " is not PEM of the right kind", TLS_ALLOWED));
+                        .ifPresent(
+                                text -> wrong(Keys.TLS_DIR, name + " has the wrong type of PEM content", TLS_ALLOWED));
             }
         });
     }

@@ -391,7 +391,7 @@ public final class CoreLoop {
                         + "): this node neither votes nor leads until it can");
             }
         } else if (storeFailed) {
-            log.complain("[Bully] Promises can be stored again: this node takes part in elections");
+            log.complain("[Bully] The data directory is writable again: this node takes part in elections");
         }
         storeFailed = failure != null;
     }

@@ -62,6 +62,9 @@ public final class EventLog implements Consumer<AgentEvent> {
 
     /** Says that this program is wrong, with where. */
     void defect(RuntimeException failure) {
-        log.log(System.Logger.Level.ERROR, "[Agent] An input failed inside; the agent goes on", failure);
+        log.log(
+                System.Logger.Level.ERROR,
+                "[Agent] Internal error while handling an event; the agent continues",
+                failure);
     }
 }

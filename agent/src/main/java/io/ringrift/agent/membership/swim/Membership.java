@@ -72,7 +72,7 @@ final class Membership {
                 counters.drop(Drop.OVERLOADED);
                 return;
             }
-            enter(said, MemberState.ALIVE, SwimEffect.Change.JOINED, "heard of for the first time");
+            enter(said, MemberState.ALIVE, SwimEffect.Change.JOINED, "first seen");
             dissemination.spread(new Update.Alive(said));
         } else if (table.record(at).instance() == said.instance()) {
             renewed(at, said);
@@ -122,8 +122,7 @@ final class Membership {
                 long since = table.since(at);
                 table.put(said, MemberState.ALIVE, since);
                 if (!same) {
-                    outbox.changed(
-                            SwimEffect.Change.UPDATED, said, MemberState.ALIVE, since, "says something new of itself");
+                    outbox.changed(SwimEffect.Change.UPDATED, said, MemberState.ALIVE, since, "updated its metadata");
                 }
             }
             case SUSPECTED -> {
@@ -168,7 +167,7 @@ final class Membership {
                         "came back");
             }
             long by = news.accusers().isEmpty() ? 0 : news.accusers().getFirst();
-            suspected(table.record(at).withIncarnation(news.incarnation()), news.accusers(), by, "told by gossip");
+            suspected(table.record(at).withIncarnation(news.incarnation()), news.accusers(), by, "learned by gossip");
             dissemination.spread(news);
         }
     }
@@ -227,7 +226,7 @@ final class Membership {
         MemberRecord member = table.record(at).withIncarnation(news.incarnation());
         if (table.isLive(at)) {
             long suspectedFor = suspicions.cancel(member.instance());
-            fail(member, news.declaredBy(), "told by gossip", suspectedFor);
+            fail(member, news.declaredBy(), "learned by gossip", suspectedFor);
             dissemination.spread(news);
         } else if (table.state(at) == MemberState.FAILED) {
             // The highest incarnation of any evidence counts: older news that it lives must not raise it.
@@ -325,7 +324,7 @@ final class Membership {
             left(new Update.Left(said.instance(), said.incarnation()));
         } else if (said.outranks(held)) {
             suspicions.cancel(held.instance());
-            enter(said, MemberState.LEFT, SwimEffect.Change.LEFT, "started anew and said goodbye");
+            enter(said, MemberState.LEFT, SwimEffect.Change.LEFT, "restarted, then left");
         }
     }
 
@@ -338,7 +337,7 @@ final class Membership {
         if (at < 0 || table.state(at) != MemberState.ALIVE || table.record(at).incarnation() != said.incarnation()) {
             return;
         }
-        suspected(said, List.of(peer), peer, "held FAILED by another member");
+        suspected(said, List.of(peer), peer, "marked FAILED by another member");
         outbox.tell(said, new Update.Failed(said.instance(), said.incarnation(), self.instance()));
     }
 

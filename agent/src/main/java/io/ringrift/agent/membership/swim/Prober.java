@@ -280,8 +280,9 @@ final class Prober {
             }
             case REFUSED -> {
                 probe.refused = true;
-                probe.tcp =
-                        probe.connectionBroke ? "connection refused after the idle one broke" : "connection refused";
+                probe.tcp = probe.connectionBroke
+                        ? "connection refused after the idle connection broke"
+                        : "connection refused";
                 hurry(probe);
             }
             case SILENT -> probe.tcp = "no answer over TCP";
@@ -342,8 +343,8 @@ final class Prober {
                 case PASSING -> {}
                 case ISOLATED -> outbox.add(new SwimEffect.Isolated(true));
                 case LAST_SURVIVOR ->
-                    membership.giveUpAll("nobody at all has answered for "
-                            + settings.get().isolationLimit() / 1_000_000_000L + " s");
+                    membership.giveUpAll(
+                            "no member has answered for " + settings.get().isolationLimit() / 1_000_000_000L + " s");
             }
             next(probe);
             return;
@@ -351,8 +352,8 @@ final class Prober {
         if (!probe.nacks.containsAll(probe.steadyRelays) && !probe.refused) {
             health.worse();
         }
-        String evidence =
-                "no ack, " + probe.nacks.size() + " of " + probe.relays.size() + " relays missed it too, " + probe.tcp;
+        String evidence = "no ack, " + probe.nacks.size() + " of " + probe.relays.size() + " relays got no ack either, "
+                + probe.tcp;
         tcpOnly.remove(probe.target.instance());
         boolean accused = membership.accuse(probe.target, probe.refused, evidence, took);
         if (accused) {

@@ -76,7 +76,10 @@ final class Watchers {
         Set<Long> all = reporters.get(news);
         if (all.add(watcher) && watcher != self.instance()) {
             why.note(
-                    table.record(at).nodeId(), WhyEntry.Step.CONFIRMED, watcher, "lost its connection and was refused");
+                    table.record(at).nodeId(),
+                    WhyEntry.Step.CONFIRMED,
+                    watcher,
+                    "lost its connection, and reconnecting was refused");
         }
         if (all.size() >= NEEDED && all.contains(self.instance())) {
             suspicions.closeEarly(news.instance());

@@ -70,7 +70,7 @@ final class Witnesses {
                 .filter(s -> s.subject().incarnation() == subject.incarnation())
                 .isPresent();
         if (same && answered) {
-            why.note(subject.nodeId(), WhyEntry.Step.CONTRADICTED, from, "had an answer when asked to look");
+            why.note(subject.nodeId(), WhyEntry.Step.CONTRADICTED, from, "probed it on request, and got an answer");
         } else if (same) {
             suspicions.confirm(subject.instance(), from);
         }

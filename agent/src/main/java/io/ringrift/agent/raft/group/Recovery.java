@@ -120,7 +120,7 @@ public final class Recovery {
         if (end(newest).holdsEntries()) {
             return newest.self().equals(disk.self())
                     ? run(List.of(disk.self()), PeerPlan.Way.RECOVER, newest.end())
-                    : new Step.Wait("The group is founded from the log of "
+                    : new Step.Wait("The group is recovered from the log of "
                             + newest.self().nodeId() + ", the newest, which ends with " + end(newest) + ".");
         }
         if (!mute.isEmpty()) {

@@ -42,7 +42,7 @@ public final class PeerDiskStore {
             disk = Optional.of(known.withEnd(Optional.of(end)));
             return true;
         } catch (DamagedStateException damaged) {
-            log.log(Level.ERROR, "[Raft] No group can be founded from this disk: {0}", damaged.getMessage());
+            log.log(Level.ERROR, "[Raft] Cannot recover the group from this disk: {0}", damaged.getMessage());
             disk = Optional.of(known.withEnd(Optional.of(LogEnd.NONE)));
             return false;
         }
@@ -77,7 +77,7 @@ public final class PeerDiskStore {
         if (wanted.way() == PeerPlan.Way.RECOVER) {
             log.log(
                     Level.WARNING,
-                    "[Raft] Recovery generation {0}: the group is founded from the log on this disk, the newest that is left; it ends with {1}, and what was acknowledged later is lost",
+                    "[Raft] Recovery generation {0}: recovering the group from the log on this disk, the newest remaining one. It ends with {1}; later writes are lost",
                     Long.toString(wanted.incarnation() - 1),
                     origin);
             return;
@@ -86,7 +86,7 @@ public final class PeerDiskStore {
         if (own.holdsEntries()) {
             log.log(
                     own.compareTo(origin) > 0 ? Level.WARNING : Level.INFO,
-                    "[Raft] The log on this disk ends with {0}, {1} that from which the group was founded ({2}); it is kept in {3}",
+                    "[Raft] The log on this disk ends with {0}, {1} the log from which the group was recovered ({2}); it is kept in {3}",
                     own,
                     own.compareTo(origin) > 0 ? "later than" : "no later than",
                     origin,

@@ -97,12 +97,9 @@ public final class RaftDirectory {
         }
         String what = former.self().nodeId().equals(nodeId)
                 ? "The log that this node kept in " + log(former.incarnation()) + " is gone"
-                : "This disk was that of node " + former.self().nodeId();
+                : "This disk belonged to node " + former.self().nodeId();
         System.getLogger(LoggerNames.RAFT_DIRECTORY)
-                .log(
-                        Level.WARNING,
-                        "[Raft] {0}: the node starts as a new voter, without anything that it had acknowledged",
-                        what);
+                .log(Level.WARNING, "[Raft] {0}: the node starts as a new voter, with an empty log", what);
     }
 
     /** What {@link #open} will find, where the disk holds a log with anything in it. Writes nothing; a disk that cannot be read is told of when it is opened. */

@@ -229,7 +229,7 @@ public final class SnapshotKeeper {
                 here.removeAbandoned(System.currentTimeMillis());
                 share = new DiskShare(here.free(), here.bytes(), state + beside);
             } catch (IOException unreadable) {
-                log.log(Level.DEBUG, "[Raft] The disk cannot be looked at: {0}", unreadable.toString());
+                log.log(Level.DEBUG, "[Raft] Cannot read the disk usage: {0}", unreadable.toString());
             }
         }
         return share;

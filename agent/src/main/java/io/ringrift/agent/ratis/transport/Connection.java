@@ -193,7 +193,7 @@ final class Connection {
         } catch (IOException broken) {
             end(broken);
         } catch (RuntimeException defect) {
-            log.log(Level.ERROR, "[Raft] Unexpected", defect);
+            log.log(Level.ERROR, "[Raft] Unexpected error", defect);
             end(new IOException(defect));
         }
     }

@@ -157,7 +157,7 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
             return entry != null && entry.getSerializedSize() <= SMALL_BYTES && sendEntries();
         } catch (RaftLogIOException | RuntimeException steppedDown) {
             // Not the caller's failure: its entry is in the log. This one's own thread tries again, or ends.
-            log.log(Level.DEBUG, "[Raft] Not sent at once: {0}", steppedDown.toString());
+            log.log(Level.DEBUG, "[Raft] Failed to send immediately: {0}", steppedDown.toString());
             return false;
         }
     }
@@ -248,7 +248,8 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
             AppendEntriesRequestProto heartbeat = heartbeat();
             Timestamp sent = sending(true);
             if (isInTheWay()) {
-                unheard(new IOException("the leader's disk " + DiskStall.WORDS + ", so another is to be elected"));
+                unheard(new IOException(
+                        "the leader's disk " + DiskStall.WORDS + ", so another leader must be elected"));
             } else {
                 rpc.beat(heartbeat).whenComplete((reply, failure) -> settle(heartbeat, sent, reply, failure));
             }
@@ -371,7 +372,7 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
                 heard(request, sent, reply);
             }
         } catch (RuntimeException defect) {
-            log.log(Level.ERROR, "[Raft] Unexpected, of an answer from " + getFollowerId(), defect);
+            log.log(Level.ERROR, "[Raft] Unexpected error in a response from " + getFollowerId(), defect);
         }
         if (request.getEntriesCount() > 0) {
             endTurn();
@@ -405,7 +406,7 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
                 follower.setNextIndex(getNextIndexForInconsistency(first, reply.getNextIndex()));
             }
             case NOT_LEADER -> onFollowerTerm(reply.getTerm());
-            case UNRECOGNIZED -> log.log(Level.WARNING, "[Raft] {0} answers what is not known here", getFollowerId());
+            case UNRECOGNIZED -> log.log(Level.WARNING, "[Raft] {0} sent an unknown response", getFollowerId());
         }
         getLeaderState().onAppendEntriesReply(this, reply);
     }

@@ -111,7 +111,7 @@ final class PeerPort implements Closeable {
             Thread.ofPlatform().daemon().name("raft-from").start(() -> serve(caller));
         } catch (OutOfMemoryError noThread) {
             drop(caller);
-            throw new IOException("no thread for it", noThread);
+            throw new IOException("cannot start a thread for it", noThread);
         }
     }
 
@@ -165,7 +165,7 @@ final class PeerPort implements Closeable {
         } catch (IOException over) {
             log.log(Level.DEBUG, "[Raft] A connection has ended: {0}", over.toString());
         } catch (RuntimeException defect) {
-            log.log(Level.ERROR, "[Raft] Unexpected", defect);
+            log.log(Level.ERROR, "[Raft] Unexpected error", defect);
         } finally {
             drop(caller);
         }

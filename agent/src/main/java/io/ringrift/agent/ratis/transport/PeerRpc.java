@@ -267,7 +267,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
             case BEAT -> follow(beat(body));
             case SNAPSHOT -> done(install(InstallSnapshotRequestProto.parseFrom(body)));
             case STAND -> done(server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(body)));
-            case HELLO, ANSWER, REFUSAL, AGAIN, SAME -> throw new IOException(question.kind() + " is no question");
+            case HELLO, ANSWER, REFUSAL, AGAIN, SAME -> throw new IOException(question.kind() + " is not a request");
         };
     }
 

@@ -58,7 +58,7 @@ final class Pulse {
                 Thread.sleep(Math.max(1, wait));
             }
         } catch (InterruptedException ended) {
-            log.log(Level.DEBUG, "[Raft] The pulse was interrupted");
+            log.log(Level.DEBUG, "[Raft] The heartbeat thread was interrupted");
         }
     }
 
@@ -66,7 +66,7 @@ final class Pulse {
         try {
             return follower.beat();
         } catch (RuntimeException defect) {
-            log.log(Level.ERROR, "[Raft] Unexpected, of a heartbeat", defect);
+            log.log(Level.ERROR, "[Raft] Unexpected error in a heartbeat", defect);
             return MOST_MILLIS;
         }
     }

@@ -182,7 +182,7 @@ public final class KeyJournal {
 
     private enum Expiry {
         RESTORED("restored", "A backup was restored after the cursor "),
-        TOO_OLD("too_old", "The leader no longer knows all changes after the cursor "),
+        TOO_OLD("too_old", "The leader no longer has all changes after the cursor "),
         UNKNOWN("unknown", "The history of this cluster does not contain the cursor ");
 
         private final String reason;

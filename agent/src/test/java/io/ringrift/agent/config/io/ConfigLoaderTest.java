@@ -56,7 +56,7 @@ class ConfigLoaderTest {
                           RINGRIFT_TLS_DIR=%1$s: tls.crt does not exist; allowed: a directory with tls.crt, tls.key and ca.crt, all PEM
                           RINGRIFT_TLS_DIR=%1$s: tls.key does not exist; allowed: a directory with tls.crt, tls.key and ca.crt, all PEM
                           RINGRIFT_TLS_DIR=%1$s: ca.crt does not exist; allowed: a directory with tls.crt, tls.key and ca.crt, all PEM
-                          warning: RINGRIFT_SWIMPORT: unknown key, ignored; the nearest known one is RINGRIFT_SWIM_PORT
+                          warning: RINGRIFT_SWIMPORT: unknown key, ignored; the most similar key is RINGRIFT_SWIM_PORT
                         """.formatted(nowhere));
     }
 

@@ -124,10 +124,10 @@ class BadConfigurationTest {
                         "RINGRIFT_MEMBERSHIP_MODE=gossip: is not known; allowed: http, swim, hybrid"),
                 bad(
                         "RINGRIFT_MEMBERSHIP_MODE=swim RINGRIFT_SWIM_ENABLED=false",
-                        "RINGRIFT_SWIM_ENABLED=false: switches off what RINGRIFT_MEMBERSHIP_MODE=swim needs"),
+                        "RINGRIFT_SWIM_ENABLED=false: disables a protocol that RINGRIFT_MEMBERSHIP_MODE=swim needs"),
                 bad(
                         "RINGRIFT_MEMBERSHIP_MODE=hybrid RINGRIFT_SWIM_ENABLED=off",
-                        "RINGRIFT_SWIM_ENABLED=off: switches off what RINGRIFT_MEMBERSHIP_MODE=hybrid needs"),
+                        "RINGRIFT_SWIM_ENABLED=off: disables a protocol that RINGRIFT_MEMBERSHIP_MODE=hybrid needs"),
                 bad(
                         "RINGRIFT_SWIM_PROFILE=slow",
                         "RINGRIFT_SWIM_PROFILE=slow: is not known; allowed: default, fast, low-bandwidth"),
@@ -135,8 +135,8 @@ class BadConfigurationTest {
                         "RINGRIFT_SWIM_FAILURE_TIMEOUT=0",
                         "RINGRIFT_SWIM_FAILURE_TIMEOUT=0: is out of range; allowed: more than 0 and at most 10 minutes"),
                 bad("RINGRIFT_SWIM_FAILURE_TIMEOUT=601", "RINGRIFT_SWIM_FAILURE_TIMEOUT=601: is out of range"),
-                bad("RINGRIFT_SWIM_FAILURE_TIMEOUT=5h", "RINGRIFT_SWIM_FAILURE_TIMEOUT=5h: is not a time"),
-                bad("RINGRIFT_SWIM_FAILURE_TIMEOUT=-5", "RINGRIFT_SWIM_FAILURE_TIMEOUT=-5: is not a time"),
+                bad("RINGRIFT_SWIM_FAILURE_TIMEOUT=5h", "RINGRIFT_SWIM_FAILURE_TIMEOUT=5h: is not a duration"),
+                bad("RINGRIFT_SWIM_FAILURE_TIMEOUT=-5", "RINGRIFT_SWIM_FAILURE_TIMEOUT=-5: is not a duration"),
                 bad(
                         "RINGRIFT_SWIM_FAILURE_TIMEOUT=2",
                         "RINGRIFT_SWIM_SUSPICION_TIMEOUT=3.0 (default): is not less than RINGRIFT_SWIM_FAILURE_TIMEOUT=2; allowed: less than"),
@@ -146,7 +146,7 @@ class BadConfigurationTest {
                 bad(
                         "RINGRIFT_SWIM_PROFILE=fast RINGRIFT_SWIM_SUSPICION_TIMEOUT=3s",
                         "RINGRIFT_SWIM_SUSPICION_TIMEOUT=3s: is not less than RINGRIFT_SWIM_FAILURE_TIMEOUT=3.0 (default)"),
-                bad("RINGRIFT_SWIM_PING_INTERVAL=NaN", "RINGRIFT_SWIM_PING_INTERVAL=NaN: is not a time"),
+                bad("RINGRIFT_SWIM_PING_INTERVAL=NaN", "RINGRIFT_SWIM_PING_INTERVAL=NaN: is not a duration"),
                 bad(
                         "RINGRIFT_SWIM_PING_REQUEST_GROUP_SIZE=0",
                         "RINGRIFT_SWIM_PING_REQUEST_GROUP_SIZE=0: is out of range; allowed: a whole number from 1 to 10"),
@@ -169,7 +169,7 @@ class BadConfigurationTest {
                 bad("RINGRIFT_RAFT_ENABLED=true", "RAFT_VOTERS: is not set, and RINGRIFT_RAFT_ENABLED=true needs it"),
                 bad(
                         "RINGRIFT_CONSENSUS_MODE=raft RINGRIFT_RAFT_ENABLED=no RAFT_VOTERS=host-7",
-                        "RINGRIFT_RAFT_ENABLED=no: switches off what RINGRIFT_CONSENSUS_MODE=raft needs"),
+                        "RINGRIFT_RAFT_ENABLED=no: disables a protocol that RINGRIFT_CONSENSUS_MODE=raft needs"),
                 bad(
                         "RAFT_VOTERS=x,y",
                         "RAFT_VOTERS=x,y: x, y: neither a node of RINGRIFT_PEERS nor this node (host-7)"),
@@ -224,7 +224,7 @@ class BadConfigurationTest {
                 bad(
                         "RINGRIFT_TLS_DIR=/etc/half-tls",
                         "RINGRIFT_TLS_DIR=/etc/half-tls: tls.key does not exist; allowed: a directory with tls.crt, tls.key and ca.crt",
-                        "RINGRIFT_TLS_DIR=/etc/half-tls: ca.crt is not PEM of the right kind"),
+                        "RINGRIFT_TLS_DIR=/etc/half-tls: ca.crt has the wrong type of PEM content"),
                 bad("RINGRIFT_LOG_FORMAT=xml", "RINGRIFT_LOG_FORMAT=xml: is not known; allowed: text, json"),
                 bad(
                         "RINGRIFT_LOG_LEVEL=VERBOSE",

@@ -226,10 +226,10 @@ class ConfigStateTest {
     void theSameGenerationWithOtherContentIsRefused() {
         assertRefused(
                 directory("RINGRIFT_CONFIG_GENERATION=7", "RINGRIFT_BULLY_PRIORITY=6"),
-                "RINGRIFT_CONFIG_GENERATION=7: is the running generation 7, with other content");
+                "RINGRIFT_CONFIG_GENERATION=7: is the running generation 7, but the content differs");
         assertRefused(
                 state.pushed(7, Map.of("RINGRIFT_BULLY_PRIORITY", "6")),
-                "RINGRIFT_CONFIG_GENERATION=7: is the running generation 7, with other content");
+                "RINGRIFT_CONFIG_GENERATION=7: is the running generation 7, but the content differs");
         assertThat(state.refusedTotal()).isEqualTo(2);
         assertRunning(7, 5);
     }
@@ -276,7 +276,7 @@ class ConfigStateTest {
         state.pushed(9, Map.of("RINGRIFT_BULLY_PRIORITY", "6"));
         assertRefused(
                 directory("RINGRIFT_CONFIG_GENERATION=9", "RINGRIFT_BULLY_PRIORITY=4"),
-                "RINGRIFT_CONFIG_GENERATION=9: is the running generation 9, with other content");
+                "RINGRIFT_CONFIG_GENERATION=9: is the running generation 9, but the content differs");
         assertRunning(9, 6);
     }
 
@@ -299,7 +299,7 @@ class ConfigStateTest {
     void aPushThatNumbersItselfTwiceIsRefused() {
         assertRefused(
                 state.pushed(9, Map.of("RINGRIFT_CONFIG_GENERATION", "8")),
-                "RINGRIFT_CONFIG_GENERATION=8: differs from the generation 9 beside it");
+                "RINGRIFT_CONFIG_GENERATION=8: differs from the request's generation 9");
         assertThat(state.pushed(9, Map.of("RINGRIFT_CONFIG_GENERATION", "9"))).isInstanceOf(Applied.class);
     }
 

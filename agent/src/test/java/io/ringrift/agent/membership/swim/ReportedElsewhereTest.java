@@ -171,7 +171,7 @@ class ReportedElsewhereTest {
         assertThat(trail)
                 .filteredOn(entry -> entry.step() == WhyEntry.Step.PROBE_FAILED)
                 .isNotEmpty()
-                .allMatch(entry -> entry.detail().contains("3 of 3 relays missed it too"));
+                .allMatch(entry -> entry.detail().contains("3 of 3 relays got no ack either"));
     }
 
     @Test

@@ -374,7 +374,7 @@ class RulesTest {
                             WhyEntry.Step.SUSPECTED,
                             WhyEntry.Step.CONFIRMED,
                             WhyEntry.Step.FAILED);
-            assertThat(trail.getFirst().detail()).contains("3 of 3 relays missed it too", "no answer over TCP");
+            assertThat(trail.getFirst().detail()).contains("3 of 3 relays got no ack either", "no answer over TCP");
             assertThat(trail.getLast().took()).isBetween(Duration.ofMillis(2_900), Duration.ofMillis(3_100));
         });
     }

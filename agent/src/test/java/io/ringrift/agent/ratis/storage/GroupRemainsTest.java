@@ -118,7 +118,8 @@ class GroupRemainsTest {
                     .untilAsserted(() -> assertThat(said)
                             .anySatisfy(line -> assertThat(line)
                                     .startsWith("WARNING")
-                                    .contains("later than that from which the group was founded (entry 0 of term 1)")
+                                    .contains(
+                                            "later than the log from which the group was recovered (entry 0 of term 1)")
                                     .contains("set-aside-1")));
             assertThat(directory.root().resolve("set-aside-1")).isNotEmptyDirectory();
         } finally {

@@ -230,7 +230,10 @@ final class SwimRun {
         try {
             step.at(clock.get()).forEach(this::carryOut);
         } catch (RuntimeException defect) {
-            log.log(Level.ERROR, "swim", () -> "[SWIM] An input failed inside; the agent goes on: " + defect);
+            log.log(
+                    Level.ERROR,
+                    "swim",
+                    () -> "[SWIM] Internal error while handling an event; the agent continues: " + defect);
         }
         if (dirty) {
             dirty = false;
@@ -260,7 +263,7 @@ final class SwimRun {
                         Level.WARNING,
                         "partition",
                         () -> "[SWIM] " + suspected + " of " + members
-                                + " members are suspected at once: a partition is likelier than their deaths");
+                                + " members are suspected at once: a network partition is likely");
             case SwimEffect.Superseded(Endpoint by) ->
                 log.log(
                         Level.ERROR,
