@@ -783,11 +783,75 @@ spec:
                     - message: "gossipEncryption cannot be changed: agents with and\
                         \ without encryption cannot communicate"
                       rule: "self == oldSelf"
+                  httpFrom:
+                    description: "Who may reach the agents' HTTP port, written like\
+                      \ a NetworkPolicy's from. Members, pools, backup Jobs and the\
+                      \ operator always may, so [] admits only them. If unset, all\
+                      \ pods may."
+                    items:
+                      properties:
+                        ipBlock:
+                          properties:
+                            cidr:
+                              type: "string"
+                            except:
+                              items:
+                                type: "string"
+                              type: "array"
+                          type: "object"
+                        namespaceSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: "string"
+                                  operator:
+                                    type: "string"
+                                  values:
+                                    items:
+                                      type: "string"
+                                    type: "array"
+                                type: "object"
+                              type: "array"
+                            matchLabels:
+                              additionalProperties:
+                                type: "string"
+                              type: "object"
+                          type: "object"
+                        podSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: "string"
+                                  operator:
+                                    type: "string"
+                                  values:
+                                    items:
+                                      type: "string"
+                                    type: "array"
+                                type: "object"
+                              type: "array"
+                            matchLabels:
+                              additionalProperties:
+                                type: "string"
+                              type: "object"
+                          type: "object"
+                      type: "object"
+                    maxItems: 32
+                    type: "array"
                   networkPolicy:
                     default: true
                     description: "Creates a NetworkPolicy that admits SWIM and Raft\
-                      \ only from the cluster's own pods. It admits pods of every\
-                      \ namespace to the agents' HTTP port. All other ports stay open."
+                      \ only from the cluster's own pods. With workloadRef, only pools\
+                      \ get one."
+                    type: "boolean"
+                  openWorkloadPorts:
+                    description: "Whether the NetworkPolicy opens the workload's ports\
+                      \ to everybody. If unset, it does unless another NetworkPolicy\
+                      \ isolates the pods; a policy from before 0.5.0 stays open."
                     type: "boolean"
                   protectReads:
                     description: "Reading keys, work, assignments, locks and backups\

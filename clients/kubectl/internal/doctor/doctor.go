@@ -88,6 +88,7 @@ func Examine(facts Facts) []Finding {
 	e.memory()
 	e.reads()
 	e.credential()
+	e.exposure()
 	e.pools()
 	e.drills()
 	slices.SortStableFunc(e.findings, func(a, b Finding) int {

@@ -35,3 +35,10 @@ func (e *examination) credential() {
 		}
 	}
 }
+
+// exposure warns if the operator's NetworkPolicy admits more than the namespace's own.
+func (e *examination) exposure() {
+	if c := e.resource.Condition("PortsExposed"); c != nil && c.Status == "True" {
+		e.findings = append(e.findings, Finding{Subject: "ingress", Level: Warning, Words: c.Message})
+	}
+}

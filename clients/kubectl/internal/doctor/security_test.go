@@ -12,6 +12,9 @@ func TestSecurityRisksWarnAndKeepNoStageFromBeingReached(t *testing.T) {
 	for words, change := range map[string]func(*Facts){
 		"Any pod in any namespace": func(f *Facts) { *f.Agents[1].Status.ProtectReads = false },
 		"demo-1 are too old":       func(f *Facts) { f.Agents[1].Status.ProtectReads = nil },
+		"httpFrom": func(f *Facts) {
+			f.Snapshot.Resource.Status.Conditions = []cluster.Condition{{Type: "PortsExposed", Status: "True", Message: "Set httpFrom."}}
+		},
 		"old token at demo-2": func(f *Facts) {
 			f.Snapshot.Resource.Status.Conditions = []cluster.Condition{
 				{Type: "CredentialCurrent", Status: "False", Message: "Clients last sent an old token at demo-2."},

@@ -132,14 +132,14 @@ func members(seen Snapshot) []Member {
 }
 
 // badWhileTrue are the conditions that tell of trouble by being true. What merely tells what goes on is in neither list.
-var badWhileTrue = []string{"Degraded", "DataLoss", "QueueSuspended"}
+var badWhileTrue = []string{"Degraded", "DataLoss", "QueueSuspended", "PortsExposed"}
 
 // unwatched are conditions that say no in healthy clusters: Progressing at rest, DataDurable wherever no storage was asked for,
 // RolledOut during every change.
 var unwatched = []string{"Progressing", "RolledOut", "DataDurable"}
 
 // risks are conditions that warn of a cluster in which nothing is wrong.
-var risks = []string{"VotersSpread", "AgentsCurrent", "ReadsProtected", "CredentialCurrent", "Soaked", "QueueSuspended"}
+var risks = []string{"VotersSpread", "AgentsCurrent", "ReadsProtected", "CredentialCurrent", "Soaked", "QueueSuspended", "PortsExposed"}
 
 // Troubled says whether anything is wrong, risks apart.
 func (s Summary) Troubled() bool {

@@ -253,6 +253,8 @@ spec:
 apiVersion: "networking.k8s.io/v1"
 kind: "NetworkPolicy"
 metadata:
+  annotations:
+    ringrift.io/workload-ports: "open"
   labels:
     app.kubernetes.io/instance: "demo"
     app.kubernetes.io/managed-by: "ringrift-operator"

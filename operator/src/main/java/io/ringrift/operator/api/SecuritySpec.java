@@ -4,10 +4,13 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
+import java.util.List;
 
 /**
- * What protects the agents' traffic; only {@code protectReads} may be null.
+ * What protects the agents' traffic; the last three components may be null.
  *
  * @param gossipEncryption seals SWIM's packets
  * @param tls HTTP and Raft between pods by TLS from the cluster's own CA
@@ -33,10 +36,8 @@ public record SecuritySpec(
                 message = "tls cannot be changed: agents with and without TLS cannot communicate")
         Boolean tls,
 
-        @JsonPropertyDescription(
-                "Creates a NetworkPolicy that admits SWIM and Raft only from the cluster's own pods. It"
-                        + " admits pods of every namespace to the agents' HTTP port. All"
-                        + " other ports stay open.")
+        @JsonPropertyDescription("Creates a NetworkPolicy that admits SWIM and Raft only from the cluster's own pods."
+                + " With workloadRef, only pools get one.")
         @Default("true")
         Boolean networkPolicy,
 
@@ -45,7 +46,19 @@ public record SecuritySpec(
                         + " restarts nothing. If unset, reads are open, unless the chart's newClusters.protectReads was"
                         + " true when the cluster was created.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
-        Boolean protectReads) {
+        Boolean protectReads,
+
+        @JsonPropertyDescription(
+                "Whether the NetworkPolicy opens the workload's ports to everybody. If unset, it does unless another"
+                        + " NetworkPolicy isolates the pods; a policy from before 0.5.0 stays open.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        Boolean openWorkloadPorts,
+
+        @JsonPropertyDescription(
+                "Who may reach the agents' HTTP port, written like a NetworkPolicy's from. Members, pools, backup"
+                        + " Jobs and the operator always may, so [] admits only them. If unset, all pods may.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Size(max = 32) List<NetworkPolicyPeer> httpFrom) {
     public SecuritySpec {
         gossipEncryption = gossipEncryption == null || gossipEncryption;
         tls = tls == null || tls;
@@ -53,5 +66,5 @@ public record SecuritySpec(
     }
 
     /** The defaults. */
-    static final SecuritySpec UNSET = new SecuritySpec(null, null, null, null);
+    static final SecuritySpec UNSET = new SecuritySpec(null, null, null, null, null, null);
 }

@@ -41,7 +41,7 @@ import java.util.TreeMap;
 /** The CronJob that saves backups and the Job that restores one. Both run the second program of the agent's image. */
 public final class DesiredBackupJobs {
     /** On these Jobs and their pods. The pods must not have the cluster's label: its Services would select them. */
-    public static final String LABEL = Labels.PREFIX + "backups-of";
+    public static final String LABEL = Labels.BACKUPS_OF;
 
     private static final int MAX_CRON_JOB_NAME = 52;
 

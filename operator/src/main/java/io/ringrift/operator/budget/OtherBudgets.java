@@ -1,10 +1,9 @@
 package io.ringrift.operator.budget;
 
-import io.fabric8.kubernetes.api.model.LabelSelector;
-import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.Ownership;
 import java.util.List;
 import java.util.Map;
@@ -41,24 +40,8 @@ public final class OtherBudgets {
     }
 
     public static boolean selects(PodDisruptionBudget budget, Pod pod) {
-        LabelSelector selector = budget.getSpec().getSelector();
-        Map<String, String> labels =
-                Objects.requireNonNullElse(pod.getMetadata().getLabels(), Map.of());
-        return selector != null
-                && labels.entrySet()
-                        .containsAll(Objects.requireNonNullElse(selector.getMatchLabels(), Map.<String, String>of())
-                                .entrySet())
-                && selector.getMatchExpressions().stream().allMatch(requirement -> holds(requirement, labels));
-    }
-
-    private static boolean holds(LabelSelectorRequirement requirement, Map<String, String> labels) {
-        String value = labels.get(requirement.getKey());
-        return switch (requirement.getOperator()) {
-            case "In" -> value != null && requirement.getValues().contains(value);
-            case "NotIn" -> value == null || !requirement.getValues().contains(value);
-            case "Exists" -> value != null;
-            case "DoesNotExist" -> value == null;
-            default -> false;
-        };
+        return Labels.match(
+                budget.getSpec().getSelector(),
+                Objects.requireNonNullElse(pod.getMetadata().getLabels(), Map.of()));
     }
 }

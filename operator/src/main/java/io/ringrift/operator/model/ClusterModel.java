@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.ringrift.operator.api.OutsideSpec;
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.RingRiftCluster;
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
  * @param existing the workload that was made for it before, as it is stored; empty: there is none yet
  * @param state what is remembered of the replicated state; null: nothing
  * @param limitedTokens the agents' list of limited tokens; empty if there are none
+ * @param policies the stored NetworkPolicies of the cluster and its pools, and those of others in the namespace
  */
 @RecordBuilder
 public record ClusterModel(
@@ -49,7 +51,8 @@ public record ClusterModel(
         Platform platform,
         Optional<StatefulSet> existing,
         ReplicatedStateStatus state,
-        String limitedTokens)
+        String limitedTokens,
+        List<NetworkPolicy> policies)
         implements ClusterModelBuilder.With {
 
     /** @throws NullPointerException when another component than the state is null */
@@ -90,7 +93,8 @@ public record ClusterModel(
                 Platform.PLAIN,
                 Optional.empty(),
                 cluster.knownStatus().replicatedState(),
-                "");
+                "",
+                List.of());
     }
 
     /** The same on that platform. */

@@ -1,8 +1,11 @@
 package io.ringrift.operator.model;
 
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.ringrift.operator.workload.PodTemplate;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -23,6 +26,9 @@ public final class Labels {
 
     /** On a pool's pod whose node is gone. New pods keep away from that node for as long as this pod exists. */
     public static final String LOST = "ringrift.io/lost";
+
+    /** On backup and restore Jobs and their pods: the name of their cluster. */
+    public static final String BACKUPS_OF = "ringrift.io/backups-of";
 
     /** On the leader's pod, kept up to date by the operator; never part of a template. */
     public static final String ROLE = "ringrift.io/role";
@@ -77,5 +83,25 @@ public final class Labels {
         Map<String, String> labels = of(clusterName);
         labels.remove(INSTANCE);
         return labels;
+    }
+
+    /** A null selector matches nothing, and an empty one everything. */
+    public static boolean match(LabelSelector selector, Map<String, String> labels) {
+        return selector != null
+                && labels.entrySet()
+                        .containsAll(Objects.requireNonNullElse(selector.getMatchLabels(), Map.<String, String>of())
+                                .entrySet())
+                && selector.getMatchExpressions().stream().allMatch(requirement -> holds(requirement, labels));
+    }
+
+    private static boolean holds(LabelSelectorRequirement requirement, Map<String, String> labels) {
+        String value = labels.get(requirement.getKey());
+        return switch (requirement.getOperator()) {
+            case "In" -> value != null && requirement.getValues().contains(value);
+            case "NotIn" -> value == null || !requirement.getValues().contains(value);
+            case "Exists" -> value != null;
+            case "DoesNotExist" -> value == null;
+            default -> false;
+        };
     }
 }

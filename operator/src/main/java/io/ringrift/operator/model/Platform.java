@@ -17,6 +17,7 @@ import java.util.TreeMap;
  * @param imagePullPolicy of agents whose resource names none
  * @param podMonitorLabels what Prometheus selects PodMonitors by
  * @param protectReads what holds if a resource does not set {@code security.protectReads}
+ * @param operatorNamespace where the operator's pods run
  */
 public record Platform(
         boolean assignsUserIds,
@@ -24,11 +25,18 @@ public record Platform(
         List<String> imagePullSecrets,
         ImagePullPolicy imagePullPolicy,
         Map<String, String> podMonitorLabels,
-        boolean protectReads) {
+        boolean protectReads,
+        String operatorNamespace) {
 
     /** A Kubernetes without anything special. */
-    public static final Platform PLAIN =
-            new Platform(false, HostNames.USUAL_DOMAIN, List.of(), ImagePullPolicy.IF_NOT_PRESENT, Map.of(), false);
+    public static final Platform PLAIN = new Platform(
+            false,
+            HostNames.USUAL_DOMAIN,
+            List.of(),
+            ImagePullPolicy.IF_NOT_PRESENT,
+            Map.of(),
+            false,
+            "ringrift-system");
 
     public Platform {
         imagePullSecrets = List.copyOf(imagePullSecrets);
@@ -40,7 +48,13 @@ public record Platform(
         boolean protects =
                 status.agentImage() == null ? protectReads : Boolean.TRUE.equals(status.protectReadsByDefault());
         return new Platform(
-                assignsUserIds, clusterDomain, imagePullSecrets, imagePullPolicy, podMonitorLabels, protects);
+                assignsUserIds,
+                clusterDomain,
+                imagePullSecrets,
+                imagePullPolicy,
+                podMonitorLabels,
+                protects,
+                operatorNamespace);
     }
 
     /** Labels of an object with those of the user's choice, of which none can replace what the operator finds its objects by. */

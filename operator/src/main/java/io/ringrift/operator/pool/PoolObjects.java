@@ -31,6 +31,7 @@ import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.work.WorkProtection;
 import io.ringrift.operator.workload.DesiredNetworkPolicy;
 import io.ringrift.operator.workload.DesiredPodMonitor;
+import io.ringrift.operator.workload.PodIsolation;
 import io.ringrift.operator.workload.PodTemplate;
 import io.ringrift.operator.workload.TemplateDigest;
 import java.util.List;
@@ -54,7 +55,7 @@ public final class PoolObjects {
     public PoolObjects(RingRiftPool pool, RingRiftCluster cluster, String agentImage, Platform platform) {
         this.pool = pool;
         this.cluster = cluster;
-        this.members = ClusterModel.of(cluster, agentImage);
+        this.members = ClusterModel.of(cluster, agentImage).on(platform);
         this.model = ClusterModel.of(withTemplate(cluster, pool.getSpec().template(), agentImage), agentImage)
                 .on(platform);
     }
@@ -141,21 +142,29 @@ public final class PoolObjects {
      * One policy protects the pool's pods as the cluster's protects the members. The other opens the members' ports
      * to the pool; policies add up, so the cluster's own stays as it is.
      */
-    public List<NetworkPolicy> networkPolicies() {
+    public List<NetworkPolicy> networkPolicies(List<NetworkPolicy> stored) {
         if (!model.spec().security().networkPolicy()) {
             return List.of();
         }
         List<Map<String, String>> peers = List.of(model.selector(), Map.of(Labels.POOL_OF, model.name()));
         ObjectMeta common = model.metadata(model.name());
         List<String> names = policyNames(name());
-        NetworkPolicy own =
-                DesiredNetworkPolicy.of(model, metadata(names.get(0), common), Map.of(Labels.POOL, name()), peers);
+        Map<String, String> labels =
+                metadata(name(), withOwnInstance(podMetadata())).getLabels();
+        PodIsolation isolation = PodIsolation.of(model.withPolicies(stored), names.get(0), List.of(labels));
+        NetworkPolicy own = DesiredNetworkPolicy.of(
+                model, metadata(names.get(0), common), Map.of(Labels.POOL, name()), peers, isolation);
         // The members of a workload that others own have no policy, and must not get one.
         return members.spec().workloadRef() != null
                 ? List.of(own)
                 : List.of(
                         own,
-                        DesiredNetworkPolicy.of(members, metadata(names.get(1), common), members.selector(), peers));
+                        DesiredNetworkPolicy.of(
+                                members,
+                                metadata(names.get(1), common),
+                                members.selector(),
+                                peers,
+                                PodIsolation.ofMembers(members.withPolicies(stored))));
     }
 
     /** The pool is its only owner, so that Kubernetes deletes it with the pool. */

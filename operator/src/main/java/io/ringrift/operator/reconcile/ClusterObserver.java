@@ -28,6 +28,7 @@ import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.secrets.ClusterSecrets;
 import io.ringrift.operator.secrets.LimitedTokens;
 import io.ringrift.operator.suspension.io.VoterPoll;
+import io.ringrift.operator.workload.io.StoredPolicies;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -73,7 +74,8 @@ final class ClusterObserver {
 
     Observation observe(RingRiftCluster cluster, Optional<StatefulSet> foreign, Context<RingRiftCluster> context) {
         String image = agentImage(cluster, context);
-        ClusterModel model = withLimitedTokens(cluster, model(cluster, context), context);
+        ClusterModel model = withLimitedTokens(cluster, model(cluster, context), context)
+                .withPolicies(new StoredPolicies(context.eventSourceRetriever()).around(cluster, context.getClient()));
         Supplier<Map<String, Secret>> secrets = objects.secrets(model);
         boolean complete = isComplete(model);
         List<Pod> pods = pods(context);

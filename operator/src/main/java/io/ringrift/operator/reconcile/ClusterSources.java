@@ -8,27 +8,28 @@ import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.config.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
 import io.javaoperatorsdk.operator.api.config.informer.InformerEventSourceConfiguration;
-import io.javaoperatorsdk.operator.api.reconciler.Constants;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
-import io.javaoperatorsdk.operator.health.InformerHealthIndicator;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.kube.Informers;
 import io.ringrift.operator.kube.PackedStore;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.PodAgent;
 import io.ringrift.operator.observation.PodObservation;
+import io.ringrift.operator.workload.PodIsolation;
 import io.ringrift.operator.workload.TemplateAdditions;
+import io.ringrift.operator.workload.io.StoredPolicies;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -69,10 +70,11 @@ final class ClusterSources {
         List<EventSource<?, RingRiftCluster>> sources = new ArrayList<>();
         // A workload of somebody else that has the agent carries the label too, but is not managed by us.
         ClusterObjects.WATCHED.stream()
-                .filter(kind -> kind != PodDisruptionBudget.class)
+                .filter(kind -> kind != PodDisruptionBudget.class && kind != NetworkPolicy.class)
                 .forEach(kind ->
                         sources.add(informer(kind, kind == StatefulSet.class ? Labels.CLUSTER : OURS, context)));
         sources.add(budgets(context));
+        sources.add(policies(context));
         sources.add(pods(context, changedPods));
         return sources;
     }
@@ -100,11 +102,7 @@ final class ClusterSources {
             Class<? extends HasMetadata> kind, String namespace, Context<RingRiftCluster> context) {
         var source = (InformerEventSource<?, RingRiftCluster>)
                 context.eventSourceRetriever().getEventSourceFor(kind);
-        Map<String, InformerHealthIndicator> informers = source.informerHealthIndicators();
-        return Optional.ofNullable(informers.get(namespace))
-                .or(() -> Optional.ofNullable(informers.get(Constants.WATCH_ALL_NAMESPACES)))
-                .filter(InformerHealthIndicator::hasSynced)
-                .isPresent();
+        return Informers.hasSynced(source, namespace);
     }
 
     private static <T extends HasMetadata> EventSource<T, RingRiftCluster> informer(
@@ -135,6 +133,21 @@ final class ClusterSources {
                         .withNamespacesInheritedFromController()
                         .build(),
                 context);
+    }
+
+    /** The policies of others decide what ours may open. */
+    private static EventSource<NetworkPolicy, RingRiftCluster> policies(EventSourceContext<RingRiftCluster> context) {
+        var source = new InformerEventSource<>(
+                packed(NetworkPolicy.class, context, UnaryOperator.identity())
+                        .withSecondaryToPrimaryMapper(policy -> PodIsolation.clusterOf(policy)
+                                .map(name -> Set.of(new ResourceID(
+                                        name, policy.getMetadata().getNamespace())))
+                                .orElseGet(() -> neighbours(policy, context)))
+                        .withNamespacesInheritedFromController()
+                        .build(),
+                context);
+        StoredPolicies.index(source);
+        return source;
     }
 
     private static Set<ResourceID> neighbours(HasMetadata object, EventSourceContext<RingRiftCluster> context) {

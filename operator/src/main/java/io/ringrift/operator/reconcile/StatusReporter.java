@@ -79,10 +79,7 @@ final class StatusReporter {
                         outcome.objects().volumeChange().storageTooSmall(),
                         SidecarInjector.isKept(observed.cluster())));
         status = SecurityConditions.addedTo(
-                status,
-                facts,
-                observed.model().protectsReads(),
-                outcome.objects().secrets().rotation());
+                status, facts, observed.model(), outcome.objects().secrets().rotation());
         status = VolumeConditions.addTo(status, outcome.objects().volumeChange(), recorded, observed.now());
         status = BackupCondition.addTo(status, outcome.objects().backups(), recorded, observed.now());
         status = RolledOutCondition.addTo(status, facts, observed.model(), observed.pods());

@@ -41,7 +41,8 @@ final class PlatformFinder implements Supplier<Platform> {
                     config.agentImagePullSecrets().orElse(List.of()),
                     pullPolicy(config.agentImagePullPolicy()),
                     labels(config.podMonitorLabels().orElse(List.of())),
-                    config.newClustersProtectReads());
+                    config.newClustersProtectReads(),
+                    Optional.ofNullable(client.getNamespace()).orElse(Platform.PLAIN.operatorNamespace()));
         }
         return found;
     }

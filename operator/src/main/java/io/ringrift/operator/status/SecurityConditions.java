@@ -2,29 +2,36 @@ package io.ringrift.operator.status;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.api.SecuritySpec;
+import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.rollout.UnreachableMembers;
 import io.ringrift.operator.secrets.TokenHolders;
 import io.ringrift.operator.secrets.TokenRotation;
+import io.ringrift.operator.workload.PodIsolation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Says whether reads are closed, and who still depends on an old token. */
+/** Says whether reads and ports are closed, and who still depends on an old token. */
 public final class SecurityConditions {
     static final String READS_PROTECTED = "ReadsProtected";
     static final String CREDENTIAL_CURRENT = "CredentialCurrent";
+    static final String PORTS_EXPOSED = "PortsExposed";
 
     private SecurityConditions() {}
 
     /** Adds {@code ReadsProtected} while that is asked for, and {@code CredentialCurrent} from the first rotation on. */
     public static RingRiftClusterStatus addedTo(
-            RingRiftClusterStatus status, Facts facts, boolean protectReads, Optional<TokenRotation> rotation) {
+            RingRiftClusterStatus status, Facts facts, ClusterModel model, Optional<TokenRotation> rotation) {
         List<Condition> previous = facts.cluster().knownStatus().conditions();
         var conditions = new Conditions(previous, facts.resourceGeneration(), facts.now());
-        if (protectReads) {
+        ports(conditions, model);
+        if (model.protectsReads()) {
             reads(conditions, facts.observation());
         }
         boolean shown = previous.stream().anyMatch(known -> CREDENTIAL_CURRENT.equals(known.getType()));
@@ -33,6 +40,46 @@ public final class SecurityConditions {
                         conditions, known, facts.cluster().getMetadata().getName()));
         return status.withConditions(Stream.concat(status.conditions().stream(), conditions.list().stream())
                 .toList());
+    }
+
+    /** Present only while it is True: released plugins take any unknown condition that is False for a failure. */
+    private static void ports(Conditions conditions, ClusterModel model) {
+        SecuritySpec security = model.spec().security();
+        boolean restricts = security.httpFrom() != null || Boolean.FALSE.equals(security.openWorkloadPorts());
+        if (restricts && (!security.networkPolicy() || model.spec().workloadRef() != null)) {
+            conditions.put(
+                    PORTS_EXPOSED,
+                    true,
+                    "NoNetworkPolicy",
+                    "spec.security.httpFrom and openWorkloadPorts do not protect the members, because they get no"
+                            + " NetworkPolicy with workloadRef or networkPolicy: false. Write your own for them.");
+            return;
+        }
+        Map<String, PodIsolation> isolated = new TreeMap<>(PodIsolation.stored(model));
+        isolated.values().removeIf(pods -> pods.isolatedBy().isEmpty());
+        boolean workload = !Boolean.TRUE.equals(security.openWorkloadPorts())
+                && isolated.values().stream().anyMatch(PodIsolation::opensWorkloadPorts);
+        boolean http = security.httpFrom() == null && !isolated.isEmpty();
+        if (!workload && !http) {
+            return;
+        }
+        List<String> others = isolated.values().stream()
+                .flatMap(pods -> pods.isolatedBy().stream())
+                .distinct()
+                .toList();
+        String message =
+                "NetworkPolicy " + UnreachableMembers.names(others) + " restricts ingress, but the operator's ("
+                        + UnreachableMembers.names(List.copyOf(isolated.keySet())) + ") admits more.";
+        if (workload) {
+            message += " Everybody reaches the workload's ports: admit its clients in a policy of your own, then set"
+                    + " spec.security.openWorkloadPorts to false.";
+        }
+        if (http) {
+            message +=
+                    " Pods of every namespace reach TCP " + model.spec().ports().http()
+                            + ": list your clients and Prometheus in spec.security.httpFrom, or set it to [].";
+        }
+        conditions.put(PORTS_EXPOSED, true, workload ? "WorkloadPortsOpen" : "HttpPortOpen", message);
     }
 
     static void reads(Conditions conditions, ClusterObservation seen) {

@@ -9,11 +9,13 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRule;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRuleBuilder;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeerBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPortBuilder;
 import io.ringrift.operator.api.PortsSpec;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.ServerDefaults;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,11 +25,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Who reaches the agents' ports: gossip and Raft are for members, HTTP is for pods of the same Kubernetes cluster (reads
- * and metrics are open there; changes need the credential).
+ * Who reaches the agents' ports: gossip and Raft are for members, and HTTP is for all pods unless
+ * {@code security.httpFrom} names fewer.
  *
  * <p>A policy that selects a pod closes all its ports, the workload's too, and those are none of our business. So
- * everything around our three ports is opened again, as ranges, to everybody. Outgoing traffic is left alone.
+ * everything around our three ports is opened again, as ranges, to everybody, if {@link PodIsolation} allows it.
+ * Outgoing traffic is left alone.
  *
  * <p>Some networks know no ranges and open the first port of each alone. So the ports that the workload's containers declare stand by themselves as well,
  * in a rule of their own, which such a network reads whatever it makes of the other.
@@ -44,24 +47,40 @@ public final class DesiredNetworkPolicy {
     private DesiredNetworkPolicy() {}
 
     public static NetworkPolicy of(ClusterModel model) {
-        return of(model, model.metadata(model.name()), model.selector(), List.of(model.selector()));
+        return of(
+                model,
+                model.metadata(model.name()),
+                model.selector(),
+                List.of(model.selector()),
+                PodIsolation.ofMembers(model));
     }
 
     /** The policy for the pods with these labels. Pods with the labels of one of the peers reach gossip and Raft. */
     public static NetworkPolicy of(
-            ClusterModel model, ObjectMeta metadata, Map<String, String> pods, List<Map<String, String>> peers) {
-        PortsSpec ports = model.spec().ports();
+            ClusterModel model,
+            ObjectMeta metadata,
+            Map<String, String> pods,
+            List<Map<String, String>> peers,
+            PodIsolation isolation) {
+        boolean open = isolation.opensWorkloadPorts();
+        var rules = new ArrayList<NetworkPolicyIngressRule>();
+        declared(model).filter(any -> open).ifPresent(rules::add);
+        outside(model).ifPresent(rules::add);
+        if (open) {
+            rules.add(workload(model.spec().ports()));
+        }
+        rules.add(http(model));
+        rules.add(members(model, peers));
         return new NetworkPolicyBuilder()
-                .withMetadata(metadata)
+                .withMetadata(metadata.edit()
+                        .addToAnnotations(isolation.annotations())
+                        .build())
                 .withNewSpec()
                 .withNewPodSelector()
                 .withMatchLabels(pods)
                 .endPodSelector()
                 .withPolicyTypes("Ingress")
-                .withIngress(Stream.concat(
-                                Stream.concat(declared(model).stream(), outside(model).stream()),
-                                Stream.of(workload(ports), http(ports), members(model, peers)))
-                        .toList())
+                .withIngress(rules)
                 .endSpec()
                 .build();
     }
@@ -92,7 +111,7 @@ public final class DesiredNetworkPolicy {
                         new NetworkPolicyIngressRuleBuilder().withPorts(open).build());
     }
 
-    /** The ranges include this port, but some networks know no ranges. */
+    /** The spec asks for this port, so it is open even without the ranges. */
     private static Optional<NetworkPolicyIngressRule> outside(ClusterModel model) {
         return Optional.ofNullable(model.spec().outside())
                 .map(outside -> new NetworkPolicyIngressRuleBuilder()
@@ -104,13 +123,10 @@ public final class DesiredNetworkPolicy {
         return List.of(port("TCP", ports.http()), port("UDP", ports.swim()), port("TCP", ports.raft()));
     }
 
-    private static NetworkPolicyIngressRule http(PortsSpec ports) {
+    private static NetworkPolicyIngressRule http(ClusterModel model) {
         return new NetworkPolicyIngressRuleBuilder()
-                .withPorts(port("TCP", ports.http()))
-                .addNewFrom()
-                .withNewNamespaceSelector()
-                .endNamespaceSelector()
-                .endFrom()
+                .withPorts(port("TCP", model.spec().ports().http()))
+                .withFrom(httpClients(model))
                 .addAllToFrom(AMBIENT_PROBES.stream()
                         .map(address -> new NetworkPolicyPeerBuilder()
                                 .withIpBlock(new IPBlock(address, List.of()))
@@ -119,17 +135,42 @@ public final class DesiredNetworkPolicy {
                 .build();
     }
 
+    private static List<NetworkPolicyPeer> httpClients(ClusterModel model) {
+        List<NetworkPolicyPeer> named = model.spec().security().httpFrom();
+        if (named == null) {
+            return List.of(new NetworkPolicyPeerBuilder()
+                    .withNewNamespaceSelector()
+                    .endNamespaceSelector()
+                    .build());
+        }
+        NetworkPolicyPeer operator = pods(Map.of("app.kubernetes.io/component", "operator"))
+                .edit()
+                .withNewNamespaceSelector()
+                .addToMatchLabels(
+                        "kubernetes.io/metadata.name", model.platform().operatorNamespace())
+                .endNamespaceSelector()
+                .build();
+        Stream<NetworkPolicyPeer> ours = Stream.of(
+                pods(model.selector()),
+                pods(Map.of(Labels.POOL_OF, model.name())),
+                pods(Map.of(Labels.BACKUPS_OF, model.name())),
+                operator);
+        return Stream.concat(named.stream(), ours).toList();
+    }
+
+    private static NetworkPolicyPeer pods(Map<String, String> labels) {
+        return new NetworkPolicyPeerBuilder()
+                .withNewPodSelector()
+                .withMatchLabels(labels)
+                .endPodSelector()
+                .build();
+    }
+
     private static NetworkPolicyIngressRule members(ClusterModel model, List<Map<String, String>> peers) {
         PortsSpec ports = model.spec().ports();
         return new NetworkPolicyIngressRuleBuilder()
                 .withPorts(port("UDP", ports.swim()), port("TCP", ports.raft()))
-                .withFrom(peers.stream()
-                        .map(labels -> new NetworkPolicyPeerBuilder()
-                                .withNewPodSelector()
-                                .withMatchLabels(labels)
-                                .endPodSelector()
-                                .build())
-                        .toList())
+                .withFrom(peers.stream().map(DesiredNetworkPolicy::pods).toList())
                 .build();
     }
 

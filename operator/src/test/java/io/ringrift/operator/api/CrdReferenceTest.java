@@ -65,6 +65,7 @@ class CrdReferenceTest {
             if (!name.equals("template")
                     && !name.equals("volumeClaimTemplates")
                     && !name.endsWith("resources")
+                    && !name.endsWith("httpFrom")
                     && !name.endsWith("securityContext")) {
                 rows(property, name + ".", out);
                 rows(property.path("items"), name + "[].", out);

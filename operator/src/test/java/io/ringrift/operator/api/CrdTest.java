@@ -111,6 +111,7 @@ class CrdTest {
                     || child.equals("/spec/volumeClaimTemplates")
                     || child.equals("/spec/agent/resources")
                     || child.equals("/spec/agent/securityContext")
+                    || child.equals("/spec/security/httpFrom")
                     || child.equals("/status/conditions");
             if (!foreign) {
                 JsonNode nested =
@@ -121,7 +122,9 @@ class CrdTest {
     }
 
     private static void collectUnbounded(JsonNode schema, String path, List<String> unbounded) {
-        if (path.equals("agent.resources") || path.equals("agent.securityContext")) {
+        if (path.equals("agent.resources")
+                || path.equals("agent.securityContext")
+                || path.equals("security.httpFrom[]")) {
             return;
         }
         String type = schema.path("type").asText();

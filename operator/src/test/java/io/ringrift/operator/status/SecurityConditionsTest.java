@@ -61,7 +61,8 @@ class SecurityConditionsTest {
 
     @Test
     void theChartsDefaultHoldsForNewClustersOnlyAndTheSpecWins() {
-        var chart = new Platform(false, "cluster.local", List.of(), Platform.PLAIN.imagePullPolicy(), Map.of(), true);
+        var chart = new Platform(
+                false, "cluster.local", List.of(), Platform.PLAIN.imagePullPolicy(), Map.of(), true, "operators");
         RingRiftClusterStatus existing = RingRiftClusterStatus.UNKNOWN.withAgentImage("agent");
         Platform forNew = chart.asRecordedIn(RingRiftClusterStatus.UNKNOWN);
         ClusterModel unset = Clusters.model("");

@@ -3,6 +3,7 @@ package io.ringrift.operator.pool.io;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
@@ -94,6 +95,10 @@ final class PoolObserver {
                         == null)
                 .forEach(name -> watch.pods().unexpect(id, name));
         return watch.pods().pods(id);
+    }
+
+    List<NetworkPolicy> policies(RingRiftCluster cluster) {
+        return caches.policies().around(cluster, client);
     }
 
     /** A missing cluster costs the pool its pods, so a cache that is still filling is not taken at its word. */

@@ -149,7 +149,7 @@ final class PoolReconciler {
         RingRiftCluster cluster = granted.cluster();
         var objects = new PoolObjects(pool, cluster, granted.agentImage(), platform.get());
         Sizing sizing = Sizing.of(pool.getSpec());
-        actor.applyPolicies(objects.networkPolicies());
+        actor.applyPolicies(objects.networkPolicies(observer.policies(cluster)));
         long generation = followConfiguration(cluster, pods);
         PoolView view = observer.view(pool, Optional.of(cluster), sizing.workTypes(), pods);
         var goal = PoolGoal.of(sizing, objects.digest(), view.finishWithin())
