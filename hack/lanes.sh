@@ -141,7 +141,7 @@ lane_operator_oldest() {
 
 lane_faults() {
   compgen -G '/usr/lib/*-linux-gnu*/faketime/libfaketimeMT.so.1' >/dev/null || apt_install libfaketime ||
-    say "libfaketime is missing (apt-get install libfaketime), so in histories all clocks stay right"
+    say "libfaketime is missing (apt-get install libfaketime), so the history tests run without clock faults"
   integration agent simulation -Dgroups=root -Delection.forks=1
 }
 

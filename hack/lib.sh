@@ -93,7 +93,7 @@ conda_jdk() {
 
 find_jdk() {                                                    # exports JAVA_HOME, and puts its programs on the PATH; installs a missing JDK
   installed_jdk || { apt_offers openjdk-25-jdk-headless && apt_install openjdk-25-jdk-headless && installed_jdk; } || conda_jdk ||
-    die "needs JDK 25 or later${JAVA_HOME:+, which JAVA_HOME=$JAVA_HOME is not}. Unpack Temurin 25 from https://adoptium.net and set JAVA_HOME to it, or install micromamba, with which this gets one itself"
+    die "needs JDK 25 or later${JAVA_HOME:+, which JAVA_HOME=$JAVA_HOME is not}. Unpack Temurin 25 from https://adoptium.net and set JAVA_HOME to it, or install micromamba, and this script will install a JDK"
 }
 
 find_maven() {                                                  # sets MAVEN: this machine's if Quarkus accepts it, else the wrapper
@@ -151,7 +151,7 @@ packed() {
 
 unpack_image() {                                                # unpack_image NAME DIRECTORY: the layers of target/images/NAME.tar, in order
   local archive=$ROOT/target/images/$1.tar layers layer
-  [ -f "$archive" ] || die "there is no target/images/$1.tar; make it with: make images"
+  [ -f "$archive" ] || die "there is no target/images/$1.tar; build it with: make images"
   layers=$(mktemp -d)
   rm -rf "$2"; mkdir -p "$2"
   tar -xf "$archive" -C "$layers"

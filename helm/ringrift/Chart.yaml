@@ -1,6 +1,6 @@
 apiVersion: v2
 name: ringrift
-description: The operator that keeps RingRift clusters running and moves them from HTTP polling and Bully to SWIM and Raft, stage by stage, without a restart.
+description: An operator that runs RingRift clusters, and moves them from HTTP polling and Bully to SWIM and Raft, stage by stage, without a restart.
 type: application
 version: 0.5.0
 appVersion: 0.5.0
@@ -17,7 +17,7 @@ annotations:
       version: v1alpha1
       name: ringriftclusters.ringrift.io
       displayName: RingRift cluster
-      description: A cluster of workers with a RingRift agent in every pod, and the stage it should be in
+      description: A cluster of workers with a RingRift agent in every pod, and its target stage
     - kind: RingRiftPool
       version: v1alpha1
       name: ringriftpools.ringrift.io

@@ -1,53 +1,53 @@
-# Every value is described in values.schema.json too, which refuses what is not listed here.
+# values.schema.json describes every value too, and rejects unknown ones.
 
-# Names. The operator is called RELEASE-operator, with "ringrift" in between where the release's name does not say it.
+# The operator is named RELEASE-operator, or RELEASE-ringrift-operator if the release name does not contain "ringrift".
 nameOverride: ""
 fullnameOverride: ""
 
-# How many operators run. One works at a time, the others stand by; with only one, no leader's Service
-# follows its leader for about a minute after the operator's node is lost.
+# The number of operator pods. One is active, and the others are standbys. With only one, leader Services
+# are not updated for about a minute after the operator's node is lost.
 replicas: 2
 
 image:
   registry: ""                      # registry.example.com; empty: the container runtime's default
   repository: ringrift/operator
   tag: ""                           # empty: the chart's appVersion
-  digest: ""                        # sha256:...; set: wins over the tag
+  digest: ""                        # sha256:...; overrides the tag
   pullPolicy: IfNotPresent
 
-# Secrets of the release's namespace with which the operator's image is pulled.
+# Image pull secrets for the operator, in the release's namespace.
 imagePullSecrets: []
 
 agent:
-  # The agent that new clusters get. Clusters that run keep the one they have: an upgrade of the operator restarts no pod.
+  # The agent image of new clusters. Existing clusters keep theirs, so upgrading the operator restarts no pod.
   image:
     registry: ""
     repository: ringrift/agent
     tag: ""
     digest: ""
-  # For clusters whose own resource says nothing about it. Pods that run are not replaced for it.
+  # The default of spec.agent.imagePullPolicy. A change does not replace running pods.
   imagePullPolicy: IfNotPresent
-  # Go into the pods of all clusters, beside those of their templates. Each cluster's namespace needs Secrets of these names.
+  # Added to the pods of all clusters. These Secrets must exist in each cluster's namespace.
   imagePullSecrets: []
 
 watch:
-  # Where RingRiftClusters are looked after. Empty: in all namespaces, by a ClusterRole. A list: in these only, each by a Role
-  # of its own, and the chart then makes no cluster-wide role at all. One that is missing is taken up when it is there and the release was upgraded.
+  # The namespaces to watch. Empty: all, with a ClusterRole. Otherwise the chart creates a Role in each namespace instead.
+  # A namespace that does not exist is skipped: create it, and run helm upgrade.
   namespaces: []
 
-# The DNS domain of Services, which certificates name. Empty: as the operator's own pod finds it, cluster.local nearly everywhere.
+# The DNS domain of Services, used in certificates. Empty: detected automatically (usually cluster.local).
 clusterDomain: ""
 
 hooks:
-  # Hosts that spec.rollout.hooks of a RingRiftCluster may name, such as [ci.example.com]. Empty: none. The operator calls them from its own place in the
-  # network, so list only what everybody may call who may write RingRiftClusters.
+  # Hosts that spec.rollout.hooks of a RingRiftCluster may name, such as [ci.example.com]. Empty: none. Anybody who can edit a
+  # RingRiftCluster can make the operator's pod call these hosts, so list only hosts for which that is safe.
   hosts: []
   # CA certificates in PEM that https hooks may chain to, in addition to the public CAs: --set-file hooks.ca=ca.crt
   ca: ""
 
 prometheus:
-  # The server that spec.rollout.prometheus of a RingRiftCluster asks, such as http://prometheus-operated.monitoring:9090. Empty: none.
-  # Whoever may write RingRiftClusters can then run queries there. For https, hooks.ca is trusted too.
+  # The Prometheus server for the queries in spec.rollout.prometheus, such as http://prometheus-operated.monitoring:9090. Empty: none.
+  # Anybody who can edit a RingRiftCluster can then run queries there. For https, hooks.ca is trusted too.
   url: ""
   # A Secret in the operator's namespace with a bearer token. Restart the operator after changing the token.
   tokenSecret:
@@ -60,12 +60,12 @@ prometheus:
 
 newClusters:
   # Clusters that are created from now on need the credential for reading their state, unless spec.security.protectReads is false.
-  # Existing clusters keep what they have.
+  # Existing clusters are not affected.
   protectReads: false
 
 crds:
-  # The type RingRiftCluster: upgraded with the chart, left in place by `helm uninstall`. It is one for the whole cluster:
-  # false where another release, or an administrator with `kubectl apply`, brings it.
+  # Install and upgrade the CRDs with the chart. `helm uninstall` keeps them. CRDs are cluster-wide,
+  # so set this to false if another release or an administrator installs them.
   install: true
 
 serviceAccount:
@@ -75,9 +75,9 @@ serviceAccount:
 
 rbac:
   create: true
-  # Lets the cluster's roles admin and edit change RingRiftClusters, and view read them. Cluster-wide by nature, so not made when watch.namespaces is set.
+  # Lets the built-in roles admin and edit change RingRiftClusters, and view read them. This is cluster-wide, so it is ignored if watch.namespaces is set.
   aggregateRoles: true
-  # Lets the operator make a PodMonitor for every cluster where the Prometheus operator is installed.
+  # Lets the operator create a PodMonitor for every cluster, if the Prometheus operator is installed.
   podMonitors: true
   # Lets the operator delete its own StatefulSets, and create, enlarge and delete its own volume claims. It does so only when spec.storage or
   # spec.volumeClaimTemplates change, and never deletes a claim that has a volume. Without this, volumes cannot be added or enlarged.
@@ -89,8 +89,8 @@ logging:
   level: INFO                       # TRACE, DEBUG, INFO, WARN, ERROR
   format: text                      # text, json
 
-# Security contexts of the operator's pod and container. What is set here replaces the chart's, field by field: the restricted pod security standard
-# and the ids 10001, but on OpenShift those that the namespace assigns.
+# Security contexts of the operator's pod and container. Each field set here overrides the default: the restricted pod security standard
+# and the user and group id 10001. On OpenShift, the namespace assigns the ids.
 podSecurityContext: {}
 securityContext: {}
 
@@ -101,26 +101,26 @@ resources:
   limits:
     memory: 256Mi
 
-# Further environment variables of the operator's container, as in a pod. They replace the chart's of the same name.
+# Additional environment variables of the operator's container, as in a pod. They override the chart's variables.
 extraEnv: []
 
-labels: {}                          # put on every object of the chart; they replace the chart's of the same name
-annotations: {}                     # put on every object of the chart
+labels: {}                          # added to every object of the chart; they override the chart's labels
+annotations: {}                     # added to every object of the chart
 podLabels: {}
 podAnnotations: {}
 
 nodeSelector: {}
-tolerations: []                     # added after yours: a node that is unreachable or not ready, for 10 s
+tolerations: []                     # the chart also tolerates an unreachable or not-ready node for 10 s
 affinity: {}
 topologySpreadConstraints: []       # operators prefer different nodes, unless you give a constraint for kubernetes.io/hostname
 priorityClassName: ""
 
 podDisruptionBudget:
-  enabled: false                    # of use with two replicas or more
+  enabled: false                    # useful with two replicas or more
   maxUnavailable: 1
 
 networkPolicy:
-  enabled: false                    # limits who may reach the operator's port; what it reaches itself is not limited
+  enabled: false                    # restricts ingress to the operator's port; egress is not restricted
   from: []                          # peers as in a NetworkPolicy; empty: the release's own namespace
 
 page:
@@ -129,8 +129,8 @@ page:
   access: port-forward
 
 metrics:
-  # What your Prometheus selects ServiceMonitors, PodMonitors and PrometheusRules by; kube-prometheus-stack wants the name of its release: {release: NAME}.
-  # Each kind has labels of its own below, which are added, and win.
+  # Labels by which your Prometheus selects ServiceMonitors, PodMonitors and PrometheusRules. kube-prometheus-stack needs its release name: {release: NAME}.
+  # The labels of each kind below are added, and take precedence.
   labels: {}
   serviceMonitor:
     enabled: false                  # needs the Prometheus operator
@@ -139,14 +139,14 @@ metrics:
   prometheusRule:
     enabled: false                  # needs the Prometheus operator
     labels: {}
-    maxBackupAgeHours: 50           # raise it if a cluster's spec.backup.schedule is rarer than daily
+    maxBackupAgeHours: 50           # raise it if a cluster's spec.backup.schedule runs less often than daily
     maxFailedWorkPercent: 10        # of a type's items that ended in the last 30 minutes; 0 alerts on every failure
     maxWorkWaitHours: 24            # behind busy workers; work that no worker takes alerts after 15 minutes
   podMonitors:
-    labels: {}                      # of the PodMonitors that the operator makes for clusters, wherever the Prometheus operator is
-  # The page that alerts link to, each to one of its headings: a copy of yours, say. Empty: docs/on-call.md where the chart's sources are.
+    labels: {}                      # added to the PodMonitors that the operator creates for clusters
+  # The URL of the runbook that alerts link to, such as your own copy. Empty: docs/on-call.md in the chart's source repository.
   runbookUrl: ""
   dashboard:
     enabled: false                  # a ConfigMap that Grafana's sidecar loads
-    labels: {grafana_dashboard: "1"}  # what the sidecar selects by
+    labels: {grafana_dashboard: "1"}  # the labels by which the sidecar finds it
     annotations: {}                 # grafana_folder: RingRift, for instance; README.md says what Grafana needs for it

@@ -7,7 +7,7 @@ OLDEST_GO=1.21                                                  # from there on 
 
 install() {
   [ "$(id -u)" = 0 ] || die "install needs root: sudo $0 install"
-  command -v apt-get >/dev/null || die "install knows Debian's apt only; install by your own means: $PACKAGES"
+  command -v apt-get >/dev/null || die "install supports only apt; install these packages yourself: $PACKAGES"
   local missing=() p
   for p in $PACKAGES; do
     # Docker's packages bring their own runc, and apt would remove them to install Debian's.
@@ -16,9 +16,9 @@ install() {
   done
   [ ${#missing[@]} -gt 0 ] || return 0
   say "installing Debian packages: ${missing[*]}"
-  apt-get update -qq || say "the package lists could not be refreshed; trying with those that are there"
+  apt-get update -qq || say "the package lists could not be refreshed; using the cached lists"
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null </dev/null ||
-    die "apt-get could not install them (its words are above)"
+    die "apt-get could not install them (its output is above)"
 }
 
 can_run_here() {
@@ -50,7 +50,7 @@ go_build() {                                                    # go_build PACKA
   local flag flags=()
   while IFS= read -r flag; do flags+=("$flag"); done < <(build_flags)
   (cd "$HERE" && CGO_ENABLED=0 go build "${flags[@]}" -o "$BIN/" "$@") ||
-    die "go build failed (its words are above); what was built is kept, so the next try goes on from there"
+    die "go build failed (its output is above); the next attempt reuses what was built"
   [ ! -f "$BIN/server" ] || mv "$BIN/server" "$BIN/etcd"
 }
 

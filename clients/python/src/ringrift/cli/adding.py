@@ -70,23 +70,29 @@ def add_to(actions: Any) -> None:
     add.add_argument("--dry-run", action="store_true", help="print the configs as they were read, and submit nothing")
     _add_item_options(add.add_argument_group("each item"))
     files = add.add_argument_group("files")
-    files.add_argument("--format", choices=["json", "csv"], help="by default the name or the content decides")
-    files.add_argument("--encoding", help="by default UTF-8 or UTF-16, and for CSV otherwise Windows-1252")
-    files.add_argument("--delimiter", type=_character, help="of CSV; by default it is detected")
+    files.add_argument(
+        "--format", choices=["json", "csv"], help="the input format (default: detected from the file name or content)"
+    )
+    files.add_argument(
+        "--encoding", help="the input encoding (default: UTF-8 or UTF-16; CSV falls back to Windows-1252)"
+    )
+    files.add_argument("--delimiter", type=_character, help="the CSV delimiter (default: detected)")
     files.add_argument("--decimal", choices=[".", ","], metavar="MARK", help="the decimal mark of CSV: . or ,")
     files.add_argument("--text", action="append", metavar="COLUMN", help="a column that stays text; may be repeated")
 
 
 def _add_item_options(add: Any) -> None:
-    add.add_argument("--priority", type=int, help="0 to 1000, the highest first (50)")
-    add.add_argument("--max-attempts", type=int, help="how often it may fail (3)")
-    add.add_argument("--timeout-seconds", type=int, help="how long an attempt may take (30 days)")
-    add.add_argument("--heartbeat-seconds", type=int, default=60, help="the longest time between heartbeats (60)")
+    add.add_argument("--priority", type=int, help="0 to 1000; the highest runs first (default: 50)")
+    add.add_argument("--max-attempts", type=int, help="the maximum number of attempts (default: 3)")
+    add.add_argument("--timeout-seconds", type=int, help="how long an attempt may take (default: 30 days)")
+    add.add_argument(
+        "--heartbeat-seconds", type=int, default=60, help="the longest time between heartbeats (default: 60)"
+    )
     add.add_argument(
         "--retry-seconds",
         type=int,
         default=RETRY_SECONDS,
-        help="the pause after its first failure, which doubles with each further one (%(default)s)",
+        help="the delay after the first failure; it doubles with each further one (default: %(default)s)",
     )
     add.add_argument(
         "--not-before", type=_moment, metavar="WHEN", help="seconds from now, or a time such as 2030-01-02T03:04:05Z"

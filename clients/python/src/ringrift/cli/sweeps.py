@@ -19,7 +19,7 @@ def add_to(actions: Any) -> None:
     listing.epilog = (
         "HELD results wait for a collector. PINNED bytes cannot be forgotten: unfinished items and held results."
     )
-    listing.add_argument("--sweep", metavar="NAME", help="only this one")
+    listing.add_argument("--sweep", metavar="NAME", help="show only this sweep")
     counting = shows(lambda client, it: client.work.stats(prefix=it.prefix, work_type=it.type, sweep=it.sweep), fields)
     add_filters(add_command(actions, "stats", "Count items by status", counting))
     releasing = shows(lambda client, it: client.work.release(it.sweep), lambda it: f"{it.changed} released")

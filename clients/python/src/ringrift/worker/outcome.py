@@ -96,7 +96,7 @@ def _delayed(kind: Literal["failed", "postponed"], message: str, error: Retry | 
             return Outcome(kind, error=message, pause=pause)
     return Outcome(
         "failed",
-        error=f"{type(error).__name__}(after={describe(error.after)}) is refused: allowed are seconds, a timedelta or a "
+        error=f"{type(error).__name__}(after={describe(error.after)}) is refused: it must be seconds, a timedelta or a "
         f"time with a time zone, up to 30 days ({_MAX_PAUSE_SECONDS} s) from now. Its reason was: {message}",
     )
 

@@ -105,7 +105,8 @@ final class Attempt {
             return new Returned(Json.snapshot(result, MAX_RESULT_BYTES));
         } catch (IllegalArgumentException unfit) {
             return new Failed(
-                    WorkFailure.forGood("The result " + unfit.getMessage() + ": store it elsewhere and return where."),
+                    WorkFailure.forGood(
+                            "The result " + unfit.getMessage() + ": store it elsewhere and return its location."),
                     false);
         }
     }

@@ -42,7 +42,7 @@ public final class Sweep {
      */
     public Sweep name(String name) {
         if (name.isEmpty() || name.length() > LONGEST_NAME) {
-            throw new IllegalArgumentException("name=" + name + ": allowed are 1 to " + LONGEST_NAME + " characters");
+            throw new IllegalArgumentException("name=" + name + ": must have 1 to " + LONGEST_NAME + " characters");
         }
         this.name = Optional.of(name);
         return this;

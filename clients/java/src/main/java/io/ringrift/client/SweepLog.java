@@ -87,7 +87,7 @@ final class SweepLog {
             boolean mayWaitForItself = Set.of("busy", "no_worker", "limit").contains(reason) && isInsideJob();
             warn(
                     "waits " + reason,
-                    "No result arrives. %s: %s.%s",
+                    "No result yet. %s: %s.%s",
                     oldest.id(),
                     oldest.pendingMessage().orElse(reason),
                     mayWaitForItself

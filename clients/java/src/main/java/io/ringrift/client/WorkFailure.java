@@ -25,7 +25,7 @@ public final class WorkFailure extends RuntimeException {
         super(why);
         if (pause != null && pause.compareTo(LONGEST_PAUSE) > 0) {
             throw new IllegalArgumentException(
-                    "A pause of " + pause + " is refused: allowed are up to 30 days. Its reason was: " + why);
+                    "A pause of " + pause + " is refused: it can be up to 30 days. Its reason was: " + why);
         }
         this.kind = kind;
         this.pause = pause == null ? null : Patience.longer(Duration.ZERO, pause);

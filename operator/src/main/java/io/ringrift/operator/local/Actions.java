@@ -53,13 +53,14 @@ final class Actions {
                 .named(cluster.snapshot()
                         .seen()
                         .leader()
-                        .orElseThrow(() -> new LocalException("nobody leads. A majority must run; type: start all")));
+                        .orElseThrow(() -> new LocalException(
+                                "there is no leader. A majority of the members must be running; type: start all")));
     }
 
     Effect stage(int stage) throws IOException {
         terminal.event("spec.stage is now " + stage + ".");
         cluster.setStage(stage);
-        return until("the roll-out has not ended", Snapshot::isSettled);
+        return until("the roll-out has not finished", Snapshot::isSettled);
     }
 
     CompletableFuture<Times> inject(Fault fault, AgentProcess victim) throws IOException, InterruptedException {
@@ -98,7 +99,7 @@ final class Actions {
         } else {
             cluster.start(agent);
         }
-        terminal.event(agent.name() + " runs (pid " + agent.runningPid() + ").");
+        terminal.event(agent.name() + " is running (pid " + agent.runningPid() + ").");
         return until(agent.name() + " has not joined", now -> now.hasJoined(agent.name()));
     }
 

@@ -144,7 +144,7 @@ final class AgentProcess {
         int status = process.get().exitValue();
         process = Optional.empty();
         frozen = false;
-        return Optional.of(name + " has ended with status " + status + ". "
+        return Optional.of(name + " exited with status " + status + ". "
                 + (listening ? "Its log is " + log() : "Its log ends with: " + lastLogLine()));
     }
 
@@ -179,7 +179,7 @@ final class AgentProcess {
     }
 
     private Process running() {
-        return process.orElseThrow(() -> new LocalException(name + " does not run; type: start " + name));
+        return process.orElseThrow(() -> new LocalException(name + " is not running; type: start " + name));
     }
 
     private Path log() {

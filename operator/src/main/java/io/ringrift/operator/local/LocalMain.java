@@ -108,7 +108,7 @@ public final class LocalMain {
                         Ports.url(ports.page()),
                         file.path(),
                         state.path(),
-                        state.temporary() ? "removed at the end; --data DIR keeps it" : "kept",
+                        state.temporary() ? "removed on exit; --data DIR keeps it" : "kept",
                         IntStream.range(0, spec.replicas())
                                 .mapToObj(ordinal -> Ports.url(ports.http(ordinal)))
                                 .collect(Collectors.joining(",")),

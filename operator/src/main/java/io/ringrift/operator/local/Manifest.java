@@ -137,7 +137,7 @@ record Manifest(String name, Map<String, String> annotations, ObjectNode spec, L
         int replicas = cluster.getSpec().replicas();
         if (replicas < 1 || replicas > Ports.MAX_MEMBERS) {
             throw new LocalException(
-                    "spec.replicas is " + replicas + ": the local mode runs from 1 to " + Ports.MAX_MEMBERS);
+                    "spec.replicas is " + replicas + ": in the local mode it must be from 1 to " + Ports.MAX_MEMBERS);
         }
         List<String> problems = SpecValidator.problems(cluster);
         if (!problems.isEmpty()) {

@@ -92,7 +92,7 @@ final class Members {
         ofRunning.keySet().retainAll(running.keySet());
         Map<String, String> missing = names.stream()
                 .filter(name -> !running.containsKey(name))
-                .collect(Collectors.toMap(name -> name, name -> "does not run"));
+                .collect(Collectors.toMap(name -> name, name -> "not running"));
         return new ClusterObservation(names, running, ofRunning, missing);
     }
 }

@@ -46,7 +46,7 @@ record Options(
 
     static int number(String name, String text, int lowest, int highest) {
         if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) < lowest || Integer.parseInt(text) > highest) {
-            throw new LocalException(name + " " + text + ": allowed is a number from " + lowest + " to " + highest);
+            throw new LocalException(name + " " + text + ": must be a number from " + lowest + " to " + highest);
         }
         return Integer.parseInt(text);
     }

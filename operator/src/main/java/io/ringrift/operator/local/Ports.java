@@ -38,8 +38,9 @@ record Ports(int first) {
         }
         var ports = new Ports(first);
         ports.taken(members).ifPresent(port -> {
-            throw new LocalException("port " + port + " is in use or not permitted. Clients may reach another cluster"
-                    + " there. End what listens, or choose other ports with --port N; --port 0 finds free ones");
+            throw new LocalException(
+                    "port " + port + " is in use or not permitted. Clients may reach another cluster"
+                            + " there. Stop the process that uses it, or choose other ports with --port N; --port 0 finds free ones");
         });
         return ports;
     }

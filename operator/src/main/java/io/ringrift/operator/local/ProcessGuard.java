@@ -42,7 +42,7 @@ final class ProcessGuard {
 
     synchronized Process start(ProcessBuilder program) throws IOException {
         if (closed) {
-            throw new LocalException("the cluster is ending");
+            throw new LocalException("the cluster is shutting down");
         }
         Process process = program.command(shell(WHEN_GUARDED, program.command()).command())
                 .start();

@@ -22,7 +22,7 @@ final class Prompt {
               stage N        go to a stage from 0 to 4, or retry it
               kill NODE      kill an agent; NODE is a member's name, or leader
               freeze NODE    stop an agent without closing its connections
-              start NODE     bring it back; also: start all
+              start NODE     restart or unfreeze an agent; also: start all
               block NODE     at stage 0, occupy its SWIM port, so that stage 1 fails and is rolled back
               unblock NODE   free the port
               status, help, quit\
@@ -144,7 +144,7 @@ final class Prompt {
                             agent.name(),
                             Ports.url(agent.port()),
                             states.getOrDefault(agent.name(), "unknown"),
-                            agent.pid().map(pid -> "pid " + pid).orElse("does not run"),
+                            agent.pid().map(pid -> "pid " + pid).orElse("not running"),
                             agent.isFrozen() ? ", frozen" : "",
                             now.seen().leader().equals(Optional.of(agent.name())) ? ", leader" : ""));
         }

@@ -58,7 +58,7 @@ public final class Leadership {
         this.client = client;
         this.leads = config.leaseName().isEmpty();
         Gauge.builder("ringrift_operator_leads", () -> leads ? 1 : 0)
-                .description("1 at the operator that works, 0 at one that stands by.")
+                .description("1 on the active operator, 0 on a standby.")
                 .register(registry);
         this.config = config;
         this.identity = config.podName().orElseGet(() -> UUID.randomUUID().toString());
@@ -86,7 +86,7 @@ public final class Leadership {
             try {
                 release(name);
             } catch (KubernetesClientException e) {
-                LOG.log(System.Logger.Level.WARNING, "The lease could not be given back: {0}", e.getMessage());
+                LOG.log(System.Logger.Level.WARNING, "Failed to release the lease: {0}", e.getMessage());
             }
         });
     }
@@ -131,7 +131,7 @@ public final class Leadership {
         }
         LOG.log(
                 System.Logger.Level.WARNING,
-                "The lease {0} was not renewed within {1} s. This operator goes on unless another has taken it.",
+                "The lease {0} was not renewed within {1} s. This operator stays active unless another has taken it.",
                 name,
                 RENEW_DEADLINE.toSeconds());
         regaining = new LeaderElectorBuilder(client, Thread::startVirtualThread)
@@ -150,7 +150,7 @@ public final class Leadership {
     /** An ordinary exit would wait for the reconciliations that must not go on, and at shutdown for itself. */
     private void taken(String holder) {
         if (!identity.equals(holder) && !Utils.isNullOrEmpty(holder)) {
-            LOG.log(System.Logger.Level.ERROR, "Another operator, {0}, has taken the lease: this one ends.", holder);
+            LOG.log(System.Logger.Level.ERROR, "Another operator, {0}, has taken the lease: exiting.", holder);
             Runtime.getRuntime().halt(1);
         }
     }
