@@ -140,6 +140,8 @@ lane_operator_oldest() {
 }
 
 lane_faults() {
+  { command -v cc >/dev/null && [ -f /usr/include/stdio.h ]; } || apt_install gcc libc6-dev ||
+    die "the history tests need a C compiler to slow down disks (apt-get install gcc libc6-dev)"
   compgen -G '/usr/lib/*-linux-gnu*/faketime/libfaketimeMT.so.1' >/dev/null || apt_install libfaketime ||
     say "libfaketime is missing (apt-get install libfaketime), so the history tests run without clock faults"
   integration agent simulation -Dgroups=root -Delection.forks=1

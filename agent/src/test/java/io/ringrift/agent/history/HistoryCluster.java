@@ -32,6 +32,7 @@ final class HistoryCluster implements AutoCloseable {
     private final AtomicLong wipes = new AtomicLong();
     private final Function<AgentProcess, Path> version;
     private final Map<AgentProcess, Long> acknowledged = new LinkedHashMap<>();
+    private final SlowDisks disks;
     private long generation = 1;
     private int stage = 4;
     private volatile Set<AgentProcess> leftBehind = Set.of();
@@ -40,6 +41,7 @@ final class HistoryCluster implements AutoCloseable {
     /** @param version the jar for each start that does not name one */
     HistoryCluster(Path root, int size, Namespaces networks, Function<AgentProcess, Path> version) {
         this.version = version;
+        this.disks = new SlowDisks(root);
         String peers = IntStream.range(0, size)
                 .mapToObj(i -> "n-" + i + "=" + Namespaces.host(i) + ":" + PORT)
                 .collect(Collectors.joining(","));
@@ -63,8 +65,9 @@ final class HistoryCluster implements AutoCloseable {
             NodeClock clock = new NodeClock(directory);
             clock.set(Duration.ZERO);
             environment.putAll(clock.environment());
-            AgentProcess agent =
-                    new AgentProcess("n-" + i, networks.within(i), Namespaces.host(i), PORT, directory, environment);
+            List<String> within = new ArrayList<>(networks.within(i));
+            within.addAll(disks.within("n-" + i));
+            AgentProcess agent = new AgentProcess("n-" + i, within, Namespaces.host(i), PORT, directory, environment);
             agents.add(agent);
             clocks.put(agent, clock);
         }
@@ -97,6 +100,11 @@ final class HistoryCluster implements AutoCloseable {
     /** Sets the clock of an agent's node, until {@link #restart} sets it right. */
     void setClock(AgentProcess agent, Duration ahead) {
         clocks.get(agent).set(ahead);
+    }
+
+    /** Makes each sync of an agent take this long, also after a restart. */
+    void delaySyncs(AgentProcess agent, Duration delay) {
+        disks.delay(agent.nodeId(), delay);
     }
 
     /** Starts an agent again, in any version. */

@@ -106,12 +106,28 @@ public final class Namespaces implements AutoCloseable {
         run("nft", "add rule ip cuts forward ip saddr " + host(from) + " ip daddr " + host(to) + " drop");
     }
 
+    /** Cuts one link in both directions. */
+    void cutLink(int one, int other) {
+        cut(one, other);
+        cut(other, one);
+    }
+
+    /** Drops this share of the packets that a member sends to the others, and of those that it receives from them. */
+    void lose(int member, int percent) {
+        for (String end : List.of("saddr", "daddr")) {
+            run(
+                    "nft",
+                    "add rule ip cuts forward ip %s %s numgen random mod 100 < %d drop"
+                            .formatted(end, host(member), percent));
+        }
+    }
+
     /** Everything passes again. */
     void heal() {
         run("nft", "flush chain ip cuts forward");
     }
 
-    private static void run(String... command) {
+    static void run(String... command) {
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();

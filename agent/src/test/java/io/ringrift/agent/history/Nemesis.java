@@ -43,7 +43,7 @@ final class Nemesis implements Runnable {
 
     /** Below stage 3, it chooses among the first ten, which neither need Raft nor start it. */
     void fault() {
-        switch (random.nextInt(cluster.stage() > 2 ? 18 : 10)) {
+        switch (random.nextInt(cluster.stage() > 2 ? 24 : 10)) {
             case 0 -> kill("kill", any());
             case 1, 2 -> kill("kill of the leader", leader());
             case 3 -> killAll();
@@ -57,6 +57,10 @@ final class Nemesis implements Runnable {
             case 12 -> stammer();
             case 13 -> pauseVoters();
             case 14, 15 -> setClock();
+            case 16, 17 -> cutLink();
+            case 18, 19 -> losePackets();
+            case 20 -> slowDisks("slow disk", Duration.ofMillis(random.nextInt(100, 1_500)));
+            case 21 -> slowDisks("hanging disk", SlowDisks.HANGING);
             default -> mode();
         }
     }
@@ -182,6 +186,42 @@ final class Nemesis implements Runnable {
         }
         sleep(1_000, 6_000);
         networks.heal();
+    }
+
+    private void cutLink() {
+        int size = cluster.agents().size();
+        int one = cluster.agents().indexOf(random.nextInt(4) > 0 ? leader() : any());
+        int other = (one + random.nextInt(1, size)) % size;
+        counts.fault("cut of one link");
+        switch (random.nextInt(4)) {
+            case 0 -> networks.cut(one, other);
+            case 1 -> networks.cut(other, one);
+            default -> networks.cutLink(one, other);
+        }
+        sleep(2_000, 10_000);
+        networks.heal();
+    }
+
+    private void losePackets() {
+        List<AgentProcess> victims = oneOrAll("packet loss");
+        int percent = random.nextInt(10, 50) / victims.size();
+        victims.forEach(victim -> networks.lose(cluster.agents().indexOf(victim), percent));
+        sleep(3_000, 12_000);
+        networks.heal();
+    }
+
+    private void slowDisks(String kind, Duration delay) {
+        List<AgentProcess> victims = oneOrAll(kind);
+        victims.forEach(victim -> cluster.delaySyncs(victim, delay));
+        sleep(2_000, 12_000);
+        victims.forEach(victim -> cluster.delaySyncs(victim, Duration.ZERO));
+    }
+
+    /** Chooses whom a fault hits, which is mostly the leader, and counts it. */
+    private List<AgentProcess> oneOrAll(String kind) {
+        int choice = random.nextInt(5);
+        counts.fault(kind + (choice == 0 ? " of all" : choice == 1 ? "" : " of the leader"));
+        return choice == 0 ? cluster.agents() : List.of(choice == 1 ? any() : leader());
     }
 
     private void wipe() {
