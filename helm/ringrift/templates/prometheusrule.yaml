@@ -137,6 +137,18 @@ spec:
             summary: {{ printf "A voter of %s is not participating in Raft." $cluster | quote }}
             description: {{ printf "%s stays available while a majority of its voters is running. Details: %s" $cluster $look | quote }}
             runbook_url: {{ include "ringrift.runbook" (list . "a-voter-does-not-run") }}
+        - alert: RingRiftMemberFaulty
+          expr: |-
+            label_join(
+              max by (namespace, name) (ringrift_cluster_condition{condition="FaultFree"}) == 0,
+              "job", "/", "namespace", "name")
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: {{ printf "A member of %s has a faulty link or disk." $cluster | quote }}
+            description: {{ printf "%s works around the fault, but may not survive another. Details: %s" $cluster $look | quote }}
+            runbook_url: {{ include "ringrift.runbook" (list . "a-link-or-disk-is-faulty") }}
         - alert: RingRiftDiskLow
           expr: |-
             label_replace(

@@ -58,6 +58,7 @@ type AgentStatus struct {
 	Incidents struct {
 		Latest []Incident `json:"latest"`
 	} `json:"incidents"`
+	Faults []Fault `json:"faults"`
 }
 
 // Incident is an unplanned event that an agent has seen since it started.

@@ -78,6 +78,7 @@ func Examine(facts Facts) []Finding {
 	e.silent()
 	e.leader()
 	e.elections()
+	e.faults()
 	e.versions()
 	e.clocks()
 	e.nodes()

@@ -57,6 +57,11 @@ func Explain(q Inquiry) Explanation {
 	e.fromPod(q)
 	e.fromAgent(q, own)
 	e.fromOthers(q, own)
+	for _, fault := range cluster.Faults(q.Answers) {
+		if fault.Member == q.Member || fault.Peer == q.Member {
+			e.because("%s", fault.Message)
+		}
+	}
 	e.steps(q)
 	e.Leadership = leads(q, own, e.State)
 	return e

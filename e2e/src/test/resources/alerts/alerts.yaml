@@ -97,6 +97,7 @@ tests:
       - {series: 'ringrift_cluster_condition{namespace="games", name="denied", condition="ObjectsApplied", pod="operator-a"}', values: '0x80'}
       - {series: 'ringrift_cluster_condition{namespace="games", name="flaps", condition="Soaked", pod="operator-a"}', values: '0x80'}
       - {series: 'ringrift_cluster_condition{namespace="games", name="idle", condition="VotersRunning", pod="operator-a"}', values: '0x80'}
+      - {series: 'ringrift_cluster_condition{namespace="games", name="idle", condition="FaultFree", pod="operator-a"}', values: '0x80'}
     promql_expr_test:
       - expr: 'ALERTS{alertname=~"RingRiftRollout.*", alertstate="firing"}'
         eval_time: 30s
@@ -113,6 +114,7 @@ tests:
           - {labels: 'ALERTS{alertname="RingRiftDataLost", alertstate="firing", severity="critical", namespace="games", name="demo", job="games/demo"}', value: 1}
           - {labels: 'ALERTS{alertname="RingRiftSoakFailed", alertstate="firing", severity="warning", namespace="games", name="flaps", job="games/flaps"}', value: 1}
           - {labels: 'ALERTS{alertname="RingRiftVoterDown", alertstate="firing", severity="warning", namespace="games", name="idle", job="games/idle"}', value: 1}
+          - {labels: 'ALERTS{alertname="RingRiftMemberFaulty", alertstate="firing", severity="warning", namespace="games", name="idle", job="games/idle"}', value: 1}
           - {labels: 'ALERTS{alertname="RingRiftDiskFull", alertstate="firing", severity="critical", namespace="games", name="demo", job="games/demo"}', value: 1}
           - {labels: 'ALERTS{alertname="RingRiftStateFull", alertstate="firing", severity="warning", namespace="games", name="demo", job="games/demo"}', value: 1}
           - {labels: 'ALERTS{alertname="RingRiftCertificateExpires", alertstate="firing", severity="critical", namespace="games", name="demo", job="games/demo"}', value: 1}

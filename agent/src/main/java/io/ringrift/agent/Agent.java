@@ -11,6 +11,7 @@ import io.ringrift.agent.coordinator.io.CoreLoop;
 import io.ringrift.agent.coordinator.io.EventLog;
 import io.ringrift.agent.cpu.io.CpuWatch;
 import io.ringrift.agent.election.io.EpochStore;
+import io.ringrift.agent.faults.io.FaultMonitor;
 import io.ringrift.agent.gateway.Course;
 import io.ringrift.agent.gateway.Housekeeper;
 import io.ringrift.agent.gateway.StateGateway;
@@ -239,6 +240,8 @@ final class Agent {
         String run = Long.toUnsignedString(instance, Character.MAX_RADIX);
         StateGateway state = new StateGateway(vertx, view, loop::now, raft.localLog(), forwards, run);
         OutputGateway output = new OutputGateway(loops.rest(), view, loop::now, raft.localLog(), state, outputs);
+        FaultMonitor faults = new FaultMonitor(fault -> incidents.faultBegan(fault, loop.view()));
+        faults.start(vertx, metrics);
         server = new RestServer(
                 loops.rest(),
                 new RestServer.Dependencies(
@@ -261,6 +264,7 @@ final class Agent {
                         output,
                         new RaftOperations(vertx, view, raft.localLog(), state, forwards),
                         incidents::incidents,
+                        faults::current,
                         cpu::use,
                         metrics));
         loop.subscribe(server::publish);

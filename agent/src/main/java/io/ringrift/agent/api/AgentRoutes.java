@@ -5,6 +5,7 @@ import io.ringrift.agent.api.state.StateApi;
 import io.ringrift.agent.api.status.Documents;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.cpu.CpuUse;
+import io.ringrift.agent.faults.Fault;
 import io.ringrift.agent.http.Route;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
@@ -52,6 +53,7 @@ final class AgentRoutes {
     private final Optional<TlsWatch> tls;
     private final Credential credential;
     private final Supplier<Incidents> incidents;
+    private final Supplier<List<Fault>> faults;
     private final Supplier<Optional<CpuUse>> cpu;
 
     AgentRoutes(RestServer.Dependencies dependencies, Documents documents, EventStreams events) {
@@ -67,6 +69,7 @@ final class AgentRoutes {
         this.tls = dependencies.tls();
         this.credential = dependencies.credential();
         this.incidents = dependencies.incidents();
+        this.faults = dependencies.faults();
         this.cpu = dependencies.cpu();
     }
 
@@ -135,6 +138,7 @@ final class AgentRoutes {
                         "limited_tokens_digest",
                         seen.config().security().limitedTokens().digest())
                 .put("incidents", Documents.incidents(incidents.get(), clock.get()))
+                .put("faults", Documents.faults(faults.get()))
                 .put("cpu", cpu.get().map(Documents::cpu).orElse(null))
                 .put("protect_reads", seen.config().security().protectReads())
                 .put(

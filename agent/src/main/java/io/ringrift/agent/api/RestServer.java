@@ -4,6 +4,7 @@ import io.ringrift.agent.api.state.StateApi;
 import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.cpu.CpuUse;
+import io.ringrift.agent.faults.Fault;
 import io.ringrift.agent.http.connections.ListenException;
 import io.ringrift.agent.http.connections.ShutdownGrace;
 import io.ringrift.agent.incidents.Incidents;
@@ -17,6 +18,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -61,6 +63,7 @@ public final class RestServer {
             OutputGateway output,
             RaftApi raft,
             Supplier<Incidents> incidents,
+            Supplier<List<Fault>> faults,
             Supplier<Optional<CpuUse>> cpu,
             Metrics metrics) {}
 

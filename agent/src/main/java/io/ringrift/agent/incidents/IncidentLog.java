@@ -3,6 +3,7 @@ package io.ringrift.agent.incidents;
 import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.config.MembershipMode;
 import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.faults.Fault;
 import io.ringrift.agent.incidents.Incidents.Incident;
 import io.ringrift.agent.incidents.Incidents.Kind;
 import io.ringrift.agent.membership.Member;
@@ -51,6 +52,15 @@ public final class IncidentLog {
     public synchronized void cameBack(Member member, Duration now) {
         if (member.pool().isEmpty()) {
             add(Kind.DECLARED_DEAD, member.nodeId(), isSwimInShadow(), now);
+        }
+    }
+
+    /** A fault has begun. Those of pool members do not count. */
+    public synchronized void faultBegan(Fault fault, AgentView view) {
+        if (view.members().stream()
+                .anyMatch(member ->
+                        member.nodeId().equals(fault.member()) && member.pool().isEmpty())) {
+            add(Kind.FAULT, fault.member(), false, view.now());
         }
     }
 

@@ -27,6 +27,8 @@ public record Incidents(long count, List<Incident> latest) {
         /** This agent lost leadership without a handover. */
         LEADERSHIP_LOST,
         /** SWIM or Raft stopped working for this agent. */
-        FALLBACK
+        FALLBACK,
+        /** A partial failure began, such as a broken link. */
+        FAULT
     }
 }

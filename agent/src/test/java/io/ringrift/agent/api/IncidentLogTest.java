@@ -9,6 +9,7 @@ import io.ringrift.agent.config.MembershipMode;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.coordinator.FallbackState;
 import io.ringrift.agent.election.Leadership;
+import io.ringrift.agent.faults.Fault;
 import io.ringrift.agent.incidents.IncidentLog;
 import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.raft.RaftRole;
@@ -23,6 +24,15 @@ import org.junit.jupiter.api.Test;
 class IncidentLogTest {
     private final IncidentLog log = new IncidentLog();
     private AgentView view = TestAgent.view();
+
+    @Test
+    void aFaultOfAMemberCounts() {
+        view = view.withNow(Duration.ofMinutes(1));
+        log.faultBegan(new Fault(Fault.Kind.BROKEN_LINK, "demo-1", Optional.of("demo-0"), "Broken."), view);
+        log.faultBegan(new Fault(Fault.Kind.BROKEN_LINK, "pool-x", Optional.of("demo-0"), "Broken."), view);
+
+        assertThat(seen()).containsExactly("fault demo-1 false");
+    }
 
     @Test
     void aLostTermCountsButAHandoverADrainAndANewConfigurationDoNot() {

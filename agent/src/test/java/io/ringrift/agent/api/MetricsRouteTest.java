@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.agent.config.ConfigStatus;
 import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.coordinator.io.LoopCounters;
+import io.ringrift.agent.faults.Fault;
+import io.ringrift.agent.faults.io.FaultMonitor;
 import io.ringrift.agent.membership.swim.io.SwimCounters;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -36,6 +38,9 @@ class MetricsRouteTest {
             agent.raft.localLog().observe(agent.metrics);
             agent.state.observe(agent.metrics);
             agent.dependencies.output().start(agent.metrics);
+            FaultMonitor faults = new FaultMonitor(fault -> {});
+            faults.add(() -> List.of(new Fault(Fault.Kind.BROKEN_LINK, "demo-1", Optional.empty(), "Broken.")));
+            faults.start(agent.vertx, agent.metrics);
             agent.metrics.certificateLoaded(Instant.now());
             HttpResponse<String> response = agent.get("/metrics");
             assertThat(response.headers().firstValue("content-type").orElseThrow())

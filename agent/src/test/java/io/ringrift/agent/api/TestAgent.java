@@ -139,6 +139,7 @@ final class TestAgent implements AutoCloseable {
                 new OutputGateway(loop, view::get, now::get, raft.localLog(), state, peers()),
                 new RaftOperations(vertx, view::get, raft.localLog(), state, peers()),
                 () -> Incidents.NONE,
+                List::of,
                 Optional::empty,
                 metrics);
         server = new RestServer(loop, dependencies);

@@ -9,6 +9,7 @@ import io.ringrift.operator.observation.AgentReport.RaftPeer;
 import io.ringrift.operator.observation.AgentReport.Refusal;
 import io.ringrift.operator.observation.AgentSecurity;
 import io.ringrift.operator.observation.CpuShortage;
+import io.ringrift.operator.observation.Fault;
 import io.ringrift.operator.observation.RaftLinks;
 import io.ringrift.operator.observation.RaftStanding;
 import io.vertx.core.json.DecodeException;
@@ -125,7 +126,17 @@ final class StatusDocument {
                 new AgentSecurity(
                         Optional.ofNullable(status.getBoolean("protect_reads")),
                         Optional.ofNullable(status.getJsonObject("token_ring")).map(StatusDocument::ring),
-                        poolMembers > 0));
+                        poolMembers > 0),
+                faults(status));
+    }
+
+    private static List<Fault> faults(JsonObject status) {
+        return array(status, "faults").stream()
+                .limit(MOST_FEATURES)
+                .map(JsonObject.class::cast)
+                .map(fault ->
+                        new Fault(shorten(fault.getString("member", "")), shorten(fault.getString("message", ""))))
+                .toList();
     }
 
     private static Optional<CpuShortage> cpuShortage(JsonObject cpu) {

@@ -40,6 +40,7 @@ public record Incident(String kind, String member, boolean shadow, Instant time)
             case "declared-dead" -> member + " was declared dead";
             case "leadership-lost" -> member + " lost leadership";
             case "fallback" -> member + " needed a fallback";
+            case "fault" -> member + " had a faulty link or disk";
             case CRASHED -> "the agent of " + member + " crashed";
             default -> member + " reported " + kind;
         };

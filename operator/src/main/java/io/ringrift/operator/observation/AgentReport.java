@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What one agent says of itself and of the others: of its {@code GET /status} the part that matters to the operator. Two
@@ -49,7 +50,8 @@ public record AgentReport(
         int poolMembers,
         Optional<AgentIncidents> incidents,
         Optional<CpuShortage> cpuShortage,
-        AgentSecurity security)
+        AgentSecurity security,
+        List<Fault> faults)
         implements AgentReportBuilder.With {
     private static final Pattern FOREIGN_DISK = Pattern.compile("holds the state of cluster ([A-Za-z0-9._/-]+),");
 
@@ -57,6 +59,7 @@ public record AgentReport(
         fallbacks = List.copyOf(fallbacks);
         view = Map.copyOf(view);
         reads = Set.copyOf(reads);
+        faults = List.copyOf(faults);
     }
 
     /** The same without where its Raft log is. */
@@ -73,6 +76,14 @@ public record AgentReport(
                 .map(FOREIGN_DISK::matcher)
                 .filter(Matcher::find)
                 .map(found -> found.group(1));
+    }
+
+    /** Its fallbacks, and the faults that the cluster works around. Those of pool members hold no gate. */
+    public List<String> workarounds() {
+        Stream<String> ofMembers = faults.stream()
+                .filter(fault -> view.containsKey(fault.member()))
+                .map(Fault::message);
+        return Stream.concat(fallbacks.stream(), ofMembers).toList();
     }
 
     /** Whether it runs the configuration of that generation. */

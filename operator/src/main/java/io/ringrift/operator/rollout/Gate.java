@@ -15,7 +15,7 @@ public record Gate(Name name, Verdict verdict, String evidence) {
         ACKNOWLEDGED("Acknowledged"),
         /** Every agent that has its generation reports the modes that go with it. */
         MODES("Modes"),
-        /** No fallback is active that the modes did not ask for. */
+        /** No fallback is active that the modes did not ask for, and no fault is being worked around. */
         NO_FALLBACK("NoFallback"),
         /** Every agent holds the same view. */
         VIEWS_AGREE("ViewsAgree"),

@@ -90,6 +90,7 @@ final class ClusterConditions {
                         DATA_DURABLE,
                         VolumeReport.CONDITION,
                         DisksCondition.TYPE,
+                        FaultsCondition.TYPE,
                         SizeCondition.TYPE,
                         SoakedCondition.TYPE,
                         VotersCondition.TYPE,
@@ -142,6 +143,7 @@ final class ClusterConditions {
         DisksCondition.full(seen).ifPresent(words -> troubles.add(new Reason("DisksFull", words)));
         VotersCondition.lasting(conditions, seen)
                 .ifPresent(words -> troubles.add(new Reason("VotersNotRunning", words)));
+        FaultsCondition.describe(seen).ifPresent(words -> troubles.add(new Reason(FaultsCondition.REASON, words)));
         refusals().ifPresent(words -> troubles.add(new Reason("ConfigurationRefused", words)));
         fallenEpoch().ifPresent(words -> troubles.add(new Reason("EpochFell", words)));
         if (!facts.warnings().isEmpty()) {
@@ -302,6 +304,7 @@ final class ClusterConditions {
                                 CONFIG_ACCEPTED, true, "NotRefused", "No agent refused its configuration."));
         DataLossCondition.put(conditions, facts.cluster(), seen);
         DisksCondition.put(conditions, seen);
+        FaultsCondition.put(conditions, seen);
         SizeCondition.put(conditions, facts.cluster().getSpec().agent(), seen);
         MeshCondition.put(conditions, seen, httpPort());
         SoakedCondition.put(conditions, facts);

@@ -49,6 +49,8 @@ public final class Transitions {
                 .ifPresent(transitions::add);
         changed(before, after, VotersCondition.TYPE, "VotersNotRunning", "VotersRunning")
                 .ifPresent(transitions::add);
+        changed(before, after, FaultsCondition.TYPE, FaultsCondition.REASON, "FaultsCleared")
+                .ifPresent(transitions::add);
         SuspensionMessages.event(before, after).ifPresent(transitions::add);
         dataLoss(before, after).ifPresent(transitions::add);
         restored(before.backup(), after.backup()).ifPresent(transitions::add);

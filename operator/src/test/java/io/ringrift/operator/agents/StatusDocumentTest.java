@@ -21,6 +21,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StatusDocumentTest {
     @Test
+    void faultsOfAnyKindHoldTheGateUnlessAPoolMemberHasThem() {
+        var report = StatusDocument.read("""
+                {"node_id": "demo-0", "peers": [{"node_id": "demo-1"}], "faults": [
+                  {"kind": "newer", "member": "demo-1", "peer": null, "message": "Slow."},
+                  {"kind": "broken-link", "member": "pool-x", "peer": "demo-1", "message": "Cut."}]}
+                """).report();
+
+        assertThat(report.faults()).hasSize(2);
+        assertThat(report.workarounds()).containsExactly("Slow.");
+    }
+
+    @Test
     void aShortageOfCpuIsReadOnceItIsNoticeable() {
         String status = "{\"node_id\": \"a\", \"cpu\": {\"limit_millicores\": 50, \"short_seconds\": %s}}";
         assertThat(StatusDocument.read(status.formatted("null")).report().cpuShortage())

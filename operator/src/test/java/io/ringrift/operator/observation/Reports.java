@@ -46,7 +46,8 @@ public final class Reports {
                 0,
                 Optional.empty(),
                 Optional.empty(),
-                AgentSecurity.UNKNOWN);
+                AgentSecurity.UNKNOWN,
+                List.of());
     }
 
     /** The same agent, which has refused a configuration. */

@@ -65,6 +65,7 @@ class ClusterListTest {
 
     private static AgentReply reported(String node, Map<String, String> view) {
         return new AgentReply.Reported(AgentReportBuilder.builder()
+                .faults(List.of())
                 .nodeId(node)
                 .view(view)
                 .fallbacks(List.of())

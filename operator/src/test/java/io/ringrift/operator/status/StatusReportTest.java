@@ -26,6 +26,7 @@ import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.CpuShortage;
+import io.ringrift.operator.observation.Fault;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.observation.Reports;
 import io.ringrift.operator.podupdate.RollProgress;
@@ -412,6 +413,24 @@ class StatusReportTest {
         RingRiftClusterStatus lasting = report(cluster("{stage: 4}", first), seen, NOW.plusSeconds(90), rest(4, 1));
         assertThat(condition(lasting, "VotersRunning").getStatus()).isEqualTo("False");
         assertThat(condition(lasting, "Degraded").getMessage()).contains("TCP 4321 from demo-0 to demo-2");
+    }
+
+    @Test
+    void aFaultThatTwoAgentsReportIsOneEvent() {
+        List<Fault> cut = List.of(new Fault("demo-0", "demo-0 cannot reach demo-2."));
+        ClusterObservation seen = three(
+                healthy("demo-0", 1, "demo-2", 4).withFaults(cut),
+                healthy("demo-1", 1, "demo-2", 4).withFaults(cut),
+                healthy("demo-2", 1, "demo-2", 4));
+        RingRiftClusterStatus before = report(cluster("{stage: 0}", null), allHealthy(), NOW);
+        RingRiftClusterStatus during = report(cluster("{stage: 0}", before), seen, NOW);
+
+        assertThat(condition(during, "Degraded").getReason()).isEqualTo("FaultDetected");
+        assertThat(Transitions.between(before, during))
+                .containsExactly(new Transition(true, "FaultDetected", "demo-0 cannot reach demo-2."));
+        assertThat(Transitions.between(during, before))
+                .extracting(Transition::reason)
+                .containsExactly("FaultsCleared");
     }
 
     /** Of three voters demo-2 leads; whether demo-0 takes part. */

@@ -8,6 +8,7 @@ import io.ringrift.agent.coordinator.AgentView.RaftPeer;
 import io.ringrift.agent.coordinator.FallbackState;
 import io.ringrift.agent.cpu.CpuUse;
 import io.ringrift.agent.election.Leadership;
+import io.ringrift.agent.faults.Fault;
 import io.ringrift.agent.incidents.Incidents;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
@@ -150,6 +151,16 @@ public record Documents(WallClock times, String version) {
                 .put("member", incident.member())
                 .put("shadow", incident.shadow())
                 .put("age_seconds", now.minus(incident.at()).toMillis() / 1000.0);
+    }
+
+    public static JsonArray faults(List<Fault> faults) {
+        return list(
+                faults,
+                fault -> new JsonObject()
+                        .put("kind", fault.kind().token())
+                        .put("member", fault.member())
+                        .put("peer", fault.peer().orElse(null))
+                        .put("message", fault.message()));
     }
 
     public static JsonObject tokenRing(TokenUsage.Report report) {

@@ -171,7 +171,7 @@ public final class RolloutPlanner {
                 report.refused().map(AgentReport.Refusal::problems).orElse(List.of()),
                 report.refused().map(AgentReport.Refusal::generation).orElse(OptionalLong.empty()),
                 modes(report.modes()),
-                report.fallbacks(),
+                report.workarounds(),
                 report.viewHash(),
                 report.leader(),
                 report.epoch(),

@@ -1,0 +1,2 @@
+/** Publishes the current faults. */
+package io.ringrift.agent.faults.io;

@@ -1,0 +1,17 @@
+package doctor
+
+import (
+	"slices"
+	"strings"
+
+	"ringrift.io/kubectl-ringrift/internal/cluster"
+)
+
+// faults adds the partial failures that no condition has named yet.
+func (e *examination) faults() {
+	for _, fault := range cluster.Faults(e.Agents) {
+		if !slices.ContainsFunc(e.findings, func(f Finding) bool { return strings.Contains(f.Words, fault.Message) }) {
+			e.find(0, Trouble, strings.ReplaceAll(fault.Kind, "-", " "), fault.Message, "")
+		}
+	}
+}
