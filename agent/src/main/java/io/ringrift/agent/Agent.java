@@ -33,6 +33,8 @@ import io.ringrift.agent.peers.MessageDropped;
 import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.ratis.RaftHost;
 import io.ringrift.agent.ratis.storage.PodVolume;
+import io.ringrift.agent.relay.io.RelayRoute;
+import io.ringrift.agent.relay.io.RelayRouter;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsMaterial;
 import io.ringrift.agent.security.TlsWatch;
@@ -51,6 +53,7 @@ import java.lang.System.Logger.Level;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -78,6 +81,7 @@ final class Agent {
     private PeerTransport transport;
     private PeerTransport forwards;
     private PeerTransport outputs;
+    private PeerTransport relays;
     private LeavingVoter leavingVoter;
     private SuccessionService succession;
     private Optional<TlsWatch> tls = Optional.empty();
@@ -159,7 +163,7 @@ final class Agent {
                     raft.close();
                     return null;
                 }))
-                .transform(closed -> Future.join(transport.close(), forwards.close(), outputs.close()))
+                .transform(closed -> Future.join(transport.close(), forwards.close(), outputs.close(), relays.close()))
                 .transform(closed -> vertx.close())
                 .onSuccess(ended -> log.log(Level.INFO, "[Agent] Left"));
     }
@@ -204,6 +208,7 @@ final class Agent {
         transport = transport(PeerTransport.Limits.MESSAGES).sparingHandshakes(cpu);
         forwards = transport(StateGateway.LIMITS);
         outputs = transport(OutputGateway.LIMITS);
+        relays = transport(RelayRoute.LIMITS);
         EventLoops loops = EventLoops.of(vertx);
         swim = new SwimLoop(
                 loops.swim(),
@@ -265,6 +270,7 @@ final class Agent {
                         new RaftOperations(vertx, view, raft.localLog(), state, forwards),
                         incidents::incidents,
                         faults::current,
+                        startRelay(loops, faults),
                         cpu::use,
                         metrics));
         loop.subscribe(server::publish);
@@ -274,6 +280,15 @@ final class Agent {
         output.start(metrics);
         new Housekeeper(view, raft.localLog(), new HostProber(loops.rest(), forwards)).follow(raft);
         leavingVoter = new LeavingVoter(loops.rest(), view, raft.localLog(), state);
+    }
+
+    private RelayRoute startRelay(EventLoops loops, FaultMonitor faults) {
+        RelayRouter router = new RelayRouter(loops.rest(), loop::view, loop::now, cpu, relays);
+        List.of(transport, forwards, outputs).forEach(routed -> routed.routeBy(router));
+        RelayRoute route = new RelayRoute(loop::view, loop::now, relays);
+        faults.add(router::faults);
+        faults.add(route::faults);
+        return route;
     }
 
     private PeerTransport transport(PeerTransport.Limits limits) {

@@ -54,6 +54,7 @@ final class AgentRoutes {
     private final Credential credential;
     private final Supplier<Incidents> incidents;
     private final Supplier<List<Fault>> faults;
+    private final Route relay;
     private final Supplier<Optional<CpuUse>> cpu;
 
     AgentRoutes(RestServer.Dependencies dependencies, Documents documents, EventStreams events) {
@@ -70,6 +71,7 @@ final class AgentRoutes {
         this.credential = dependencies.credential();
         this.incidents = dependencies.incidents();
         this.faults = dependencies.faults();
+        this.relay = dependencies.relay().route();
         this.cpu = dependencies.cpu();
     }
 
@@ -95,6 +97,7 @@ final class AgentRoutes {
                 new Route("PUT", "/config", Route.Access.CHANGE, pushedConfig(), Query.ANY, this::push),
                 new Route("POST", "/drain", Route.Access.CHANGE, Body.NONE, Query.NONE, this::drain),
                 CrashRoute.of(view),
+                relay,
                 new Route(
                         "POST",
                         "/cluster/messages",

@@ -9,6 +9,7 @@ import io.ringrift.agent.http.connections.ListenException;
 import io.ringrift.agent.http.connections.ShutdownGrace;
 import io.ringrift.agent.incidents.Incidents;
 import io.ringrift.agent.output.io.OutputGateway;
+import io.ringrift.agent.relay.io.RelayRoute;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsWatch;
 import io.ringrift.agent.succession.io.SuccessionService;
@@ -64,6 +65,7 @@ public final class RestServer {
             RaftApi raft,
             Supplier<Incidents> incidents,
             Supplier<List<Fault>> faults,
+            RelayRoute relay,
             Supplier<Optional<CpuUse>> cpu,
             Metrics metrics) {}
 

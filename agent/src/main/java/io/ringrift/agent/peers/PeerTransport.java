@@ -58,6 +58,7 @@ public final class PeerTransport {
     private final Supplier<Optional<Secret>> token;
     private final Map<Address, Integer> underWay = new ConcurrentHashMap<>();
     private volatile HandshakeSaver saver = HandshakeSaver.OFF;
+    private volatile Optional<PeerRouter> router = Optional.empty();
 
     /**
      * What one peer may cost at most.
@@ -145,6 +146,11 @@ public final class PeerTransport {
         return this;
     }
 
+    /** Lets this router choose the path of exchanges and downloads from now on. */
+    public void routeBy(PeerRouter chosen) {
+        router = Optional.of(chosen);
+    }
+
     /** Takes renewed certificates for connections to come. */
     public Future<Void> updateTls(ClientSSLOptions tls) {
         return client.updateSSLOptions(tls).mapEmpty();
@@ -160,7 +166,9 @@ public final class PeerTransport {
     /** Sends a message; fails with {@link PeerRefusal} where what answers refuses it, else where there is no answer in time. */
     public Future<JsonObject> post(Address to, JsonObject message, Duration timeout) {
         Ask ask = Ask.post(PATH, "application/json", message.toBuffer());
-        return exchange(to, ask, String.valueOf(message.getValue("type")), timeout)
+        Optional<String> nodeId =
+                Optional.ofNullable(message.getJsonObject("to")).map(target -> target.getString("node"));
+        return exchange(new PeerRouter.Call(to, nodeId, ask, timeout), String.valueOf(message.getValue("type")))
                 .compose(PeerTransport::content);
     }
 
@@ -182,7 +190,12 @@ public final class PeerTransport {
 
     /** Asks; fails where there is no whole answer in time, with {@link NotSent} or a failed connection where nothing was sent. */
     public Future<Answer> exchange(Address to, Ask ask, Duration timeout) {
-        return exchange(to, ask, ask.uri(), timeout);
+        return exchange(new PeerRouter.Call(to, Optional.empty(), ask, timeout), ask.uri());
+    }
+
+    private Future<Answer> exchange(PeerRouter.Call call, String kind) {
+        Supplier<Future<Answer>> direct = () -> exchange(call.to(), call.ask(), kind, call.timeout());
+        return router.map(chosen -> chosen.exchange(call, direct)).orElseGet(direct);
     }
 
     private Future<Answer> exchange(Address to, Ask ask, String kind, Duration timeout) {
@@ -197,6 +210,12 @@ public final class PeerTransport {
 
     /** The same for an answer that may be large: it has to begin in time, and may be silent for as long. */
     public Future<Download> download(Address to, Ask ask, Duration timeout) {
+        PeerRouter.Call direct = new PeerRouter.Call(to, Optional.empty(), ask, timeout);
+        PeerRouter.Call call = router.map(chosen -> chosen.redirect(direct)).orElse(direct);
+        return downloadFrom(call.to(), call.ask(), timeout);
+    }
+
+    private Future<Download> downloadFrom(Address to, Ask ask, Duration timeout) {
         return send(
                         to,
                         ask,

@@ -31,6 +31,17 @@ class HistoryIT {
         run(Long.parseLong(SECONDS), "--seconds", SECONDS);
     }
 
+    @Test
+    void membersCutOffFromTheLeaderKeepTheirWorkAndLocks() throws Exception {
+        run(List.of("-XX:TieredStopAtLevel=1", BrokenLinkRun.class.getName(), directory.toString()), 0);
+    }
+
+    @Tag("long")
+    @Test
+    void everyKindOfCutIsBypassedWithinTwoSeconds() throws Exception {
+        run(List.of(BrokenLinkRun.class.getName(), directory.toString(), "--timed"), 60);
+    }
+
     /** One shape of each client, and one round of faults. */
     @Test
     void programsNeverOverlapAndOneAlwaysRuns() throws Exception {

@@ -1,0 +1,2 @@
+/** Sends requests through a relay, and relays those of other agents. */
+package io.ringrift.agent.relay.io;
