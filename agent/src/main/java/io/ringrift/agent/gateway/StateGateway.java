@@ -14,7 +14,6 @@ import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.peers.PeerTransport;
-import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.LongPollBatch;
 import io.ringrift.agent.state.forward.StateBatch;
@@ -199,7 +198,7 @@ public final class StateGateway implements StateApi {
     @Override
     public Optional<StateUse> use() {
         try {
-            return Optional.of(log.readLocal(ReplicatedState::use));
+            return Optional.of(log.use());
         } catch (StateLogException noPeerHere) {
             return Optional.empty();
         }

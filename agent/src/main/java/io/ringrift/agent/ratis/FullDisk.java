@@ -3,6 +3,7 @@ package io.ringrift.agent.ratis;
 import io.ringrift.agent.raft.DiskUse.Room;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.forward.Outcome;
+import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.Rules;
@@ -62,6 +63,8 @@ final class FullDisk {
             return room == Room.NONE || Rules.addsData(request.command())
                     ? Optional.of(answered(refusal(room)))
                     : Optional.empty();
+        } catch (StateLogException unavailable) {
+            return Optional.of(new Outcome.Failed(unavailable.kind(), unavailable.getMessage()));
         } catch (IOException unreadable) {
             return Optional.empty();
         }

@@ -9,6 +9,7 @@ import io.ringrift.agent.state.SuspendedQueue;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.tables.StateUse;
 import io.ringrift.agent.state.work.WorkObserver;
 import io.ringrift.agent.telemetry.Metrics;
 import java.util.List;
@@ -90,7 +91,11 @@ public final class LocalLog implements StateLog {
 
     @Override
     public boolean mayAct() {
-        return acting.isPresent() && peer.get().flatMap(Peer::leaseLeft).isPresent();
+        return acting.isPresent()
+                && peer.get()
+                        .filter(running -> !running.isLoading())
+                        .flatMap(Peer::leaseLeft)
+                        .isPresent();
     }
 
     @Override
@@ -110,7 +115,17 @@ public final class LocalLog implements StateLog {
 
     @Override
     public <T> T readLocal(Function<ReplicatedState, T> read) {
-        return running().read(read);
+        return running().read(state -> {
+            if (state.isLoading()) {
+                throw new StateLogException(StateLogException.Kind.NOT_LEADER, LOADING);
+            }
+            return read.apply(state);
+        });
+    }
+
+    @Override
+    public StateUse use() {
+        return running().read(ReplicatedState::use);
     }
 
     /**

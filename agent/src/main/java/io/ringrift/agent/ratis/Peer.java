@@ -35,6 +35,9 @@ public interface Peer {
 
     <T> T read(Function<ReplicatedState, T> how);
 
+    /** See {@link ReplicatedState#isLoading}. */
+    boolean isLoading();
+
     /** The index of the last applied entry, also after {@link #close}; negative if there is none. */
     long appliedIndex();
 

@@ -2,6 +2,7 @@ package io.ringrift.agent.ratis;
 
 import io.ringrift.agent.ratis.storage.DiskShare;
 import io.ringrift.agent.ratis.storage.SnapshotKeeper;
+import io.ringrift.agent.ratis.storage.StateLock;
 import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.NewerEntryException;
 import io.ringrift.agent.state.ReplicatedState;
@@ -22,8 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -49,7 +48,7 @@ final class PeerStateMachine extends BaseStateMachine {
 
     private final SnapshotKeeper snapshots;
     private final ReplicatedState state;
-    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+    private final StateLock lock = new StateLock();
     private final Map<Long, Pending> proposed = new ConcurrentHashMap<>();
     private final Runnable changed;
     private final java.util.function.Consumer<String> failed;
@@ -61,9 +60,6 @@ final class PeerStateMachine extends BaseStateMachine {
     private volatile boolean wantsUpgrade;
     private volatile long stateBytes;
 
-    /** The state was dropped to make room for a snapshot, and none has been read since. */
-    private volatile boolean dropped;
-
     /**
      * @param clock what time it is for entries
      * @param changed called, from Ratis' threads, after anything that a report shows has changed
@@ -73,7 +69,8 @@ final class PeerStateMachine extends BaseStateMachine {
     PeerStateMachine(
             EntryClock clock, Runnable changed, java.util.function.Consumer<String> failed, LongConsumer purge) {
         this.snapshots = new SnapshotKeeper(purge);
-        this.state = new ReplicatedState(new StateHeap(Runtime.getRuntime().maxMemory(), snapshots::awaitWritten));
+        this.state =
+                new ReplicatedState(new StateHeap(Runtime.getRuntime().maxMemory(), snapshots::awaitWritten), lock);
         this.clock = clock;
         this.changed = changed;
         this.failed = failed;
@@ -81,12 +78,11 @@ final class PeerStateMachine extends BaseStateMachine {
 
     /** Reads the applied state; return quickly, nothing is applied meanwhile. */
     <T> T read(Function<ReplicatedState, T> how) {
-        lock.readLock().lock();
-        try {
-            return how.apply(state);
-        } finally {
-            lock.readLock().unlock();
-        }
+        return lock.read(() -> how.apply(state));
+    }
+
+    boolean isLoading() {
+        return state.isLoading();
     }
 
     /** Expects the entry that is about to be sent under this call id. */
@@ -155,7 +151,7 @@ final class PeerStateMachine extends BaseStateMachine {
     @Override
     public void reinitialize() throws IOException {
         snapshots.load(this::load);
-        if (dropped) {
+        if (state.isLoading()) {
             throw new IOException("the snapshot that the leader sent cannot be read");
         }
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
@@ -206,7 +202,7 @@ final class PeerStateMachine extends BaseStateMachine {
         WorkEvents work = new WorkEvents();
         boolean wasPiece;
         boolean wasEmpty = stateBytes == 0;
-        lock.writeLock().lock();
+        lock.beginWrite();
         try {
             Optional<String> restoring = state.restoring();
             state.observe(transaction.getStateMachineContext() instanceof Pending ? work : WorkObserver.NONE);
@@ -224,7 +220,7 @@ final class PeerStateMachine extends BaseStateMachine {
             // Ratis closes the peer.
             throw newer;
         } finally {
-            lock.writeLock().unlock();
+            lock.endWrite();
         }
         // A snapshot in the middle of a restore would write all pieces again, and be outdated by the last one.
         if (snapshots.applied(data.length) && !wasPiece) {
@@ -261,17 +257,14 @@ final class PeerStateMachine extends BaseStateMachine {
 
     /** Takes a snapshot, which is written while the state goes on to change; its index when it is on the disk. */
     CompletableFuture<Long> snapshot() {
-        return snapshots.idle().thenCompose(free -> {
-            lock.readLock().lock();
-            try {
-                TermIndex applied = getLastAppliedTermIndex();
-                return applied.getIndex() < 0
-                        ? CompletableFuture.completedFuture(applied.getIndex())
-                        : snapshots.write(applied, state.snapshot(), stateBytes);
-            } finally {
-                lock.readLock().unlock();
-            }
-        });
+        return snapshots
+                .idle()
+                .thenCompose(free -> lock.readBetweenWrites(() -> {
+                    TermIndex applied = getLastAppliedTermIndex();
+                    return applied.getIndex() < 0
+                            ? CompletableFuture.completedFuture(applied.getIndex())
+                            : snapshots.write(applied, state.snapshot(), stateBytes);
+                }));
     }
 
     /** How much room there is on the disk; looks at it. */
@@ -290,18 +283,17 @@ final class PeerStateMachine extends BaseStateMachine {
 
     private long load(Path file, TermIndex index) throws IOException {
         StateMemory.requireRoom(Files.size(file), Runtime.getRuntime().maxMemory());
-        lock.writeLock().lock();
+        lock.beginWrite();
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
-            dropped |= state.makeRoomForSnapshot();
+            state.makeRoomForSnapshot();
             state.readSnapshot(in::read);
-            dropped = false;
             noteKinds();
             stateBytes = state.bytes();
             setLastAppliedTermIndex(index);
             clock.applied(state.nowMillis(), false);
             return stateBytes;
         } finally {
-            lock.writeLock().unlock();
+            lock.endWrite();
         }
     }
 

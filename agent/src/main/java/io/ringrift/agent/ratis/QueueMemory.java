@@ -14,7 +14,7 @@ final class QueueMemory {
     /** Reads from this peer from now on. */
     void follow(Peer peer, String group) {
         source = Optional.of(() -> peer.read(state -> Optional.of(peer.appliedIndex())
-                        .filter(index -> index >= 0)
+                        .filter(index -> index >= 0 && !state.isLoading())
                         .map(index -> SuspendedQueue.of(group, index, state)))
                 .map(queue -> queue.at(peer.clock().estimate())));
     }

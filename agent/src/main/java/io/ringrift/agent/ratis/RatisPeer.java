@@ -307,6 +307,11 @@ final class RatisPeer implements Peer {
     }
 
     @Override
+    public boolean isLoading() {
+        return machine.isLoading();
+    }
+
+    @Override
     public long appliedIndex() {
         return machine.getLastAppliedTermIndex().getIndex();
     }

@@ -2,6 +2,7 @@ package io.ringrift.agent.state;
 
 import io.ringrift.agent.state.backup.Backup;
 import io.ringrift.agent.state.backup.Restoring;
+import io.ringrift.agent.state.backup.SlowSteps;
 import io.ringrift.agent.state.backup.StateHeap;
 import io.ringrift.agent.state.backup.StateImage;
 import io.ringrift.agent.state.codec.Decoder;
@@ -45,6 +46,7 @@ public final class ReplicatedState {
     private static final long LATE_MILLIS = 5_000;
 
     private final StateHeap heap;
+    private final SlowSteps slow;
     private final Downgrade downgrade = new Downgrade();
     private Tables tables = new Tables();
     private Deduplicator deduplicator = new Deduplicator();
@@ -59,11 +61,17 @@ public final class ReplicatedState {
     /** Somebody began to lead, and nothing was proposed since. */
     private boolean begun;
 
+    private volatile Optional<Dropped> dropped = Optional.empty();
+
+    /** What is reported about dropped rows until others take their place. */
+    private record Dropped(StateUse use, Map<String, Long> sizes) {}
+
     public ReplicatedState() {
-        this(StateHeap.unlimited());
+        this(StateHeap.unlimited(), SlowSteps.DIRECT);
     }
 
-    public ReplicatedState(StateHeap heap) {
+    public ReplicatedState(StateHeap heap, SlowSteps slow) {
+        this.slow = slow;
         this.heap = heap;
     }
 
@@ -152,20 +160,26 @@ public final class ReplicatedState {
         return Backup.of(heap.track(StateImage.backup(tables, now)));
     }
 
-    /** Drops the content if a snapshot may not fit beside it, and returns true then: a snapshot must be read next. */
-    public boolean makeRoomForSnapshot() {
+    /** Drops the rows if a snapshot may not fit beside them. A snapshot must be read next. */
+    public void makeRoomForSnapshot() {
         long held = heapBytes() + restoring.bytes();
-        if (held == 0 || heap.fitsSnapshot(held)) {
-            return false;
+        if (held > 0 && !heap.fitsSnapshot(held)) {
+            dropRows();
         }
-        restoring = Restoring.NONE;
-        dropRows();
-        return true;
+    }
+
+    /**
+     * Whether the rows were dropped to make room for a backup or snapshot that is still being read. Keys, work and
+     * locks must not be read meanwhile. Thread-safe.
+     */
+    public boolean isLoading() {
+        return dropped.isPresent();
     }
 
     /** Takes the place of everything. Where it fails nothing has changed. @throws IOException no snapshot, or a damaged one */
     public void readSnapshot(Source source) throws IOException {
-        StateImage read = StateImage.read(source, Formats.NEWEST);
+        StateImage read = slow.run(() -> StateImage.read(source, Formats.NEWEST));
+        dropped = Optional.empty();
         tables = read.tables();
         deduplicator = read.deduplicator();
         down = read.down();
@@ -358,7 +372,7 @@ public final class ReplicatedState {
 
     /** How full it is. */
     public StateUse use() {
-        return tables.use(restoring.bytes());
+        return dropped.map(Dropped::use).orElseGet(() -> tables.use(restoring.bytes()));
     }
 
     /** What everything that is not finished may take together, estimated. */
@@ -377,12 +391,13 @@ public final class ReplicatedState {
 
     /** How much there is of what: for metrics. */
     public Map<String, Long> sizes() {
-        return Map.of(
-                "keys", (long) tables.keys.size(),
-                "work", (long) tables.work.size(),
-                "jobs", (long) tables.jobs.size(),
-                "locks", (long) tables.locks.size(),
-                "bytes", tables.bytes());
+        return dropped.map(Dropped::sizes)
+                .orElseGet(() -> Map.of(
+                        "keys", (long) tables.keys.size(),
+                        "work", (long) tables.work.size(),
+                        "jobs", (long) tables.jobs.size(),
+                        "locks", (long) tables.locks.size(),
+                        "bytes", tables.bytes()));
     }
 
     private Applied begin(Decoder in) throws IOException {
@@ -569,25 +584,43 @@ public final class ReplicatedState {
                     Code.INVALID_REQUEST,
                     "The pieces of the backup did not come in order, or are too many. Restore again.");
         }
-        Restoring all =
-                restoring.with(piece.id(), piece.piece(), piece.content(), limits, heap.spareBytes(heapBytes()));
-        restoring = piece.last() ? Restoring.NONE : all;
+        long spare = heap.spareBytes(heapBytes());
+        restoring = slow.run(() -> restoring.with(piece.id(), piece.piece(), piece.content(), limits, spare));
         if (piece.last()) {
-            Tables restored = all.end(limits, this::dropRows);
-            restored.continueFrom(tables);
-            tables = restored;
-            journal.restored();
-            tables.work.restored(now);
-            tables.advance(now);
+            try {
+                finishRestore(restoring, limits);
+            } finally {
+                restoring = Restoring.NONE;
+            }
         }
         return new Answer.Done();
     }
 
+    private void finishRestore(Restoring all, Backup.Limits limits) {
+        Optional<Tables> built = slow.run(() -> all.end(limits));
+        dropRows();
+        tables = slow.run(() -> {
+            Tables restored = built.orElseGet(() -> all.build(limits));
+            restored.continueFrom(tables);
+            restored.work.restored(now);
+            restored.advance(now);
+            return restored;
+        });
+        journal.restored();
+        dropped = Optional.empty();
+    }
+
     /** Keeps only what outlives a restore. */
     private void dropRows() {
-        heap.release();
-        Tables empty = new Tables();
-        empty.continueFrom(tables);
+        Tables empty = slow.run(() -> {
+            heap.awaitSnapshot();
+            Tables next = new Tables();
+            next.continueFrom(tables);
+            return next;
+        });
+        heap.cancelBackups();
+        dropped = Optional.of(new Dropped(use(), sizes()));
+        restoring = Restoring.NONE;
         tables = empty;
     }
 }

@@ -2,6 +2,7 @@ package io.ringrift.agent.state;
 
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateLogException;
+import io.ringrift.agent.state.tables.StateUse;
 import io.ringrift.agent.state.work.WorkObserver;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -9,6 +10,9 @@ import java.util.function.Function;
 
 /** Where commands are replicated; implemented by the Raft peer, asked by the REST side. Thread safe. */
 public interface StateLog {
+    /** Why {@link #readLocal} fails for a moment. Agents recognize this text, and try again. */
+    String LOADING = "The voter is loading a backup or a snapshot.";
+
     /**
      * Replicates commands; those that come together share an entry, as far as they fit. What became of each, in their order, once that is known of
      * all. Does not fail.
@@ -24,7 +28,7 @@ public interface StateLog {
     /** This node leads by Raft and may act now. */
     boolean mayAct();
 
-    /** This node leads by Raft, and may act again as soon as a majority of the voters answers in time. */
+    /** This node leads by Raft, and may act again as soon as a majority of the voters answers in time, or its state is loaded. */
     boolean isLeaseLapsed();
 
     /** The highest kind of entry that every voter is known to read. */
@@ -33,6 +37,11 @@ public interface StateLog {
     /** What time it is for the state, in milliseconds since 1970. Throws {@link StateLogException} where no peer runs here. */
     long nowMillis();
 
-    /** Reads what was applied here, which may be stale; return quickly. Throws {@link StateLogException} where no peer runs here. */
+    /** Reads what was applied here, which may be stale; return quickly. Throws {@link StateLogException} if no peer runs here, or its state is loading. */
     <T> T readLocal(Function<ReplicatedState, T> read);
+
+    /** How full the state is, also while it is loading. Throws {@link StateLogException} if no peer runs here. */
+    default StateUse use() {
+        return readLocal(ReplicatedState::use);
+    }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +19,7 @@ class HeapIT {
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        Files.readAllLines(Path.of("../images/agent.jvm")).stream()
-                .filter(line -> line.startsWith("-X") && !line.startsWith("-XX:AOTCache="))
-                .forEach(command::add);
+        command.addAll(ImageFlags.withoutCache());
         command.addAll(List.of("-XX:+PrintFlagsFinal", "-version"));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("JDK_JAVA_OPTIONS", "-Xms6m");

@@ -113,6 +113,11 @@ class RaftHostTest {
         }
 
         @Override
+        public boolean isLoading() {
+            return false;
+        }
+
+        @Override
         public RaftReport report() {
             return RaftReport.without(Optional.empty(), RaftReport.State.RUNNING, Optional.empty())
                     .withRole(role);

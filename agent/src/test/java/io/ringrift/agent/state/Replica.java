@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.state.backup.Backup;
 import io.ringrift.agent.state.backup.RestorePlan;
+import io.ringrift.agent.state.backup.SlowSteps;
 import io.ringrift.agent.state.backup.StateHeap;
 import io.ringrift.agent.state.backup.StateMemory;
 import io.ringrift.agent.state.model.Answer;
@@ -33,7 +34,11 @@ public final class Replica {
     }
 
     public Replica(StateHeap heap) {
-        state = new ReplicatedState(heap);
+        this(heap, SlowSteps.DIRECT);
+    }
+
+    public Replica(StateHeap heap, SlowSteps slow) {
+        state = new ReplicatedState(heap, slow);
         state.apply(ReplicatedState.begin(epoch, "n1"));
     }
 

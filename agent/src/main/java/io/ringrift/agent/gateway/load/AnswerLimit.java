@@ -51,7 +51,7 @@ public final class AnswerLimit {
                 made -> OffLoopExecutor.given(bytes, () -> bytes).onComplete(turn -> expectedBytes -= bytes));
     }
 
-    /** Repeats a request for as long as {@link #admit} refuses it, here or at another agent. */
+    /** Repeats a request for as long as {@link #admit} refuses it or the state is loading, here or at another agent. */
     public Future<byte[]> retried(Duration until, Supplier<Future<byte[]>> ask) {
         Promise<byte[]> answer = Promise.promise();
         attempt(until, ask, answer);
@@ -60,7 +60,8 @@ public final class AnswerLimit {
 
     private void attempt(Duration until, Supplier<Future<byte[]>> ask, Promise<byte[]> answer) {
         ask.get().onComplete(answer::complete, failure -> {
-            if (BUSY.equals(failure.getMessage()) && clock.get().compareTo(until) < 0) {
+            boolean temporary = BUSY.equals(failure.getMessage()) || StateLog.LOADING.equals(failure.getMessage());
+            if (temporary && clock.get().compareTo(until) < 0) {
                 int pause = ThreadLocalRandom.current().nextInt(RETRY_MILLIS, 3 * RETRY_MILLIS);
                 vertx.setTimer(pause, over -> attempt(until, ask, answer));
             } else {

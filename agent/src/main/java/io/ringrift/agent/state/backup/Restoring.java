@@ -59,18 +59,16 @@ public record Restoring(long id, List<byte[]> pieces, Optional<EarlyRestore> ear
     }
 
     /**
-     * The state that all pieces make. This cannot be used afterwards.
+     * Checks all pieces, and returns their state if it had room beside the present one. Otherwise see {@link #build}.
      *
-     * @param dropPresent is run once the backup is known to be sound, and before the rest of its memory is taken
      * @throws Refused if it is no sound backup
      */
-    public Tables end(Backup.Limits limits, Runnable dropPresent) {
+    public Optional<Tables> end(Backup.Limits limits) {
         Optional<EarlyRestore> sound = early.filter(reader -> reader.end(limits));
         if (sound.isEmpty()) {
             verify(limits);
         }
-        dropPresent.run();
-        return sound.flatMap(EarlyRestore::state).orElseGet(() -> build(limits));
+        return sound.flatMap(EarlyRestore::state);
     }
 
     private void verify(Backup.Limits limits) {
@@ -83,7 +81,7 @@ public record Restoring(long id, List<byte[]> pieces, Optional<EarlyRestore> ear
     }
 
     /** Each piece is freed when it has been read, so pieces and state together take no more than the whole state. */
-    private Tables build(Backup.Limits limits) {
+    public Tables build(Backup.Limits limits) {
         Queue<byte[]> unread = new ArrayDeque<>(pieces);
         pieces.clear();
         try {

@@ -45,10 +45,14 @@ public final class StateHeap {
         return backup;
     }
 
-    /** Ends everything that would keep the present state in memory after it is replaced. */
-    public synchronized void release() {
+    /** Waits until no snapshot keeps the present state in memory. */
+    public void awaitSnapshot() {
+        awaitSnapshot.run();
+    }
+
+    /** Ends the downloads that would keep the present state in memory after it is replaced. */
+    public synchronized void cancelBackups() {
         backups.forEach(DeferredBytes::cancel);
         backups.clear();
-        awaitSnapshot.run();
     }
 }

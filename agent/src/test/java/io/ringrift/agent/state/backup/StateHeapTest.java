@@ -64,8 +64,11 @@ class StateHeapTest {
         small.add("w", 1);
         large.add("w", 1);
 
-        assertThat(large.state.makeRoomForSnapshot()).isFalse();
-        assertThat(small.state.makeRoomForSnapshot()).isTrue();
+        large.state.makeRoomForSnapshot();
+        small.state.makeRoomForSnapshot();
+
+        assertThat(large.state.isLoading()).isFalse();
+        assertThat(small.state.isLoading()).isTrue();
         assertThat(small.state.bytes()).isZero();
     }
 }
