@@ -2,6 +2,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -20,10 +21,14 @@ import java.util.concurrent.atomic.AtomicReference;
  * as the operator's start and first reconciliations go. A real one is not to be had while an image is built.
  */
 class TrainOperator {
+    private static final String SPEC = "\"spec\": {\"stage\": 0, \"replicas\": 3}";
     private static final String CLUSTER = """
             {"apiVersion": "ringrift.io/v1alpha1", "kind": "RingRiftCluster",
              "metadata": {"name": "demo", "namespace": "default", "uid": "0f0f", "resourceVersion": "1", "generation": 1},
-             "spec": {"stage": 0, "replicas": 3}}""";
+             %s}""".formatted(SPEC);
+
+    /** The SDK counts uncaught exceptions as failures. A timeout on a busy machine is caught, and does not count. */
+    private static final String RECONCILIATIONS = "operator_sdk_controllers_execution_reconcile_";
 
     /** Without the group of the Prometheus operator, which most clusters have not. */
     private static final String GROUPS = """
@@ -54,7 +59,7 @@ class TrainOperator {
                 for (int round = 0; round < 10; round++) {
                     Training.get(operator.resolve("/q/health/live"));
                     Training.get(operator.resolve("/q/health/ready"));
-                    Training.get(operator.resolve("/q/metrics"));
+                    requireReconciled(operator.resolve("/q/metrics"));
                     Thread.sleep(500); // what the operator does by itself is part of what is recorded
                 }
                 // This server cannot close a web socket, for which the operator's shutdown would wait 10 s.
@@ -64,6 +69,24 @@ class TrainOperator {
         } finally {
             apiServer.get().stop(0);
         }
+    }
+
+    /** A reconciliation that ends early would leave the rest of its classes out of the cache. */
+    private static void requireReconciled(URI metrics) throws Exception {
+        long deadline = System.nanoTime() + Training.PATIENCE.toNanos();
+        while (System.nanoTime() < deadline) {
+            try (InputStream in = metrics.toURL().openStream()) {
+                String text = new String(in.readAllBytes());
+                if (text.contains(RECONCILIATIONS + "failure")) {
+                    throw new IOException("a reconciliation ended in an exception: see the operator's log above");
+                }
+                if (text.contains(RECONCILIATIONS + "success")) {
+                    return;
+                }
+            }
+            Thread.sleep(200);
+        }
+        throw new IOException(metrics + " shows no " + RECONCILIATIONS + "success after " + Training.PATIENCE.toSeconds() + " s");
     }
 
     private static HttpsServer apiServer(TrainingKeys keys, int port) throws Exception {
@@ -83,8 +106,9 @@ class TrainOperator {
             } else if (exchange.getRequestMethod().equals("GET")) {
                 read(exchange, exchange.getRequestURI().getPath());
             } else {
-                // Written, so it is there: as if nobody else had anything to say.
-                reply(exchange, 200, body.replaceFirst("\"metadata\":\\{", "\"metadata\":{\"uid\":\"0f0f\",\"resourceVersion\":\"2\",\"generation\":1,")
+                // A write is echoed. One of the status is answered with the whole resource.
+                String spec = exchange.getRequestURI().getPath().endsWith("/demo/status") ? SPEC + "," : "";
+                reply(exchange, 200, body.replaceFirst("\"metadata\":\\{", spec + "\"metadata\":{\"uid\":\"0f0f\",\"resourceVersion\":\"2\",\"generation\":1,")
                         .transform(text -> text.isBlank() ? "{}" : text));
             }
         }

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  */
 record Training(Path home, String name, Map<String, String> environment) {
     /** Beside the tests an image is built at the lowest priority, and may get next to no processor for minutes. */
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    static final Duration PATIENCE = Duration.ofMinutes(10);
 
     private static final Set<Integer> GIVEN = new HashSet<>();
 
