@@ -65,12 +65,18 @@ final class PeerStateMachine extends BaseStateMachine {
      * @param changed called, from Ratis' threads, after anything that a report shows has changed
      * @param failed called with a sentence when the log cannot go on
      * @param purge removes the log up to an entry; does not block for long
+     * @param restoreStep called when a restore is announced, and for each of its pieces
      */
     PeerStateMachine(
-            EntryClock clock, Runnable changed, java.util.function.Consumer<String> failed, LongConsumer purge) {
+            EntryClock clock,
+            Runnable changed,
+            java.util.function.Consumer<String> failed,
+            LongConsumer purge,
+            Runnable restoreStep) {
         this.snapshots = new SnapshotKeeper(purge);
         this.state =
                 new ReplicatedState(new StateHeap(Runtime.getRuntime().maxMemory(), snapshots::awaitWritten), lock);
+        state.onRestoreStep(restoreStep);
         this.clock = clock;
         this.changed = changed;
         this.failed = failed;

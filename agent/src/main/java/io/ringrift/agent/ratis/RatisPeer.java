@@ -109,7 +109,9 @@ final class RatisPeer implements Peer {
         self = id(plan.self());
         UUID groupId = place.directory.groupId(plan.incarnation());
         group = RaftGroupId.valueOf(groupId);
-        machine = new PeerStateMachine(place.clock, changed, failed, this::purge);
+        AdaptiveElectionTimeout timeout = new AdaptiveElectionTimeout(times);
+        machine = new PeerStateMachine(
+                place.clock, changed, failed, this::purge, () -> timeout.restoring(System.nanoTime()));
         addresses(addresses);
         ElectionBackoff backoff = new ElectionBackoff(times, place.slowdown);
         Parameters parameters = new Parameters();
@@ -123,7 +125,7 @@ final class RatisPeer implements Peer {
                         this::whereabouts,
                         place.sockets,
                         place.clock,
-                        new AdaptiveElectionTimeout(times),
+                        timeout,
                         backoff,
                         new PreVoteTieBreak(times),
                         leases),

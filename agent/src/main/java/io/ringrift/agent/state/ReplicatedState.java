@@ -1,6 +1,7 @@
 package io.ringrift.agent.state;
 
 import io.ringrift.agent.state.backup.Backup;
+import io.ringrift.agent.state.backup.RestoreRequests;
 import io.ringrift.agent.state.backup.Restoring;
 import io.ringrift.agent.state.backup.SlowSteps;
 import io.ringrift.agent.state.backup.StateHeap;
@@ -61,6 +62,7 @@ public final class ReplicatedState {
     /** Somebody began to lead, and nothing was proposed since. */
     private boolean begun;
 
+    private Runnable restoreStep = () -> {};
     private volatile Optional<Dropped> dropped = Optional.empty();
 
     /** What is reported about dropped rows until others take their place. */
@@ -241,6 +243,11 @@ public final class ReplicatedState {
     /** The observer hears of the entries that are applied from now on, until a snapshot is read. */
     public void observe(WorkObserver observer) {
         tables.work.observe(observer);
+    }
+
+    /** The listener runs before each request for which {@link RestoreRequests#isStep} holds. */
+    public void onRestoreStep(Runnable listener) {
+        restoreStep = listener;
     }
 
     /** The recent changes of keys, for reading only. */
@@ -468,6 +475,9 @@ public final class ReplicatedState {
     private byte[] answer(byte[] encoded, int kind) {
         try {
             StateRequest request = StateRequest.decode(encoded, kind);
+            if (RestoreRequests.isStep(request)) {
+                restoreStep.run();
+            }
             return deduplicator.answer(request, kind >= EntryKinds.ROOM, now, () -> tables, this::fenced);
         } catch (Refused refused) {
             return refused.answer().encode();

@@ -91,6 +91,31 @@ class RestoreIT {
         }
     }
 
+    /** The signal stands for a full garbage collection, which can come before the first piece is in the log. */
+    @Tag("long")
+    @Tag("alone")
+    @Test
+    void aLeaderThatPausesAfterAnUploadStaysTheLeader() throws InterruptedException {
+        Map<String, String> environment = new HashMap<>(AgentCluster.THREE_VOTERS);
+        environment.remove("RINGRIFT_RAFT_PROFILE");
+        try (AgentCluster cluster = new AgentCluster(root, 3, environment)) {
+            cluster.agents().forEach(agent -> start(agent, 128));
+            cluster.agents().forEach(RestoreIT::ready);
+            AgentProcess leader = cluster.agent(cluster.awaitLeader().getString("leader"));
+            StateClient client = new StateClient(leader);
+            client.upload(RESTORE, new byte[100]).expect(400);
+            client.put("/kv/after-the-upload", "{\"value\": 1}").expect(200);
+            awaitSameState(cluster);
+            long term = client.get("/raft/status").json().getLong("term");
+
+            leader.signal("STOP");
+            Thread.sleep(700);
+            leader.signal("CONT");
+
+            assertThat(ready(leader).get("/raft/status").json().getLong("term")).isEqualTo(term);
+        }
+    }
+
     /** These are the heaps of the memory limits 128Mi and 160Mi. */
     @Tag("long")
     @ParameterizedTest

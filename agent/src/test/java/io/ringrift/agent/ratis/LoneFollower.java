@@ -62,7 +62,7 @@ final class LoneFollower implements AutoCloseable {
                 .setServerId(peers.getFirst().getId())
                 .setProperties(RaftSettings.of(RaftTimes.of(RaftProfile.DEFAULT), root))
                 .setParameters(parameters)
-                .setStateMachine(new PeerStateMachine(clock, () -> {}, failure -> {}, index -> {}))
+                .setStateMachine(new PeerStateMachine(clock, () -> {}, failure -> {}, index -> {}, () -> {}))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setGroup(RaftGroup.valueOf(GROUP, peers))
                 .build();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class PeerStateMachineTest {
     private final PeerStateMachine machine =
-            new PeerStateMachine(new EntryClock(() -> 1, () -> 1), () -> {}, why -> {}, index -> {});
+            new PeerStateMachine(new EntryClock(() -> 1, () -> 1), () -> {}, why -> {}, index -> {}, () -> {});
 
     /** Else the snapshot that is on its way would look older than what was applied, and a new voter never be taken in. */
     @Test

@@ -6,12 +6,12 @@ import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.state.backup.RestoreNeeds;
 import io.ringrift.agent.state.backup.RestorePlan;
+import io.ringrift.agent.state.backup.RestoreRequests;
 import io.ringrift.agent.state.backup.VoterMemory;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.StateRequest;
-import io.ringrift.agent.state.model.StateRequest.Once;
 import io.ringrift.agent.state.tables.StateUse;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -49,6 +49,7 @@ public final class Restorer {
 
     /** A follower may still hold the pieces of a restore that the leader has already answered. */
     public Future<Body.Upload.Limit> uploadLimit() {
+        announce();
         return Retries.<Void>until(
                         vertx,
                         System.nanoTime() + EARLIER_RESTORE.toNanos(),
@@ -79,6 +80,7 @@ public final class Restorer {
     }
 
     public Future<Void> restore(Queue<byte[]> backup) {
+        announce();
         return vertx.executeBlocking(() -> RestorePlan.of(backup, System.currentTimeMillis(), voters.own()), false)
                 .recover(damaged -> Future.failedFuture(new ApiException(
                         ErrorCode.INVALID_REQUEST,
@@ -87,6 +89,15 @@ public final class Restorer {
                                 + UNCHANGED)))
                 .compose(plan -> requireMemory(plan.needs())
                         .compose(room -> upgrade(plan).compose(done -> restore(plan, room))));
+    }
+
+    /** Receiving and checking a backup can already pause this agent. The restore does not depend on the answer. */
+    private void announce() {
+        state.ask(RestoreRequests.announcement(newId()));
+    }
+
+    private static long newId() {
+        return ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
     }
 
     /** Returns the room of the smallest voter, if they were asked. */
@@ -123,7 +134,7 @@ public final class Restorer {
     }
 
     private Future<Void> restore(RestorePlan plan, OptionalLong room) {
-        long id = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
+        long id = newId();
         Future<Integer> begun = plan.needs().isBeyondUsualLimit() && room.isPresent()
                 ? hand(plan.opening(id))
                         .compose(taken -> hand(new Command.LimitState(room.getAsLong())))
@@ -137,7 +148,7 @@ public final class Restorer {
     /** Completes {@code restored} itself, because a chain of a thousand futures would overflow the stack. */
     private void send(RestorePlan plan, long id, int number, Promise<Void> restored) {
         vertx.executeBlocking(() -> plan.next(id, number), false)
-                .compose(piece -> handOnce("restore-" + id + "-" + number, piece))
+                .compose(piece -> handOnce(RestoreRequests.piece(id, number, piece)))
                 .onFailure(restored::fail)
                 .onSuccess(taken -> {
                     if (plan.isComplete()) {
@@ -148,13 +159,8 @@ public final class Restorer {
                 });
     }
 
-    /**
-     * A large restore fills the voters' heaps, and a long collection can cost the leader its lead. So each piece is
-     * sent again under the same key until there is an answer.
-     */
-    private Future<Void> handOnce(String name, Command piece) {
-        Once key = new Once.Key(name, false);
-        StateRequest request = new StateRequest(Optional.of(key), OptionalLong.empty(), piece);
+    /** The leader may change meanwhile, so each piece is sent again under the same key until there is an answer. */
+    private Future<Void> handOnce(StateRequest request) {
         return Retries.until(
                 vertx,
                 System.nanoTime() + RESTORING.toNanos(),

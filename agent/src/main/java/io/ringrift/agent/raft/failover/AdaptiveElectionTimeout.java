@@ -1,8 +1,10 @@
 package io.ringrift.agent.raft.failover;
 
 import io.ringrift.agent.raft.RaftTimes;
+import io.ringrift.agent.time.Durations;
 import io.ringrift.agent.time.RecentRange;
 import java.time.Duration;
+import java.util.OptionalLong;
 
 /**
  * Extends the election timeout while heartbeats arrive late, as they do on busy machines. A voter tolerates twice the
@@ -15,11 +17,17 @@ import java.time.Duration;
 public final class AdaptiveElectionTimeout {
     private static final Duration PERIOD = Duration.ofSeconds(30);
 
+    /** More would not help: in the default profile, Ratis makes a leader step down after a longer pause. */
+    private static final Duration RESTORE_PAUSE = Duration.ofSeconds(1);
+
+    private static final Duration AFTER_RESTORE_STEP = Duration.ofSeconds(10);
+
     private final long usualNanos;
     private final long mostNanos;
     private final Duration alwaysTolerated;
     private final RecentRange followerGaps = new RecentRange(PERIOD);
     private final RecentRange leaderGaps = new RecentRange(PERIOD);
+    private OptionalLong restoreNanos = OptionalLong.empty();
 
     public AdaptiveElectionTimeout(RaftTimes times) {
         usualNanos = times.min().toNanos();
@@ -27,9 +35,11 @@ public final class AdaptiveElectionTimeout {
         alwaysTolerated = times.alwaysTolerated();
     }
 
-    /** The silence that the profile tolerates even if no heartbeat was late before. */
-    public Duration alwaysTolerated() {
-        return alwaysTolerated;
+    /** The silence that is tolerated even if no heartbeat was late before. */
+    public synchronized Duration leastTolerated(long nowNanos) {
+        boolean restoring =
+                restoreNanos.isPresent() && nowNanos - restoreNanos.getAsLong() < AFTER_RESTORE_STEP.toNanos();
+        return restoring ? Durations.max(alwaysTolerated, RESTORE_PAUSE) : alwaysTolerated;
     }
 
     /** Records a gap between two messages of the leader. */
@@ -40,6 +50,11 @@ public final class AdaptiveElectionTimeout {
     /** Records a gap between two messages that this leader sent, or between two answers of one follower. */
     public synchronized void leaderSaw(long gapNanos, long nowNanos) {
         add(leaderGaps, gapNanos, nowNanos);
+    }
+
+    /** Records a step of a restore. It fills the heaps, and a full collection outlasts an election timeout. */
+    public synchronized void restoring(long nowNanos) {
+        restoreNanos = OptionalLong.of(nowNanos);
     }
 
     /** Whether a leader that has been silent for so long counts as late rather than gone. */
@@ -68,6 +83,6 @@ public final class AdaptiveElectionTimeout {
     private boolean tolerates(RecentRange gaps, long silenceNanos, long nowNanos) {
         long longest = gaps.max(nowNanos).orElse(0);
         long learned = longest > usualNanos ? Math.min(2 * longest, mostNanos) : 0;
-        return silenceNanos < Math.max(learned, alwaysTolerated.toNanos());
+        return silenceNanos < Math.max(learned, leastTolerated(nowNanos).toNanos());
     }
 }

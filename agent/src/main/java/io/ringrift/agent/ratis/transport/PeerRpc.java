@@ -214,7 +214,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
     private Duration leastPatience() {
         return Durations.max(
                 settings.backoff().timeout(System.nanoTime()).multipliedBy(4),
-                lateness().alwaysTolerated());
+                lateness().leastTolerated(System.nanoTime()));
     }
 
     /** Asks, and waits for so long at most. */

@@ -35,6 +35,20 @@ class AdaptiveElectionTimeoutTest {
     }
 
     @Test
+    void aPauseOfOneSecondIsToleratedUntilTenSecondsAfterARestore() {
+        adaptiveElectionTimeout.restoring(millis(1_000));
+
+        assertThat(adaptiveElectionTimeout.followerTolerates(millis(999), millis(10_999)))
+                .isTrue();
+        assertThat(adaptiveElectionTimeout.leaderTolerates(millis(999), 0, millis(10_999)))
+                .isTrue();
+        assertThat(adaptiveElectionTimeout.followerTolerates(millis(1_000), millis(10_999)))
+                .isFalse();
+        assertThat(adaptiveElectionTimeout.followerTolerates(millis(75), millis(11_000)))
+                .isFalse();
+    }
+
+    @Test
     void noSilenceIsBorneForLongerThanASecond() {
         adaptiveElectionTimeout.followerSaw(millis(900), millis(1_000));
 
