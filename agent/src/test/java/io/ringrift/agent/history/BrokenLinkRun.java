@@ -140,6 +140,8 @@ final class BrokenLinkRun {
                 toLeader + "drop",
                 toLeader + "tcp dport 8770 drop",
                 toLeader + "tcp dport 8770 reject with tcp reset");
+        // The first work items load many classes, which is not what is measured here.
+        handOutWork(waitForWork());
         List<Duration> times = new ArrayList<>();
         for (int i = 0; i < rules.size(); i++) {
             chooseVictims();
