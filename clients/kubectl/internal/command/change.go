@@ -119,97 +119,27 @@ func (a *app) await(ctx context.Context, server *kube.Server, changed *cluster.R
 	if outcome.Code != 0 {
 		return &problem.Problem{Code: outcome.Code, Words: outcome.Words}
 	}
+	a.settle(ctx, server, changed.Name)
 	return nil
 }
 
-// direct writes the annotation that the operator obeys; nil removes it.
-func (a *app) direct(ctx context.Context, server *kube.Server, r *cluster.Resource, words any) error {
-	patch := map[string]any{"metadata": map[string]any{"annotations": map[string]any{cluster.RolloutAnnotation: words}}}
-	if _, err := server.Patch(ctx, r.Name, patch, false); err != nil {
-		return err
+// settleTime covers an election by Bully.
+const settleTime = 30 * time.Second
+
+// settle lets a change that has succeeded come to rest, so that a drill can follow it.
+// It gives up without an error, because a rollback during an incident may leave the cluster unhealthy.
+func (a *app) settle(ctx context.Context, server *kube.Server, name string) {
+	ctx, cancel := context.WithTimeout(ctx, settleTime)
+	defer cancel()
+	pending := ""
+	_ = server.Follow(ctx, name, func(r *cluster.Resource) (bool, error) {
+		pending = show.Unsettled(r)
+		return pending == "", nil
+	})
+	if pending != "" {
+		a.note("%s is not stable yet: %s", name, pending)
 	}
-	if keeper := show.KeptBy(r, "metadata", "annotations", cluster.RolloutAnnotation); keeper != "" {
-		a.note("The annotation %s is also managed by %s, which may revert this change. Update it there too.", cluster.RolloutAnnotation, keeper)
-	}
-	return nil
 }
-
-func (a *app) pause() *cobra.Command {
-	return a.clusterCommand("pause", "Pause roll-outs and pod replacement; the stage can still be lowered", "",
-		func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
-			if show.IsPaused(r) {
-				a.say("%s is already paused.", r.Name)
-				return nil
-			}
-			if err := a.direct(ctx, server, r, "pause"); err != nil {
-				return err
-			}
-			a.say("%s paused. To continue, run: kubectl ringrift resume %s", r.Name, r.Name)
-			return nil
-		})
-}
-
-func (a *app) resume() *cobra.Command {
-	return a.clusterCommand("resume", "Resume a paused cluster", "",
-		func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
-			if !show.IsPaused(r) {
-				a.say("%s is not paused.", r.Name)
-				return nil
-			}
-			if err := a.direct(ctx, server, r, nil); err != nil {
-				return err
-			}
-			a.say("%s resumed.", r.Name)
-			return nil
-		})
-}
-
-func (a *app) promote() *cobra.Command {
-	return a.clusterCommand("promote", "Skip the current soak, or retry a failed roll-out", "Skip the current soak, or retry a failed roll-out. This also resumes a paused cluster.",
-		func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
-			rollout := r.Status.Rollout
-			soaks := rollout.Direction == "" && r.Status.Stage != nil && *r.Status.Stage < r.Spec.Stage
-			if !soaks && rollout.FailedGeneration == nil {
-				a.say("%s has no soak to skip and no failed roll-out to retry.", r.Name)
-				return nil
-			}
-			if err := a.direct(ctx, server, r, show.Directive("promote", r, unique())); err != nil {
-				return err
-			}
-			if rollout.FailedGeneration != nil {
-				a.say("%s is retrying stage %d.", r.Name, r.Spec.Stage)
-			} else {
-				a.say("%s will move to stage %d as soon as all gates pass.", r.Name, *r.Status.Stage+1)
-			}
-			return nil
-		})
-}
-
-func (a *app) abort() *cobra.Command {
-	return a.clusterCommand("abort", "Abort a roll-out or soak, and keep the last good stage", "",
-		func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
-			rollout := r.Status.Rollout
-			waits := r.Status.Stage != nil && *r.Status.Stage < r.Spec.Stage || rollout.Direction == "Down" && rollout.To < r.Spec.Stage
-			if rollout.Direction != "Up" && !waits && rollout.FailedGeneration == nil {
-				a.say("%s has no roll-out to abort.", r.Name)
-				return nil
-			}
-			if err := a.direct(ctx, server, r, show.Directive("abort", r, unique())); err != nil {
-				return err
-			}
-			verb, stage := "is rolling back to", r.Status.LastGoodStage
-			switch rollout.Direction {
-			case "":
-				verb = "stays at"
-			case "Down":
-				stage = rollout.To
-			}
-			a.say("%s %s stage %d, and will not retry stage %d until you change the spec or run kubectl ringrift promote.", r.Name, verb, stage, r.Spec.Stage)
-			return nil
-		})
-}
-
-func unique() string { return time.Now().UTC().Format(time.RFC3339) }
 
 func (a *app) transfer() *cobra.Command {
 	var to string

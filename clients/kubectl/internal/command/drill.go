@@ -120,6 +120,9 @@ func (d *drillRun) run(ctx context.Context, server *kube.Server, r *cluster.Reso
 	if err != nil {
 		return err
 	}
+	if result.Passed() {
+		d.settle(ctx, server, r.Name)
+	}
 	return d.showResult(result)
 }
 

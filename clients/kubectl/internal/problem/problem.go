@@ -23,7 +23,7 @@ var Codes = []struct {
 	{0, "success"},
 	{Failed, "any other error"},
 	{Usage, "invalid usage, or ambiguous cluster"},
-	{Attention, "a problem or blocker was found (status, doctor, stage --dry-run, cordon --if-idle, uncordon, drill)"},
+	{Attention, "a problem or blocker was found (status, doctor, stage --dry-run, cordon --if-idle, uncordon, drill, promote, abort)"},
 	{TimedOut, "timed out (--timeout)"},
 	{Forbidden, "permission denied; the message names the permission and a role that grants it"},
 	{NotFound, "cluster or member not found, or RingRift is not installed"},

@@ -35,7 +35,9 @@ func ChangeTo(stage int, r *cluster.Resource) Outcome {
 	if rollout.Direction == "" && rollout.FailedGeneration != nil {
 		return Outcome{true, problem.RolledBack, fmt.Sprintf("Stage %d was not reached: %s Run kubectl ringrift promote %s to retry.", stage, text.Sentence(rollout.Failure), r.Name)}
 	}
-	if degraded := r.Condition("Degraded"); degraded != nil && degraded.Status == "True" && degraded.Reason == "RolloutFailed" {
+	// The conditions are written after the phase, so they may still describe the attempt before a retry.
+	retries := status.Phase != "" && status.Phase != "Degraded"
+	if degraded := r.Condition("Degraded"); !retries && degraded != nil && degraded.Status == "True" && degraded.Reason == "RolloutFailed" {
 		return Outcome{true, problem.RolledBack, text.Sentence(degraded.Message)}
 	}
 	if rollout.Direction == "" && status.Stage != nil && *status.Stage == stage {
@@ -46,6 +48,20 @@ func ChangeTo(stage int, r *cluster.Resource) Outcome {
 		return Outcome{Done: true, Words: words}
 	}
 	return Outcome{Words: rollout.Message}
+}
+
+// Unsettled says what the operator still waits for after a change; empty if nothing.
+func Unsettled(r *cluster.Resource) string {
+	if r.Status.Phase != "Stable" || len(r.Status.Rollout.WaitingFor) > 0 {
+		return r.Status.Rollout.Message
+	}
+	for _, c := range r.Status.Conditions {
+		// Waiting does not help with what needs attention.
+		if c.Type == "RolledOut" && c.Status == "False" || c.Type == "Degraded" && c.Status == "True" && c.Reason != "NeedsAttention" {
+			return c.Message
+		}
+	}
+	return ""
 }
 
 // Directive returns what to write into the annotation so that the word is obeyed. A text that was acted on and still stands there, because a manifest

@@ -135,7 +135,6 @@ public final class RolloutEngine {
                 .map(spec.wish()::equals)
                 .orElse(state.failedGeneration().getAsLong() == spec.generation());
         boolean once = spec.directive() == Directive.PROMOTE && state.move().isEmpty();
-        directiveDone |= once;
         // Scaling back can take away the change of voters that failed.
         boolean moot = state.move().isEmpty() && spec.targetStage() <= state.stage() && !votersDiffer(state);
         return same && !once && !moot ? state : state.withoutFailure();

@@ -222,6 +222,8 @@ class SoakTest {
         assertThat(script.last.message()).startsWith("aborted by annotation; stage 1 will not be retried");
 
         script.directive = Directive.PROMOTE;
+        trouble(1);
+        assertThat(script.last.directiveDone()).as("it waits for the gates").isFalse();
         assertThat(script.step().phase()).isEqualTo(Phase.CANARY);
     }
 

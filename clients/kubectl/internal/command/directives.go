@@ -1,0 +1,188 @@
+package command
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"ringrift.io/kubectl-ringrift/internal/cluster"
+	"ringrift.io/kubectl-ringrift/internal/kube"
+	"ringrift.io/kubectl-ringrift/internal/problem"
+	"ringrift.io/kubectl-ringrift/internal/show"
+	"ringrift.io/kubectl-ringrift/internal/text"
+)
+
+// directivePoll replaces a watch, which roles that were written for earlier releases may not allow.
+const directivePoll = 250 * time.Millisecond
+
+// directive is one use of pause, resume, promote or abort. Each reports what the operator did, not what it was asked.
+type directive struct {
+	*app
+	server  *kube.Server
+	timeout time.Duration
+	// sent is the annotation's new value; empty if it was removed.
+	sent string
+}
+
+func (a *app) directiveCommand(name, short, long string, run func(*directive, context.Context, *cluster.Resource) error) *cobra.Command {
+	d := &directive{app: a}
+	command := a.clusterCommand(name, short, long, func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
+		if d.timeout <= 0 {
+			return problem.New(problem.Usage, "--timeout is %s, but must be positive.", d.timeout)
+		}
+		d.server = server
+		return run(d, ctx, r)
+	})
+	command.Flags().DurationVar(&d.timeout, "timeout", time.Minute, "How long to wait for the operator to act")
+	return command
+}
+
+func (a *app) pause() *cobra.Command {
+	return a.directiveCommand("pause", "Pause roll-outs and pod replacement; the stage can still be lowered", "", (*directive).runPause)
+}
+
+func (a *app) resume() *cobra.Command {
+	return a.directiveCommand("resume", "Resume a paused cluster", "", (*directive).runResume)
+}
+
+func (a *app) promote() *cobra.Command {
+	return a.directiveCommand("promote", "Skip the current soak, or retry a failed roll-out",
+		"Skip the current soak, or retry a failed roll-out. This also resumes a paused cluster.\n"+
+			"It skips no gate, query or hook: exit code 3 if one of them blocks the next stage.", (*directive).runPromote)
+}
+
+func (a *app) abort() *cobra.Command {
+	return a.directiveCommand("abort", "Abort a roll-out or soak, and keep the last good stage", "", (*directive).runAbort)
+}
+
+func (d *directive) runPause(ctx context.Context, r *cluster.Resource) error {
+	paused := func(now *cluster.Resource) bool { return now.Status.Rollout.PausedSince != nil }
+	if show.IsPaused(r) && paused(r) {
+		d.say("%s is already paused.", r.Name)
+		return nil
+	}
+	if _, err := d.send(ctx, r, "pause", paused); err != nil {
+		return err
+	}
+	d.say("%s paused. To continue, run: kubectl ringrift resume %s", r.Name, r.Name)
+	return nil
+}
+
+func (d *directive) runResume(ctx context.Context, r *cluster.Resource) error {
+	if !show.IsPaused(r) {
+		d.say("%s is not paused.", r.Name)
+		return nil
+	}
+	if _, err := d.send(ctx, r, "", func(now *cluster.Resource) bool { return now.Status.Rollout.PausedSince == nil }); err != nil {
+		return err
+	}
+	d.say("%s resumed.", r.Name)
+	return nil
+}
+
+func (d *directive) runPromote(ctx context.Context, r *cluster.Resource) error {
+	rollout := r.Status.Rollout
+	if soaks := rollout.Direction == "" && isBelowTarget(r); !soaks && rollout.FailedGeneration == nil {
+		return d.promoteWithoutSoak(ctx, r)
+	}
+	now, err := d.send(ctx, r, "promote", func(now *cluster.Resource) bool {
+		waiting := now.Status.Rollout.WaitingFor
+		return d.isDone(now) || now.Seen() && (slices.Contains(waiting, "HoldWhile") || slices.Contains(waiting, "FailIf"))
+	})
+	after := now.Status.Rollout
+	switch {
+	case now != r && !d.isDone(now) && len(after.WaitingFor) > 0:
+		return problem.New(problem.Attention, "%s was not promoted: %s It will be once that is resolved or removed from the spec. "+
+			"To withdraw the request, run: kubectl annotate -n %s rrc %s %s-", r.Name, text.Sentence(after.Message), r.Namespace, r.Name, cluster.RolloutAnnotation)
+	case err != nil:
+		return err
+	case after.Direction != "Up" && after.To <= rollout.To && isBelowTarget(now):
+		return problem.New(problem.Attention, "%s was not promoted: %s", r.Name, standstill(now))
+	case rollout.FailedGeneration != nil:
+		d.say("%s is retrying stage %d.", r.Name, r.Spec.Stage)
+	default:
+		d.say("%s is moving to stage %d.", r.Name, after.To)
+	}
+	return nil
+}
+
+func (d *directive) promoteWithoutSoak(ctx context.Context, r *cluster.Resource) error {
+	if show.IsPaused(r) {
+		return d.runResume(ctx, r)
+	}
+	if r.Status.Phase == "Degraded" || slices.Contains(r.Status.Rollout.WaitingFor, "PrometheusAnswers") {
+		return problem.New(problem.Attention, "%s was not promoted, because promote skips no gate: %s", r.Name, standstill(r))
+	}
+	d.say("%s has no soak to skip and no failed roll-out to retry.", r.Name)
+	return nil
+}
+
+func (d *directive) runAbort(ctx context.Context, r *cluster.Resource) error {
+	rollout := r.Status.Rollout
+	waits := isBelowTarget(r) || rollout.Direction == "Down" && rollout.To < r.Spec.Stage
+	if rollout.Direction != "Up" && !waits && rollout.FailedGeneration == nil {
+		d.say("%s has no roll-out to abort.", r.Name)
+		return nil
+	}
+	now, err := d.send(ctx, r, "abort", d.isDone)
+	if err != nil {
+		return err
+	}
+	if now.Status.Rollout.FailedGeneration == nil {
+		return problem.New(problem.Attention, "Nothing was aborted: %s To keep %s at a lower stage, run: kubectl ringrift stage %s STAGE", standstill(now), r.Name, r.Name)
+	}
+	verb := "is rolling back to"
+	if rollout.Direction == "" {
+		verb = "stays at"
+	}
+	d.say("%s %s stage %d, and will not retry stage %d until you change the spec or run kubectl ringrift promote.", r.Name, verb, now.Status.Rollout.To, r.Spec.Stage)
+	return nil
+}
+
+// send writes the word into the annotation, or removes it if the word is empty, and waits for the answer.
+// It returns the latest state of the cluster, which is r itself if a request failed.
+func (d *directive) send(ctx context.Context, r *cluster.Resource, word string, answered func(*cluster.Resource) bool) (*cluster.Resource, error) {
+	var value any
+	if word != "" {
+		d.sent = show.Directive(word, r, time.Now().UTC().Format(time.RFC3339))
+		value = d.sent
+	}
+	patch := map[string]any{"metadata": map[string]any{"annotations": map[string]any{cluster.RolloutAnnotation: value}}}
+	latest, err := d.server.Patch(ctx, r.Name, patch, false)
+	if err != nil {
+		return r, err
+	}
+	if keeper := show.KeptBy(r, "metadata", "annotations", cluster.RolloutAnnotation); keeper != "" {
+		d.note("The annotation %s is also managed by %s, which may revert this change. Update it there too.", cluster.RolloutAnnotation, keeper)
+	}
+	for deadline := time.Now().Add(d.timeout); !answered(latest); {
+		if time.Now().After(deadline) {
+			return latest, problem.New(problem.TimedOut, "The operator did not act within %s, and the request stays in place. Last status: %s "+
+				"Check that the operator runs: kubectl get pods -A -l app.kubernetes.io/component=operator", d.timeout, standstill(latest))
+		}
+		time.Sleep(directivePoll)
+		if latest, err = d.server.Find(ctx, r.Name); err != nil {
+			return r, err
+		}
+	}
+	return latest, nil
+}
+
+// isDone says whether the operator has acted on promote or abort: it records the annotation, and then removes it.
+func (d *directive) isDone(r *cluster.Resource) bool {
+	return r.Status.Rollout.Directive == d.sent || r.Annotations[cluster.RolloutAnnotation] != d.sent
+}
+
+func isBelowTarget(r *cluster.Resource) bool {
+	return r.Status.Stage != nil && *r.Status.Stage < r.Spec.Stage
+}
+
+// standstill is the operator's explanation of why the cluster does not move.
+func standstill(r *cluster.Resource) string {
+	if c := r.Condition("SpecAccepted"); c != nil && c.Status == "False" {
+		return text.Sentence(c.Message)
+	}
+	return text.Sentence(r.Status.Rollout.Message)
+}
