@@ -4,6 +4,7 @@ import io.ringrift.agent.gateway.load.AnswerLimit;
 import io.ringrift.agent.gateway.load.LargeResults;
 import io.ringrift.agent.gateway.restore.RestoreGate;
 import io.ringrift.agent.http.validation.Body;
+import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.Answer;
@@ -109,12 +110,18 @@ final class Admission {
         };
     }
 
-    /** If so, the log would refuse another downgrade. */
+    /**
+     * Whether a downgrade has nothing to do. A repeated one does go through the log, because a voter that has restarted
+     * has forgotten it, unless an older voter already keeps leaders from upgrading.
+     */
     private boolean isDowngraded(int target, int needed) {
         try {
-            return log.mayAct()
-                    && log.newestEntry() < needed
-                    && log.readLocal(state -> state.isQueueReadableBy(target));
+            if (!log.mayAct()) {
+                return false;
+            }
+            int allowed = log.readLocal(ReplicatedState::allowedKind);
+            int newest = allowed == target ? log.newestReadable(EntryKinds.NEWEST) : log.newestEntry();
+            return newest < needed && log.readLocal(state -> state.isQueueReadableBy(target));
         } catch (StateLogException stopped) {
             return false;
         }

@@ -6,8 +6,10 @@ import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateLogException.Kind;
 import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.Rules;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.telemetry.Metrics;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -41,6 +43,7 @@ final class GroupCommit {
 
     private final LongSupplier millis;
     private final IntSupplier newestEntry;
+    private final IntSupplier newestReadable;
     private final IntSupplier preferredEntry;
     private final Function<byte[], CompletionStage<Applied>> propose;
     private final BiConsumer<Duration, Runnable> later;
@@ -87,6 +90,7 @@ final class GroupCommit {
     /**
      * @param millis what time it is for the state: commands see it as the time of their entry
      * @param newestEntry the highest kind of entry that every voter reads
+     * @param newestReadable the same without the limit that a downgrade sets, which does not bind its own repetition
      * @param preferredEntry the kind of entry in which requests come to most; written where every voter reads it
      * @param propose appends an entry
      * @param later does something after a while, precise to a fraction of a millisecond
@@ -94,11 +98,13 @@ final class GroupCommit {
     GroupCommit(
             LongSupplier millis,
             IntSupplier newestEntry,
+            IntSupplier newestReadable,
             IntSupplier preferredEntry,
             Function<byte[], CompletionStage<Applied>> propose,
             BiConsumer<Duration, Runnable> later) {
         this.millis = millis;
         this.newestEntry = newestEntry;
+        this.newestReadable = newestReadable;
         this.preferredEntry = preferredEntry;
         this.propose = propose;
         this.later = later;
@@ -190,13 +196,22 @@ final class GroupCommit {
             return Optional.of(NOT_LEADER);
         }
         int kind = StateRequest.kind(command);
-        if (kind > EntryKinds.FIRST && kind > newestEntry.getAsInt()) {
+        if (kind > EntryKinds.FIRST && kind > newestEntry.getAsInt() && !isReadableDowngrade(command)) {
             return Optional.of(UPGRADE_PENDING);
         }
         return waiting.size() >= MAX_WAITING || waitingBytes + command.length > MAX_WAITING_BYTES
                 ? Optional.of(new Outcome.Failed(
                         Kind.OVERLOADED, "Too many commands wait to be replicated. This one was not applied."))
                 : Optional.empty();
+    }
+
+    private boolean isReadableDowngrade(byte[] command) {
+        try {
+            return StateRequest.kind(command) <= newestReadable.getAsInt()
+                    && Rules.isDowngrade(StateRequest.decode(command).command());
+        } catch (IOException unreadable) {
+            return false;
+        }
     }
 
     /** The next entry's commands; empty while one is under way. Holds the lock. */

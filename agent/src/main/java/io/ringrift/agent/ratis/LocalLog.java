@@ -48,6 +48,7 @@ public final class LocalLog implements StateLog {
         this.commands = new GroupCommit(
                 this::entryMillis,
                 this::newestEntry,
+                () -> newestReadable(EntryKinds.FIRST),
                 () -> peer.get().map(Peer::preferredEntry).orElse(EntryKinds.FIRST),
                 this::propose,
                 (wait, what) -> CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
@@ -106,6 +107,11 @@ public final class LocalLog implements StateLog {
     @Override
     public int newestEntry() {
         return peer.get().map(Peer::newestEntry).orElse(EntryKinds.FIRST);
+    }
+
+    @Override
+    public int newestReadable(int ofAbsent) {
+        return peer.get().map(running -> running.newestReadable(ofAbsent)).orElse(EntryKinds.FIRST);
     }
 
     @Override

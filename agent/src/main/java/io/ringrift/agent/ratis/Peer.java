@@ -27,6 +27,9 @@ public interface Peer {
     /** The same if voters that have not been heard read {@code ofAbsent}. */
     int newestEntry(int ofAbsent);
 
+    /** The same without the limit that a downgrade sets. */
+    int newestReadable(int ofAbsent);
+
     /** The kind of entry in which requests come to most now, whoever reads it. */
     int preferredEntry();
 

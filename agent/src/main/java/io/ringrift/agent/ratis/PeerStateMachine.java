@@ -207,12 +207,15 @@ final class PeerStateMachine extends BaseStateMachine {
         Applied applied;
         WorkEvents work = new WorkEvents();
         boolean wasPiece;
+        boolean wasDowngrade;
         boolean wasEmpty = stateBytes == 0;
         lock.beginWrite();
         try {
             Optional<String> restoring = state.restoring();
             state.observe(transaction.getStateMachineContext() instanceof Pending ? work : WorkObserver.NONE);
+            long downgrades = state.downgrades();
             applied = state.apply(data);
+            wasDowngrade = state.downgrades() > downgrades;
             wasPiece = state.restoring().isPresent() && !state.restoring().equals(restoring);
             noteKinds();
             stateBytes = state.bytes();
@@ -229,7 +232,7 @@ final class PeerStateMachine extends BaseStateMachine {
             lock.endWrite();
         }
         // A snapshot in the middle of a restore would write all pieces again, and be outdated by the last one.
-        if (snapshots.applied(data.length) && !wasPiece) {
+        if ((snapshots.applied(data.length) && !wasPiece) || wasDowngrade) {
             snapshot();
         }
         if (transaction.getStateMachineContext() instanceof Pending pending) {

@@ -23,6 +23,7 @@ import io.ringrift.agent.ratis.storage.RaftDirectory;
 import io.ringrift.agent.ratis.transport.Sockets;
 import io.ringrift.agent.security.TlsWatch;
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.ResumeEntries;
 import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.telemetry.OutOfMemoryExit;
 import java.io.IOException;
@@ -362,33 +363,46 @@ public final class RaftHost implements RaftPort {
         if (running == null || latest.term() != term) {
             return;
         }
-        firstEntry(running, term, epoch)
-                .ifPresent(entry -> running.propose(entry).whenComplete((applied, failure) -> {
-                    if (failure != null) {
-                        log.log(Level.DEBUG, "[Raft] Failed to start epoch {0}: {1}", epoch, failure.getMessage());
-                    }
-                    tellSoon();
-                }));
+        proposeInOrder(running, epoch, firstEntries(running, term, epoch));
+    }
+
+    private void proposeInOrder(Peer running, long epoch, List<byte[]> entries) {
+        if (entries.isEmpty()) {
+            return;
+        }
+        running.propose(entries.getFirst()).whenComplete((applied, failure) -> {
+            if (failure != null) {
+                log.log(Level.DEBUG, "[Raft] Failed to start epoch {0}: {1}", epoch, failure.getMessage());
+            } else if (applied.accepted()) {
+                proposeInOrder(running, epoch, entries.subList(1, entries.size()));
+            }
+            tellSoon();
+        });
     }
 
     /** Empty if it is too early to choose. The order to begin is repeated every second. */
-    private Optional<byte[]> firstEntry(Peer running, long term, long epoch) {
+    private List<byte[]> firstEntries(Peer running, long term, long epoch) {
         byte[] plain = ReplicatedState.begin(epoch, directory.nodeId());
         if (!running.read(
                 state -> state.work().size() > 0 && state.work().rules().recordsHistory())) {
-            return Optional.of(plain);
+            return List.of(plain);
         }
         long millis = running.clock().millis();
         Duration gap = Duration.ofMillis(millis - running.read(ReplicatedState::nowMillis));
-        return switch (suspensions.decide(term, gap, running.newestEntry(readBeforeStop), now())) {
-            case BEGIN -> Optional.of(plain);
-            case WAIT -> Optional.empty();
+        int kind = running.newestEntry(readBeforeStop);
+        List<byte[]> resume = running.read(state -> ResumeEntries.of(state, epoch, directory.nodeId(), millis));
+        return switch (suspensions.decide(term, gap, kind, now())) {
+            case BEGIN ->
+                kind >= EntryKinds.RESUME && running.read(state -> ResumeEntries.areNeededAgain(state, millis))
+                        ? resume
+                        : List.of(plain);
+            case WAIT -> List.of();
             case RESUME -> {
                 log.log(
                         Level.INFO,
                         "[Raft] The queue resumes after {0} s; running jobs get time to report",
                         text(gap.toSeconds()));
-                yield Optional.of(ReplicatedState.resume(epoch, directory.nodeId(), millis));
+                yield resume;
             }
         };
     }

@@ -272,6 +272,11 @@ final class RatisPeer implements Peer {
 
     @Override
     public int newestEntry(int ofAbsent) {
+        return Math.min(machine.allowedEntry(), newestReadable(ofAbsent));
+    }
+
+    @Override
+    public int newestReadable(int ofAbsent) {
         try {
             Collection<RaftPeer> voters =
                     server.getDivision(group).getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER);
@@ -281,10 +286,10 @@ final class RatisPeer implements Peer {
             return voters.stream()
                     .filter(peer -> !peer.getId().equals(self))
                     .mapToInt(peer -> newestEntryOf(peer.getId()).orElse(ofAbsent))
-                    .reduce(Math.min(machine.allowedEntry(), ofRemoved), Math::min);
+                    .reduce(ofRemoved, Math::min);
         } catch (IOException closed) {
             // A lower kind would make the sender repeat a report without its attempt number, at the next leader.
-            return Math.min(machine.allowedEntry(), machine.newestApplied());
+            return machine.newestApplied();
         }
     }
 

@@ -18,6 +18,7 @@ final class Downgrade {
     private OptionalInt requested = OptionalInt.empty();
     private int pausedAtKind;
     private long pausedUntilMillis;
+    private long count;
 
     /** It takes effect at the end of the entry, because the entry's other requests may need the newer rules. */
     Answer request(int kind) {
@@ -30,12 +31,17 @@ final class Downgrade {
         OptionalInt done = requested;
         requested = OptionalInt.empty();
         done.ifPresent(kind -> {
+            count++;
             pausedAtKind = kind;
             pausedUntilMillis = now + PAUSE_MILLIS;
             tables.work.retention.downgradeTo(kind);
             deduplicator.reduceTo(kind);
         });
         return done;
+    }
+
+    long count() {
+        return count;
     }
 
     /** The highest kind of entry that a leader may write. */

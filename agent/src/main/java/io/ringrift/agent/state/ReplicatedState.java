@@ -180,7 +180,7 @@ public final class ReplicatedState {
 
     /** Takes the place of everything. Where it fails nothing has changed. @throws IOException no snapshot, or a damaged one */
     public void readSnapshot(Source source) throws IOException {
-        StateImage read = slow.run(() -> StateImage.read(source, Formats.NEWEST));
+        StateImage read = slow.run(() -> StateImage.read(new Decoder(source).refusingUnknownFields(), Formats.NEWEST));
         dropped = Optional.empty();
         tables = read.tables();
         deduplicator = read.deduplicator();
@@ -355,6 +355,11 @@ public final class ReplicatedState {
     /** The highest kind of entry that a leader may write, whatever the voters read. */
     public int allowedKind() {
         return downgrade.allowedKind(tables.work.rules(), now);
+    }
+
+    /** How many downgrades were applied here. Older agents cannot read their entries, so a snapshot must follow each. */
+    public long downgrades() {
+        return downgrade.count();
     }
 
     /** Whether a voter whose newest kind of entry is this one can read the queue. */

@@ -34,6 +34,9 @@ public interface StateLog {
     /** The highest kind of entry that every voter is known to read. */
     int newestEntry();
 
+    /** The same without the limit that a downgrade sets, if voters that are away read {@code ofAbsent}. */
+    int newestReadable(int ofAbsent);
+
     /** What time it is for the state, in milliseconds since 1970. Throws {@link StateLogException} where no peer runs here. */
     long nowMillis();
 

@@ -39,6 +39,11 @@ final class InstantLog implements StateLog {
     }
 
     @Override
+    public int newestReadable(int ofAbsent) {
+        return newestEntry();
+    }
+
+    @Override
     public int newestEntry() {
         return EntryKinds.NEWEST;
     }

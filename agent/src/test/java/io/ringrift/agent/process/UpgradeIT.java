@@ -81,10 +81,19 @@ class UpgradeIT {
                             .getJsonObject("sweep")
                             .getInteger("pending"))
                     .isOne();
-            // The second request finds nothing to do, and is not refused for the pause that the first began.
-            for (int request = 0; request < 2; request++) {
-                ask(client, "POST", "/raft/downgrade", "{\"to\": \"0.3.0\"}").expect(200);
-            }
+            downgradeToSweeps(client);
+            snapshot(voters);
+            // A voter forgets the downgrade when it restarts, so the repeat must reach it before it leads.
+            String leader = get(client, "/raft/status").getString("leader");
+            AgentProcess follower = voters.get(leader.equals("n-1") ? 2 : 1);
+            follower.kill();
+            follower.start();
+            await().atMost(AgentCluster.PATIENCE)
+                    .until(() -> follower.get("/raft/status").isPresent());
+            downgradeToSweeps(client);
+            String transfer = "{\"to\": \"" + follower.nodeId() + "\"}";
+            await().atMost(AgentCluster.PATIENCE)
+                    .until(() -> ask(client, "POST", "/raft/transfer", transfer).status() == 200);
             assertThat(ask(client, "POST", "/work-sweeps/s", sweep).expect(503).getString("code"))
                     .isEqualTo("UPGRADE_PENDING");
             assertThat(ask(client, "DELETE", "/work/s-1", "").expect(200).fieldNames())
@@ -97,6 +106,62 @@ class UpgradeIT {
     @Tag("long")
     void theSameHoldsForTheReleaseBeforeHistories() {
         upgradeAndGoBack("5135b53", UpgradeIT::downgrade);
+    }
+
+    /** The operator recognizes both messages. The snapshot's is in the status only if the log no longer reaches back. */
+    @Test
+    @Tag("long")
+    void agentsThatWereSetBackTooEarlySaySoAndLoseNothing() {
+        try (AgentCluster cluster = new AgentCluster(root, 3, AgentCluster.THREE_VOTERS).start()) {
+            List<AgentProcess> voters = cluster.agents();
+            StateClient client = new StateClient(voters.getFirst());
+            Path released = ReleasedVersion.agentJar("8d872db");
+            cluster.awaitRaft(voters);
+            String sweep = "{\"work_type\": \"t\", \"items\": [{\"number\": 1}]}";
+            await().atMost(AgentCluster.PATIENCE)
+                    .until(() -> ask(client, "POST", "/work-sweeps/s", sweep).status() == 200);
+            await().atMost(AgentCluster.PATIENCE)
+                    .until(() -> client.get("/work/s-1?consistency=stale").status() == 200);
+            snapshot(voters.subList(0, 1));
+
+            restartAll(voters, released);
+
+            awaitRaftMessage(voters, "which a newer agent wrote");
+            await().atMost(AgentCluster.PATIENCE)
+                    .until(() -> voters.getFirst().output().contains("a snapshot of version 5, and 4 is known"));
+
+            restartAll(voters, AgentProcess.jar());
+            cluster.awaitRaft(voters);
+            downgradeToSweeps(client);
+            snapshot(voters);
+            restartAll(voters, released);
+            cluster.awaitRaft(voters);
+            assertThat(get(client, "/work/s-1").getString("status")).isEqualTo("pending");
+        }
+    }
+
+    private static void restartAll(List<AgentProcess> voters, Path jar) {
+        voters.forEach(AgentProcess::kill);
+        voters.forEach(voter -> voter.use(jar).start());
+    }
+
+    private static void awaitRaftMessage(List<AgentProcess> voters, String words) {
+        await().atMost(AgentCluster.PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(voters)
+                        .extracting(voter -> voter.get("/status")
+                                .orElseThrow()
+                                .getJsonObject("swim_raft")
+                                .getJsonObject("raft")
+                                .getString("message"))
+                        .anySatisfy(message -> assertThat(message).contains(words)));
+    }
+
+    private static void downgradeToSweeps(StateClient client) {
+        await().atMost(AgentCluster.PATIENCE)
+                .until(() -> ask(client, "POST", "/raft/downgrade", "{\"to\": \"0.3.0\"}")
+                                .status()
+                        == 200);
     }
 
     private void upgradeAndGoBack(String release, BiConsumer<List<AgentProcess>, StateClient> prepare) {

@@ -30,6 +30,7 @@ class GroupCommitTest {
     private final GroupCommit commands = new GroupCommit(
             () -> 1,
             () -> newestEntry,
+            () -> newestEntry,
             () -> preferredEntry,
             entry -> {
                 latest = entry;

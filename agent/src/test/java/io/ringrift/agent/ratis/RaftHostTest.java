@@ -129,6 +129,11 @@ class RaftHostTest {
         }
 
         @Override
+        public int newestReadable(int ofAbsent) {
+            return newestEntry();
+        }
+
+        @Override
         public int newestEntry() {
             return EntryKinds.FIRST;
         }

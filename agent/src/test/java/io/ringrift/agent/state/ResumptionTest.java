@@ -30,10 +30,10 @@ class ResumptionTest {
 
     private void suspendFor(long hours) {
         replica.now += hours * HOUR;
-        assertThat(replica.state
-                        .apply(ReplicatedState.resume(++replica.epoch, "n1", replica.now))
-                        .accepted())
-                .isTrue();
+        replica.epoch += 2;
+        for (byte[] entry : ResumeEntries.of(replica.state, replica.epoch, "n1", replica.now)) {
+            assertThat(replica.state.apply(entry).accepted()).isTrue();
+        }
     }
 
     private void heartbeat(WorkItem item) {
@@ -62,6 +62,28 @@ class ResumptionTest {
 
         assertThat(queue.complete(job, 1)).isInstanceOf(Answer.Work.class);
         assertThat(queue.get("job").status()).isEqualTo(Status.COMPLETED);
+    }
+
+    @Test
+    void neitherWhatFellDueMeanwhileNorAnotherLeaderShortensTheGracePeriod() {
+        Command.Terms terms = new Command.Terms(10_000, 0, 0, List.of());
+        replica.add(new Command.NewWork(Optional.of("job"), "t", Replica.json("{}"), 50, 1, HOUR, terms));
+        WorkItem job = replica.start("w");
+        queue.ask(new Command.AcquireLock("lock", "owner", 30_000));
+        suspendFor(2);
+
+        replica.pass(1);
+        replica.pass(10);
+        assertThat(queue.get("job").status()).isEqualTo(Status.RUNNING);
+        assertThat(replica.state.isFree("lock")).isTrue();
+
+        assertThat(ResumeEntries.areNeededAgain(replica.state, replica.now)).isTrue();
+        suspendFor(0);
+        replica.pass(1);
+        replica.pass(10);
+        assertThat(queue.get("job").status()).isEqualTo(Status.RUNNING);
+        heartbeat(job);
+        assertThat(ResumeEntries.areNeededAgain(replica.state, replica.now)).isFalse();
     }
 
     @Test

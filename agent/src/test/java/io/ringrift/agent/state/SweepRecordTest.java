@@ -4,8 +4,11 @@ import static io.ringrift.agent.state.RecordedSweeps.TYPE;
 import static io.ringrift.agent.state.RecordedSweeps.bulk;
 import static io.ringrift.agent.state.RecordedSweeps.submit;
 import static io.ringrift.agent.state.Replica.json;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringrift.agent.state.backup.RestorePlan;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
@@ -23,11 +26,15 @@ import io.ringrift.agent.state.model.SweepLimits;
 import io.ringrift.agent.state.model.WorkItem;
 import io.ringrift.agent.state.model.WorkItem.Status;
 import io.ringrift.agent.state.timeline.EndCursor;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 
 class SweepRecordTest {
@@ -53,6 +60,26 @@ class SweepRecordTest {
         assertThat(count(all, Disposition.CREATED_AGAIN)).isEqualTo(forgotten);
         assertThat(progress("s").submitted()).isEqualTo(150);
         assertThat(progress("s").sweep().gone().total()).isZero();
+    }
+
+    @Test
+    void aSnapshotOrBackupWithAnUnknownFieldIsRefused() throws IOException {
+        queue.ask(submit("s", 1, 1, 0, false).withDigest("digest"));
+        byte[] snapshot = replica.snapshot();
+        // Field 6 becomes field 99. Its key takes another byte, and the rows are read before the checksum.
+        byte[] newer = new String(snapshot, ISO_8859_1)
+                .replace("\062\006digest", "\232\006\006digest")
+                .getBytes(ISO_8859_1);
+        var backup = new ByteArrayOutputStream();
+        try (var packed = new GZIPOutputStream(backup)) {
+            packed.write(newer);
+        }
+
+        assertThatThrownBy(() -> replica.state.readSnapshot(new ByteArrayInputStream(newer)::read))
+                .hasMessageContaining("field 99, which a newer agent wrote");
+        assertThatThrownBy(() -> RestorePlan.of(new ArrayDeque<>(List.of(backup.toByteArray())), 0, 1 << 30))
+                .hasMessageContaining("field 99, which a newer agent wrote");
+        assertThat(replica.snapshot()).isEqualTo(snapshot);
     }
 
     @Test

@@ -41,6 +41,10 @@ final class StatusDocument {
     /** Far more than versions of a log's entries come to. */
     private static final int MOST_FEATURES = 32;
 
+    /** What every release says of a log or a snapshot that is too new for it. */
+    private static final Pattern NEWER_STATE =
+            Pattern.compile("which a newer agent wrote|a snapshot of version [1-9]\\d?, and");
+
     /** What of a status decides something, and what is only shown. */
     record Answer(AgentReport report, AgentFigures figures) {
         Answer with(AgentReport other) {
@@ -108,7 +112,8 @@ final class StatusDocument {
                 leader.getLong("epoch", 0L),
                 Optional.ofNullable(shared(leader.getString("source"))),
                 raft.getBoolean("enabled", false)
-                        ? Optional.of(raft(raft, object(status, "replicated_state")))
+                        ? Optional.of(
+                                raft(raft, object(status, "replicated_state"), status.getString("version", "unknown")))
                         : Optional.empty(),
                 fallbacks(status, swimRaft),
                 shared(status.getString("view_hash", "")),
@@ -217,10 +222,20 @@ final class StatusDocument {
         }
     }
 
-    private static RaftPeer raft(JsonObject raft, JsonObject state) {
+    private static String withWayOut(String message, String version) {
+        return NEWER_STATE.matcher(message).find()
+                ? "its agent, version " + version + ", cannot read the state, which a newer agent wrote. Set"
+                        + " spec.agent.image to the newer image again. Then, at stage 3 or 4, follow \"Going back\" in"
+                        + " docs/operate/compatibility.md."
+                : message;
+    }
+
+    private static RaftPeer raft(JsonObject raft, JsonObject state, String version) {
         return new RaftPeer(
                 raft.getBoolean("available", false),
-                Optional.ofNullable(raft.getString("message")).map(StatusDocument::shorten),
+                Optional.ofNullable(raft.getString("message"))
+                        .map(message -> withWayOut(message, version))
+                        .map(StatusDocument::shorten),
                 Optional.ofNullable(shared(raft.getString("leader"))),
                 raft.getLong("term", 0L),
                 voters(raft, "voters"),

@@ -60,6 +60,15 @@ class StatusDocumentTest {
                 .isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"an entry of kind 10, which a newer agent wrote.", "a snapshot of version 5, and 4 is known"})
+    void anAgentThatIsTooOldForItsStateIsNamedWithTheWayOut(String message) {
+        AgentReport report = report("""
+                {"node_id": "a", "version": "0.3.0", "swim_raft": {"raft": {"enabled": true, "message": "%s"}}}""".formatted(message));
+        assertThat(report.raft().orElseThrow().message().orElseThrow()).contains("version 0.3.0", "spec.agent.image");
+    }
+
     @Test
     void readsAllThatMatters() {
         AgentReport report = report("""

@@ -48,6 +48,7 @@ final class BackupCopy {
     BackupCopy(Source packed, Encoder out, long counter, BackupCheck check) throws IOException {
         this.in = new CopyingDecoder(Backup.unpack(packed, Long.MAX_VALUE), out, counter);
         this.check = check;
+        in.refusingUnknownFields();
         in.beginRow(MAX_HEAD);
         StateImage.Head head = StateImage.readHead(in, Formats.NEWEST);
         version = head.version();

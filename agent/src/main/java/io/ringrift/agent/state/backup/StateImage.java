@@ -62,8 +62,7 @@ public record StateImage(
      * @param newest the highest version that may come
      * @throws IOException if it is damaged, or no snapshot
      */
-    public static StateImage read(Source source, int newest) throws IOException {
-        Decoder in = new Decoder(source);
+    public static StateImage read(Decoder in, int newest) throws IOException {
         Head head = readHead(in, newest);
         for (TableReader table : head.image().tables().rows(head.version())) {
             table.head().read(in);
@@ -77,7 +76,7 @@ public record StateImage(
 
     /** Reads an unpacked backup, and fails if it is beyond the limits. */
     static Tables readBackup(Source source, Backup.Limits limits) throws IOException {
-        Tables tables = read(source, limits.version()).tables();
+        Tables tables = read(new Decoder(source), limits.version()).tables();
         limits.requireState(tables.bytes());
         return tables;
     }

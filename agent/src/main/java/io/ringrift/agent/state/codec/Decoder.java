@@ -24,6 +24,7 @@ public sealed class Decoder permits CopyingDecoder {
     private byte[] buffer;
     private int at;
     private int end;
+    private boolean refusesUnknownFields;
 
     public Decoder(byte[] bytes) {
         this(bytes, 0, bytes.length);
@@ -39,6 +40,21 @@ public sealed class Decoder permits CopyingDecoder {
     public Decoder(Source source) {
         this.source = Optional.of(source);
         this.buffer = new byte[PIECE];
+    }
+
+    /**
+     * For snapshots and uploaded backups, where a skipped field would be lost for good. Not for log entries, which every
+     * release must apply alike.
+     */
+    public Decoder refusingUnknownFields() {
+        refusesUnknownFields = true;
+        return this;
+    }
+
+    void unknownField(int number) throws IOException {
+        if (refusesUnknownFields) {
+            throw malformed("field " + number + ", which a newer agent wrote; use that version");
+        }
     }
 
     /** Of a message that begins with its version. */

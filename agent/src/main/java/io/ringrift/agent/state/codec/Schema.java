@@ -9,7 +9,8 @@ import java.util.function.Function;
 
 /**
  * Stores a record as tagged, optional fields. It names one field for each component, in the record's order. A field's
- * number is never changed or used again. A reader skips the numbers that it does not know.
+ * number is never changed or used again. A reader skips the numbers that it does not know, unless it is
+ * {@link Decoder#refusingUnknownFields}.
  *
  * <p>A message is a group of Protocol Buffers ("delimited" encoding), so nothing has to be measured before it is
  * written.
@@ -99,6 +100,10 @@ public final class Schema<T> implements FieldType<T> {
         });
     }
 
+    List<Field<T, ?>> fields() {
+        return fields;
+    }
+
     Class<T> type() {
         return constructor.getDeclaringClass();
     }
@@ -133,6 +138,7 @@ public final class Schema<T> implements FieldType<T> {
         for (int key = key(in); key != (number << 3 | END_OF_GROUP); key = key(in)) {
             int position = key >> 3 < positions.length ? positions[key >> 3] : -1;
             if (position < 0) {
+                in.unknownField(key >> 3);
                 skip(in, key, 0);
             } else if ((key & 7) == fields.get(position).type().wireType()) {
                 values[position] = fields.get(position).type().read(in, key >> 3, values[position]);

@@ -20,7 +20,7 @@ public final class Formats {
     /** Adds what came with {@link EntryKinds#SWEEPS}. */
     public static final int SWEEPS = 4;
 
-    /** Rows are tagged fields, so a new field needs no further version. */
+    /** Rows are tagged fields, but each release with new fields needs another version: 0.4.0 would drop them. */
     public static final int TAGGED = 5;
 
     public static final int NEWEST = TAGGED;
@@ -39,6 +39,15 @@ public final class Formats {
             return CORDONS;
         }
         return entryKind >= EntryKinds.LEASES ? LEASES : PLAIN;
+    }
+
+    /** The lowest kind of entry whose readers also read this version. */
+    static int firstKindReading(int version) {
+        int kind = EntryKinds.FIRST;
+        while (kind < EntryKinds.NEWEST && readBy(kind) < version) {
+            kind++;
+        }
+        return kind;
     }
 
     /** The lowest version that can hold all of these values. */

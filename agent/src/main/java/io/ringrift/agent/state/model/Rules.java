@@ -61,6 +61,10 @@ public record Rules(int kind, SweepLimits sweeps) {
         return Math.max(CommandSchemas.ALL.kind(command), ofCommand(command));
     }
 
+    public static boolean isDowngrade(Command command) {
+        return command instanceof Command.DowngradeTo || command instanceof QueueCommands.Downgrade;
+    }
+
     /** Whether a full disk refuses the command. It still takes what ends, renews or deletes something. */
     public static boolean addsData(Command command) {
         return switch (command) {
@@ -95,7 +99,7 @@ public record Rules(int kind, SweepLimits sweeps) {
                 list.type().isEmpty() && list.status().orElse(null) != WorkItem.Status.CANCELLED ? FIRST : LEASES;
             case Command.DeleteKey delete -> delete.ifVersion().isEmpty() ? FIRST : CONDITIONAL_DELETES;
             case Command.AcquireLock acquire -> acquire.holder().isEmpty() ? FIRST : LEASES;
-            case Command.RestoreVersioned piece -> piece.version() < Formats.TAGGED ? SWEEPS : TAGGED;
+            case Command.RestoreVersioned piece -> Math.max(SWEEPS, Formats.firstKindReading(piece.version()));
             case Command.PutKey _,
                     Command.GetKey _,
                     Command.ListKeys _,

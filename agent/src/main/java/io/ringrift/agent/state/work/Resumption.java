@@ -3,9 +3,9 @@ package io.ringrift.agent.state.work;
 import io.ringrift.agent.state.model.WorkItem;
 
 /** Moves the queue's deadlines past a time in which nobody could report or read anything. */
-final class Resumption {
+public final class Resumption {
     /** No claim ends sooner after the return, because a worker's own agent may be switched on later than the leader. */
-    static final long GRACE_MILLIS = 60_000;
+    public static final long GRACE_MILLIS = 60_000;
 
     private Resumption() {}
 

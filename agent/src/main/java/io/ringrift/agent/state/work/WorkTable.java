@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Stores the work items, and keeps their index and their share of the budget current. A completed item that unfinished
@@ -38,8 +39,8 @@ final class WorkTable {
     /** For each id, the number of unfinished items that have it as an input. */
     private final Map<String, Integer> readers = new HashMap<>();
 
-    /** How many items have a field that no released format holds. */
-    private int taggedItems;
+    /** How many items need each kind of entry for their newest field. */
+    private final int[] itemsByKind = new int[EntryKinds.NEWEST + 1];
 
     private long unfinishedBytes;
 
@@ -84,8 +85,14 @@ final class WorkTable {
 
     /** The lowest version of a snapshot that can hold the items, the sweeps and the rules. */
     int version() {
-        if (taggedItems > 0 || !sweeps.all().isEmpty()) {
-            return Formats.TAGGED;
+        int kind = IntStream.concat(
+                        IntStream.range(0, itemsByKind.length).filter(needed -> itemsByKind[needed] > 0),
+                        sweeps.all().stream()
+                                .mapToInt(sweep -> Math.max(EntryKinds.TAGGED, RowSchemas.SWEEP.kind(sweep))))
+                .max()
+                .orElse(0);
+        if (kind >= EntryKinds.TAGGED) {
+            return Formats.readBy(kind);
         }
         return rules.recordsHistory() ? rules.snapshotVersion() : Formats.of(items.values(), ItemCodec::version);
     }
@@ -191,7 +198,7 @@ final class WorkTable {
         index.add(item, kept);
         lanes.add(item);
         sweeps.link(item);
-        taggedItems += Integer.signum(RowSchemas.ITEM.kind(item));
+        itemsByKind[RowSchemas.ITEM.kind(item)]++;
         ended.add(item, kept);
         unfinishedBytes += item.status().isFinished() && !kept ? 0 : item.size();
         budget.add(item.size(), item.status().isFinished() && !kept);
@@ -202,7 +209,7 @@ final class WorkTable {
         index.remove(item, kept);
         lanes.remove(item);
         sweeps.unlink(item);
-        taggedItems -= Integer.signum(RowSchemas.ITEM.kind(item));
+        itemsByKind[RowSchemas.ITEM.kind(item)]--;
         ended.remove(item, kept);
         unfinishedBytes -= item.status().isFinished() && !kept ? 0 : item.size();
         budget.remove(item.size(), item.status().isFinished() && !kept);
