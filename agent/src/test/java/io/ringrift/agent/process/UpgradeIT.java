@@ -133,6 +133,11 @@ class UpgradeIT {
             restartAll(voters, AgentProcess.jar());
             cluster.awaitRaft(voters);
             downgradeToSweeps(client);
+            // A snapshot covers only what its voter has applied.
+            await().atMost(AgentCluster.PATIENCE)
+                    .untilAsserted(() -> assertThat(voters)
+                            .noneMatch(voter -> get(new StateClient(voter), "/work/s-1?consistency=stale")
+                                    .containsKey("sweep")));
             snapshot(voters);
             restartAll(voters, released);
             cluster.awaitRaft(voters);
