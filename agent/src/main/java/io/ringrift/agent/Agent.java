@@ -246,6 +246,7 @@ final class Agent {
         StateGateway state = new StateGateway(vertx, view, loop::now, raft.localLog(), forwards, run);
         OutputGateway output = new OutputGateway(loops.rest(), view, loop::now, raft.localLog(), state, outputs);
         FaultMonitor faults = new FaultMonitor(fault -> incidents.faultBegan(fault, loop.view()));
+        faults.add(raft::faults);
         faults.start(vertx, metrics);
         server = new RestServer(
                 loops.rest(),

@@ -318,13 +318,13 @@ final class RaftSide {
         return (nodeId.equals(self) ? status : heard.getOrDefault(nodeId, VoterStatus.NONE)).room();
     }
 
-    /** To a voter whose disk has room, where this leader's has none. */
-    private Optional<String> roomier() {
-        return room(self).refuses()
-                ? Retirement.successor(
-                        report,
-                        nodeId -> bully.couldTakeOver(nodeId) && !room(nodeId).refuses())
-                : Optional.empty();
+    /** A voter with room on its disk, if this leader's disk is full or slow, or if it loses packets. */
+    private Optional<String> healthier() {
+        return Retirement.successor(
+                report,
+                nodeId -> (room(self).refuses() || report.health().successors().contains(nodeId))
+                        && bully.couldTakeOver(nodeId)
+                        && !room(nodeId).refuses());
     }
 
     private void tellAddresses() {
@@ -432,7 +432,7 @@ final class RaftSide {
         Optional<RaftOrder> step = VoterChange.next(own, report, config.raft().voters(), present)
                 .<RaftOrder>map(next -> next)
                 .or(() -> VoterChange.successor(own, report, config.raft().voters())
-                        .or(this::roomier)
+                        .or(this::healthier)
                         .map(RaftOrder.Transfer::new));
         step.ifPresent(order -> {
             outbox.raft(order);

@@ -15,6 +15,10 @@ public record Fault(Kind kind, String member, Optional<String> peer, String mess
     /** What is broken. The operator and the plugin need not know a kind to report it. */
     public enum Kind implements Token {
         /** The member reaches the peer only through another member. */
-        BROKEN_LINK
+        BROKEN_LINK,
+        /** The voter's disk hangs, or is much slower than another voter's. */
+        SLOW_DISK,
+        /** The voter's answers are often late, unlike those of the other voters. */
+        PACKET_LOSS
     }
 }

@@ -27,6 +27,7 @@ import java.util.OptionalLong;
  * @param diskUse empty while no peer is wanted
  * @param damaged what the disk held of the replicated state cannot be read, so no peer starts on it
  * @param reach which other voters it gets through to; empty unless it is one of several voters
+ * @param health which voters do much worse than the others
  */
 @RecordBuilder
 public record RaftReport(
@@ -50,7 +51,8 @@ public record RaftReport(
         Map<PeerId, Progress> followers,
         Optional<DiskUse> diskUse,
         boolean damaged,
-        Optional<VoterLinks.Reach> reach)
+        Optional<VoterLinks.Reach> reach,
+        HealthAssessment health)
         implements RaftReportBuilder.With {
 
     /** How a peer does. */
@@ -101,7 +103,8 @@ public record RaftReport(
                 Map.of(),
                 Optional.empty(),
                 false,
-                Optional.empty());
+                Optional.empty(),
+                HealthAssessment.NONE);
     }
 
     /** The same a while later, if nothing has changed but the time. */

@@ -3,6 +3,7 @@ package io.ringrift.agent.ratis;
 import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.coordinator.io.RaftPort;
 import io.ringrift.agent.cpu.Slowdown;
+import io.ringrift.agent.faults.Fault;
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.network.TcpPort;
@@ -202,6 +203,11 @@ public final class RaftHost implements RaftPort {
     /** Tells the host, from any thread, whether the configuration switches the queue off. */
     public void queueConfigured(boolean off) {
         suspensions.configured(off, now());
+    }
+
+    /** The voters' slow disks and packet loss that this node knows of. */
+    public List<Fault> faults() {
+        return latest.health().faults();
     }
 
     /** What is asked of the peer, by others than the loop. */
@@ -495,6 +501,12 @@ public final class RaftHost implements RaftPort {
         supervise(now);
         death.follow(now, addresses);
         tellStall(now);
+        if (!now.health().successors().isEmpty() && latest.health().successors().isEmpty()) {
+            log.log(
+                    Level.WARNING,
+                    "[Raft] This leader has a slow disk or loses packets; trying to hand over to one of {0}",
+                    now.health().successors());
+        }
         latest = now;
         followers.forEach(follower -> follower.accept(now));
     }

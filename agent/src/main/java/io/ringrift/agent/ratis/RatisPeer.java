@@ -4,6 +4,7 @@ import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.raft.DiskUse;
+import io.ringrift.agent.raft.HealthAssessment;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.PeerPlan;
 import io.ringrift.agent.raft.RaftReport;
@@ -14,11 +15,12 @@ import io.ringrift.agent.raft.failover.ElectionBackoff;
 import io.ringrift.agent.raft.failover.FormerLeases;
 import io.ringrift.agent.raft.failover.PreVoteTieBreak;
 import io.ringrift.agent.raft.group.RemovedVoters;
+import io.ringrift.agent.ratis.health.HealthMonitor;
+import io.ringrift.agent.ratis.health.PeerProbes;
 import io.ringrift.agent.ratis.leader.Followers;
 import io.ringrift.agent.ratis.settings.RaftSettings;
 import io.ringrift.agent.ratis.settings.VariableTimeouts;
 import io.ringrift.agent.ratis.storage.RaftDirectory;
-import io.ringrift.agent.ratis.transport.PeerProbes;
 import io.ringrift.agent.ratis.transport.PeerVersions;
 import io.ringrift.agent.ratis.transport.PeerWrites;
 import io.ringrift.agent.ratis.transport.Sockets;
@@ -88,6 +90,7 @@ final class RatisPeer implements Peer {
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final PeerStateMachine machine;
+    private final HealthMonitor health;
     private final Duration lease;
     private final RaftPeerId self;
     private final RaftGroupId group;
@@ -114,6 +117,7 @@ final class RatisPeer implements Peer {
                 place.clock, changed, failed, this::purge, () -> timeout.restoring(System.nanoTime()));
         addresses(addresses);
         ElectionBackoff backoff = new ElectionBackoff(times, place.slowdown);
+        health = new HealthMonitor(plan.self(), times, place.directory.root(), place.slowdown);
         Parameters parameters = new Parameters();
         parameters.put(Followers.class.getName(), followers, Followers.class);
         InetSocketAddress at = new InetSocketAddress(place.host, place.port);
@@ -128,7 +132,8 @@ final class RatisPeer implements Peer {
                         timeout,
                         backoff,
                         new PreVoteTieBreak(times),
-                        leases),
+                        leases,
+                        health),
                 WireSettings.class);
         RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(self)
@@ -143,6 +148,7 @@ final class RatisPeer implements Peer {
         try {
             VariableTimeouts.install(server.getDivision(group), backoff);
             server.start();
+            health.start();
         } catch (IOException | RuntimeException failure) {
             abandon();
             throw failure;
@@ -180,7 +186,9 @@ final class RatisPeer implements Peer {
                         Optional.of("Raft's peer closed itself (" + info.getLifeCycleState() + ")"));
             }
             RaftReport running = running(division, info);
-            return ((PeerWrites) server.getServerRpc()).isStalled(division.getRaftLog()) ? running.stalled() : running;
+            RaftReport report =
+                    ((PeerWrites) server.getServerRpc()).isStalled(division.getRaftLog()) ? running.stalled() : running;
+            return report.withHealth(health.assess(report));
         } catch (IOException | IllegalStateException closed) {
             // A peer that closes itself after the check above leaves a log that throws.
             return RaftReport.without(
@@ -221,7 +229,8 @@ final class RatisPeer implements Peer {
                 leads ? progress(division, voters) : Map.of(),
                 Optional.empty(),
                 false,
-                Optional.empty());
+                Optional.empty(),
+                HealthAssessment.NONE);
     }
 
     private Duration formerLeaseAge(long term) {
@@ -506,6 +515,7 @@ final class RatisPeer implements Peer {
 
     @Override
     public void close() {
+        health.close();
         try {
             server.close();
         } catch (IOException notWell) {

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Half a minute of what {@code bench/run history} does for hours, and an upgrade under the same clients. Needs root, for networks of its own. */
@@ -80,6 +81,30 @@ class HistoryIT {
                 seconds,
                 "--beside",
                 ReleasedVersion.agentJar(release).toString());
+    }
+
+    @Test
+    void anIdleLeaderWithASlowDiskHandsOverAndIsNamed() throws Exception {
+        runFaultyLeader("4", "slow", "90");
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"3,hang,2", "4,hang,2", "3,slow,10", "4,slow,10", "3,loss,15", "4,loss,15"})
+    void aFaultyLeaderIsReplacedInTime(String stage, String fault, String seconds) throws Exception {
+        runFaultyLeader(stage, fault, seconds);
+    }
+
+    private void runFaultyLeader(String stage, String fault, String seconds) throws IOException, InterruptedException {
+        run(
+                List.of(
+                        "-XX:TieredStopAtLevel=1",
+                        FaultyLeaderRun.class.getName(),
+                        directory.toString(),
+                        stage,
+                        fault,
+                        seconds),
+                0);
     }
 
     /** Python is installed first, because the history's network reaches no registry. */

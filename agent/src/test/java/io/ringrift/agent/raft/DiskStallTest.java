@@ -37,7 +37,18 @@ class DiskStallTest {
         assertThat(look(-1, 0, 5)).isTrue();
     }
 
+    @Test
+    void aLeaderGetsOneSecondUnlessTheFollowerOrItsOwnProcessIsSlowToo() {
+        assertThat(DiskStall.leaderLimit(Duration.ofMillis(3), Duration.ofMillis(600)))
+                .hasSeconds(1);
+        assertThat(DiskStall.leaderLimit(Duration.ofMillis(700), Duration.ofMillis(600)))
+                .hasMillis(3_500);
+        assertThat(DiskStall.leaderLimit(Duration.ofMillis(3), Duration.ofSeconds(4)))
+                .hasSeconds(4);
+    }
+
     private boolean look(long stored, long due, long seconds) {
-        return stall.look(stored, due, Duration.ofSeconds(seconds).toNanos());
+        return stall.look(
+                stored, due, Duration.ZERO, Duration.ofSeconds(seconds).toNanos());
     }
 }

@@ -4,11 +4,13 @@ import io.ringrift.agent.config.AgentConfig.RaftProfile;
 import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.process.FreePorts;
+import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.RaftTimes;
 import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import io.ringrift.agent.raft.failover.ElectionBackoff;
 import io.ringrift.agent.raft.failover.FormerLeases;
 import io.ringrift.agent.raft.failover.PreVoteTieBreak;
+import io.ringrift.agent.ratis.health.HealthMonitor;
 import io.ringrift.agent.ratis.leader.Followers;
 import io.ringrift.agent.ratis.leader.VoterRpc;
 import io.ringrift.agent.ratis.settings.RaftSettings;
@@ -49,8 +51,10 @@ final class LoneFollower implements AutoCloseable {
     final RaftServer server;
     private final EntryClock clock = new EntryClock(System::currentTimeMillis, System::nanoTime);
     private final InetSocketAddress at;
+    private final Path root;
 
     LoneFollower(Path root) throws IOException {
+        this.root = root;
         at = new InetSocketAddress("127.0.0.1", FreePorts.take(1).getFirst());
         Parameters parameters = new Parameters();
         parameters.put(Followers.class.getName(), new Followers(), Followers.class);
@@ -79,7 +83,9 @@ final class LoneFollower implements AutoCloseable {
                 new AdaptiveElectionTimeout(RaftTimes.of(RaftProfile.DEFAULT)),
                 new ElectionBackoff(RaftTimes.of(RaftProfile.DEFAULT), Slowdown.NONE),
                 new PreVoteTieBreak(RaftTimes.of(RaftProfile.DEFAULT)),
-                new FormerLeases(System.nanoTime()));
+                new FormerLeases(System.nanoTime()),
+                new HealthMonitor(
+                        PeerId.parse(self).orElseThrow(), RaftTimes.of(RaftProfile.DEFAULT), root, Slowdown.NONE));
     }
 
     /** The connections of one of its peers; they lead to this follower only. */

@@ -1,5 +1,6 @@
 package io.ringrift.agent.sim;
 
+import io.ringrift.agent.raft.HealthAssessment;
 import io.ringrift.agent.raft.PeerDisk;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.PeerPlan;
@@ -286,7 +287,8 @@ final class SimRaft {
                 host.leads() ? progress(host) : Map.of(),
                 Optional.empty(),
                 false,
-                Optional.empty());
+                Optional.empty(),
+                HealthAssessment.NONE);
     }
 
     private Map<PeerId, RaftReport.Progress> progress(SimPeer leader) {

@@ -28,6 +28,7 @@ public final class AdaptiveElectionTimeout {
     private final RecentRange followerGaps = new RecentRange(PERIOD);
     private final RecentRange leaderGaps = new RecentRange(PERIOD);
     private OptionalLong restoreNanos = OptionalLong.empty();
+    private final RecentRange silences = new RecentRange(Duration.ofMillis(500));
 
     public AdaptiveElectionTimeout(RaftTimes times) {
         usualNanos = times.min().toNanos();
@@ -68,7 +69,10 @@ public final class AdaptiveElectionTimeout {
      * @param askedNanos the time since the last heartbeat was sent; if it is long, the leader itself was stalled
      */
     public synchronized boolean leaderTolerates(long silenceNanos, long askedNanos, long nowNanos) {
-        return (askedNanos > usualNanos && silenceNanos < mostNanos)
+        silences.add(silenceNanos, nowNanos);
+        // With another follower gone, one late answer costs the majority, and stepping down would only add an election.
+        boolean anotherIsGone = silences.max(nowNanos).orElse(0) - silenceNanos > 4 * usualNanos;
+        return ((askedNanos > usualNanos || anotherIsGone) && silenceNanos < mostNanos)
                 || tolerates(leaderGaps, silenceNanos, nowNanos)
                 || tolerates(followerGaps, silenceNanos, nowNanos);
     }

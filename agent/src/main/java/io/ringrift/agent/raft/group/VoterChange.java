@@ -91,12 +91,13 @@ public final class VoterChange {
         return bestFollower(self, report, wanted::contains);
     }
 
-    /** Of the followers with such a node id the one that lacks least, for a hand-over; empty where none answers. */
+    /** Of the followers with such a node id the one that lacks least, if possible without a fault, for a hand-over; empty where none answers. */
     public static Optional<String> bestFollower(PeerId self, RaftReport report, Predicate<String> eligible) {
         return report.voters().stream()
                 .filter(voter -> !voter.equals(self) && isHealthy(report, voter) && eligible.test(voter.nodeId()))
-                .min(Comparator.comparingLong(
-                        (PeerId voter) -> report.followers().get(voter).behind()))
+                .min(Comparator.comparing((PeerId voter) -> report.health().isFaulty(voter.nodeId()))
+                        .thenComparingLong(
+                                (PeerId voter) -> report.followers().get(voter).behind()))
                 .map(PeerId::nodeId);
     }
 

@@ -10,7 +10,13 @@ enum ExtraField {
     VOTE_SILENCE(1_000),
 
     /** In entries and heartbeats: the milliseconds by which to extend the lease. In the answer: those granted. */
-    LEASE_EXTENSION(1_001);
+    LEASE_EXTENSION(1_001),
+
+    /** In entries and heartbeats: 1 if the follower is to compare its links. */
+    PROBE_LINKS(1_002),
+
+    /** In their answers: the follower's {@link io.ringrift.agent.raft.health.VoterHealth}. */
+    HEALTH(1_003);
 
     private final int number;
 

@@ -2,13 +2,18 @@ package io.ringrift.agent.ratis.transport;
 
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.raft.DiskStall;
+import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.failover.LeaseExtension;
+import io.ringrift.agent.raft.health.VoterHealth;
 import io.ringrift.agent.ratis.log.EntryBatch;
 import io.ringrift.agent.security.CertificateTrouble;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -44,12 +49,16 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     /** An entry of more bytes is left to this one's own thread: whoever appends it may be an event loop, and TLS takes its time. */
     private static final int SMALL_BYTES = 16 << 10;
 
+    /** An answer is late if it takes this much longer than the distance explains. */
+    private static final long LATE_MILLIS = 150;
+
     private final System.Logger log = System.getLogger(LoggerNames.LINK_APPENDER);
     private final AtomicLong calls = new AtomicLong();
     private final AtomicBoolean wanted = new AtomicBoolean();
     private final DiskStall ownDisk = new DiskStall();
     private final LeaseExtension extension = new LeaseExtension();
     private final PeerRpc rpc;
+    private final Optional<PeerId> peer;
     private final long batchBytes;
     private final SnapshotSender snapshots;
 
@@ -66,6 +75,7 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     private volatile boolean looksSoon;
 
     private volatile boolean entriesUnderWay;
+    private volatile Duration appendTook = Duration.ZERO;
     private volatile boolean silent;
     private volatile boolean relieved;
     private volatile long sentNanos = System.nanoTime();
@@ -83,6 +93,7 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     LinkAppender(PeerRpc rpc, RaftServer.Division server, LeaderState state, FollowerInfo follower) {
         super(server, state, follower);
         this.rpc = rpc;
+        this.peer = PeerId.parse(follower.getId().toString());
         this.batchBytes = RaftServerConfigKeys.Log.Appender.bufferByteLimit(
                         server.getRaftServer().getProperties())
                 .getSize();
@@ -248,8 +259,10 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
             AppendEntriesRequestProto heartbeat = heartbeat();
             Timestamp sent = sending(true);
             if (isInTheWay()) {
-                unheard(new IOException(
-                        "the leader's disk " + DiskStall.WORDS + ", so another leader must be elected"));
+                unheard(new IOException("the leader's disk hangs, so another leader must be elected"));
+                if (!hasAppendEntries() && isMajorityAheadOf(getRaftLog().getFlushIndex())) {
+                    rpc.askToStand(heartbeat.getServerRequest(), TermIndex.valueOf(heartbeat.getPreviousLog()));
+                }
             } else {
                 rpc.beat(heartbeat).whenComplete((reply, failure) -> settle(heartbeat, sent, reply, failure));
             }
@@ -263,7 +276,18 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
      * does better: a hand-over would take threads and locks that may be waiting for the disk themselves.
      */
     private boolean isInTheWay() {
-        return ownDisk.look(getRaftLog().getFlushIndex(), getFollower().getMatchIndex(), System.nanoTime());
+        long stored = getRaftLog().getFlushIndex();
+        Duration waited = ownDisk.waited(stored, getFollower().getMatchIndex(), System.nanoTime());
+        return waited.compareTo(DiskStall.LIMIT) >= 0
+                || (waited.isPositive()
+                        && waited.compareTo(DiskStall.leaderLimit(appendTook, rpc.diskPatience())) >= 0
+                        && isMajorityAheadOf(stored));
+    }
+
+    private boolean isMajorityAheadOf(long index) {
+        long[] followers = getServer().getInfo().getFollowerMatchIndices();
+        return followers != null
+                && Arrays.stream(followers).filter(match -> match > index).count() > (followers.length + 1) / 2;
     }
 
     /** The one before, where it says the same: then it is sent in a few bytes, and neither side makes, writes or reads it once more. */
@@ -274,7 +298,7 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
         boolean counted =
                 wanted.getAndSet(false) || entriesUnderWay || getLeaderState().isFollowerBootstrapping(getFollower());
         if (counted || !last.saysThat(next, committed)) {
-            AppendEntriesRequestProto message = withExtension(newAppendEntriesRequest(calls.getAndIncrement(), true));
+            AppendEntriesRequestProto message = withExtraFields(newAppendEntriesRequest(calls.getAndIncrement(), true));
             last = new Heartbeat(message, counted ? -1 : next, committed, System.nanoTime());
         }
         return last.message;
@@ -311,7 +335,7 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
             if (request != null && request.getEntriesCount() > 0) {
                 entriesUnderWay = true;
                 Timestamp sent = sending(false);
-                rpc.append(withExtension(lean(request)))
+                rpc.append(withExtraFields(lean(request)))
                         .whenComplete((reply, failure) -> settle(request, sent, reply, failure));
                 went = true;
             }
@@ -342,8 +366,10 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
                 .build();
     }
 
-    private AppendEntriesRequestProto withExtension(AppendEntriesRequestProto request) {
-        return ExtraField.LEASE_EXTENSION.add(request, extension.millis(System.nanoTime()));
+    private AppendEntriesRequestProto withExtraFields(AppendEntriesRequestProto request) {
+        return ExtraField.PROBE_LINKS.add(
+                ExtraField.LEASE_EXTENSION.add(request, extension.millis(System.nanoTime())),
+                rpc.health().wantsProbes() ? 1 : 0);
     }
 
     private Timestamp sending(boolean heartbeat) {
@@ -383,9 +409,9 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     }
 
     private void heard(AppendEntriesRequestProto request, Timestamp sent, AppendEntriesReplyProto reply) {
+        measure(request, Duration.ofNanos(sent.elapsedTime().toLong(TimeUnit.NANOSECONDS)), reply);
         silent = false;
         FollowerInfo follower = getFollower();
-        extension.answeredAfter(sent.elapsedTime().toLong(TimeUnit.NANOSECONDS), System.nanoTime());
         // The lease counts from this time. A follower of an earlier version grants no extension.
         follower.updateLastRespondedAppendEntriesSendTime(sent.addTimeMs(ExtraField.LEASE_EXTENSION.of(reply)));
         follower.updateLastRpcResponseTime();
@@ -395,8 +421,9 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
         switch (reply.getResult()) {
             case SUCCESS -> {
                 getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
-                if (follower.updateMatchIndex(reply.getMatchIndex())) {
-                    follower.updateNextIndex(reply.getMatchIndex() + 1);
+                long match = matchIndex(request, reply);
+                if (follower.updateMatchIndex(match)) {
+                    follower.updateNextIndex(match + 1);
                     getLeaderState().onFollowerSuccessAppendEntries(follower);
                 }
             }
@@ -409,6 +436,26 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
             case UNRECOGNIZED -> log.log(Level.WARNING, "[Raft] {0} sent an unknown response", getFollowerId());
         }
         getLeaderState().onAppendEntriesReply(this, reply);
+    }
+
+    private void measure(AppendEntriesRequestProto request, Duration took, AppendEntriesReplyProto reply) {
+        long now = System.nanoTime();
+        extension.answeredAfter(took.toNanos(), now);
+        peer.ifPresent(id -> rpc.health().heard(id, VoterHealth.decode(ExtraField.HEALTH.of(reply))));
+        if (request.getEntriesCount() > 0) {
+            appendTook = took;
+        } else if (silent || took.toMillis() >= extension.millis(now) + LATE_MILLIS) {
+            peer.ifPresent(id -> rpc.health().delayed(id, took));
+        }
+    }
+
+    /**
+     * Ratis confirms no index in the answer to a heartbeat, and refuses entries that the follower has committed. So after
+     * a lost answer, only the follower's commit index shows that it has them on its disk.
+     */
+    private static long matchIndex(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
+        long agreed = request.hasPreviousLog() ? request.getPreviousLog().getIndex() : RaftLog.INVALID_LOG_INDEX;
+        return Math.max(reply.getMatchIndex(), Math.min(agreed, reply.getFollowerCommit()));
     }
 
     /** It is tried again with the next heartbeat. */

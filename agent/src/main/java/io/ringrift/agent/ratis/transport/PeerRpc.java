@@ -2,6 +2,9 @@ package io.ringrift.agent.ratis.transport;
 
 import io.ringrift.agent.raft.DiskStall;
 import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
+import io.ringrift.agent.raft.health.VoterHealth;
+import io.ringrift.agent.ratis.health.HealthMonitor;
+import io.ringrift.agent.ratis.health.PeerProbes;
 import io.ringrift.agent.ratis.log.LogBeforeSnapshot;
 import io.ringrift.agent.ratis.log.StoredEntries;
 import io.ringrift.agent.time.Durations;
@@ -19,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -56,6 +60,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
     private final DiskStall entries = new DiskStall();
     private final DiskStall questions = new DiskStall();
     private final AtomicLong taken = new AtomicLong();
+    private final AtomicReference<TermIndex> askedToStandAt = new AtomicReference<>();
     private volatile long due;
     private volatile Beat heard = new Beat(new byte[0], AppendEntriesRequestProto.getDefaultInstance());
     private volatile boolean closed;
@@ -131,12 +136,35 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
         return ask(Frame.Kind.BEAT, heartbeat.getServerRequest(), heartbeat, AppendEntriesReplyProto.parser());
     }
 
+    /**
+     * Makes a follower run for election at once, however late it has learned to expect heartbeats. Only the first call for
+     * an entry has an effect, because two candidates would split the vote.
+     */
+    void askToStand(RaftRpcRequestProto follower, TermIndex last) {
+        if (!last.equals(askedToStandAt.getAndSet(last))) {
+            var request = StartLeaderElectionRequestProto.newBuilder()
+                    .setServerRequest(follower)
+                    .setLeaderLastEntry(last.toProto())
+                    .build();
+            var _ = ask(Frame.Kind.STAND, follower, request, StartLeaderElectionReplyProto.parser());
+        }
+    }
+
     boolean isClosed() {
         return closed;
     }
 
     Duration heartbeatInterval() {
         return settings.backoff().heartbeatInterval();
+    }
+
+    HealthMonitor health() {
+        return settings.health();
+    }
+
+    /** A write may take this long on a sound disk, because of the profile or a lack of CPU. */
+    Duration diskPatience() {
+        return leastPatience().multipliedBy(2);
     }
 
     AdaptiveElectionTimeout lateness() {
@@ -242,7 +270,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
     @Override
     public boolean isStalled(RaftLog log) {
         long now = System.nanoTime();
-        Duration atLeast = leastPatience().multipliedBy(2);
+        Duration atLeast = diskPatience();
         return entries.look(log.getFlushIndex(), log.getNextIndex() - 1, atLeast, now)
                 || questions.look(taken.get(), due, atLeast, now);
     }
@@ -266,7 +294,10 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
             case APPEND -> store(AppendEntriesRequestProto.parseFrom(body));
             case BEAT -> follow(beat(body));
             case SNAPSHOT -> done(install(InstallSnapshotRequestProto.parseFrom(body)));
-            case STAND -> done(server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(body)));
+            case STAND -> {
+                health().askedToLead();
+                yield done(server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(body)));
+            }
             case HELLO, ANSWER, REFUSAL, AGAIN, SAME -> throw new IOException(question.kind() + " is not a request");
         };
     }
@@ -274,7 +305,12 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
     private CompletableFuture<AppendEntriesReplyProto> follow(AppendEntriesRequestProto request) throws IOException {
         heard(request.getServerRequest(), request.getLeaderTerm());
         long extension = settings.leases().extend(ExtraField.LEASE_EXTENSION.of(request), System.nanoTime());
-        return server.appendEntriesAsync(request).thenApply(reply -> ExtraField.LEASE_EXTENSION.add(reply, extension));
+        if (ExtraField.PROBE_LINKS.of(request) > 0) {
+            health().probeLinks(this);
+        }
+        long own = health().own().map(VoterHealth::encode).orElse(0L);
+        return server.appendEntriesAsync(request)
+                .thenApply(reply -> ExtraField.HEALTH.add(ExtraField.LEASE_EXTENSION.add(reply, extension), own));
     }
 
     private CompletableFuture<AppendEntriesReplyProto> store(AppendEntriesRequestProto request) throws IOException {

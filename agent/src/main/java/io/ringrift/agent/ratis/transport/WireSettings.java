@@ -4,6 +4,7 @@ import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import io.ringrift.agent.raft.failover.ElectionBackoff;
 import io.ringrift.agent.raft.failover.FormerLeases;
 import io.ringrift.agent.raft.failover.PreVoteTieBreak;
+import io.ringrift.agent.ratis.health.HealthMonitor;
 import java.net.InetSocketAddress;
 
 /**
@@ -17,6 +18,7 @@ import java.net.InetSocketAddress;
  * @param backoff learns how elections go, and says how long they may take
  * @param tieBreak decides between candidates whose pre-votes cross
  * @param leases learns of each contact with a leader, and of each vote
+ * @param health learns how the voters' disks and links do
  */
 public record WireSettings(
         String self,
@@ -27,4 +29,5 @@ public record WireSettings(
         AdaptiveElectionTimeout lateness,
         ElectionBackoff backoff,
         PreVoteTieBreak tieBreak,
-        FormerLeases leases) {}
+        FormerLeases leases,
+        HealthMonitor health) {}

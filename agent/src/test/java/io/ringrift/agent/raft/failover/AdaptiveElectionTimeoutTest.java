@@ -83,6 +83,18 @@ class AdaptiveElectionTimeoutTest {
     }
 
     @Test
+    void whileOneFollowerIsGoneAnotherMayBeLateForASecond() {
+        assertThat(adaptiveElectionTimeout.leaderTolerates(millis(3_000), millis(20), millis(5_000)))
+                .isFalse();
+        assertThat(adaptiveElectionTimeout.leaderTolerates(millis(900), millis(20), millis(5_000)))
+                .isTrue();
+        assertThat(adaptiveElectionTimeout.leaderTolerates(millis(1_000), millis(20), millis(5_100)))
+                .isFalse();
+        assertThat(adaptiveElectionTimeout.leaderTolerates(millis(200), millis(20), millis(7_000)))
+                .isFalse();
+    }
+
+    @Test
     void whoWasNotAskedIsNotBlamed() {
         assertThat(adaptiveElectionTimeout.leaderTolerates(millis(400), millis(400), millis(1_000)))
                 .isTrue();

@@ -2,6 +2,7 @@ package io.ringrift.agent.raft.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringrift.agent.raft.HealthAssessment;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.RaftOrder;
 import io.ringrift.agent.raft.RaftReport;
@@ -102,6 +103,7 @@ class VoterChangeTest {
                 followers,
                 Optional.empty(),
                 false,
-                Optional.empty());
+                Optional.empty(),
+                HealthAssessment.NONE);
     }
 }

@@ -1,4 +1,4 @@
-package io.ringrift.agent.ratis.transport;
+package io.ringrift.agent.ratis.health;
 
 /** Shows whether other peers answer on the connections that Raft itself uses. Thread-safe. */
 public interface PeerProbes {

@@ -1,0 +1,2 @@
+/** Compares the voters' disks and links, and decides when another voter should lead. */
+package io.ringrift.agent.raft.health;

@@ -1,0 +1,113 @@
+package io.ringrift.agent.ratis.health;
+
+import io.ringrift.agent.cpu.Slowdown;
+import io.ringrift.agent.raft.HealthAssessment;
+import io.ringrift.agent.raft.PeerId;
+import io.ringrift.agent.raft.RaftReport;
+import io.ringrift.agent.raft.RaftTimes;
+import io.ringrift.agent.raft.health.LinkComparison;
+import io.ringrift.agent.raft.health.VoterComparison;
+import io.ringrift.agent.raft.health.VoterHealth;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+
+/** Runs the probes of one peer, and feeds its {@link VoterComparison}. Thread-safe; nothing here blocks. */
+public final class HealthMonitor {
+    /** The leader's requests for probes come over the very link that may be losing them. */
+    private static final Duration PROBING = Duration.ofSeconds(5);
+
+    private final long startNanos = System.nanoTime();
+    private final PeerId self;
+    private final Slowdown slowdown;
+    private final VoterComparison comparison;
+    private final DiskProbe disk;
+    private final AtomicBoolean probing = new AtomicBoolean();
+    private volatile List<PeerId> voters = List.of();
+    private volatile Duration probeUntil = Duration.ZERO;
+    private volatile int lossyVoters;
+
+    public HealthMonitor(PeerId self, RaftTimes times, Path directory, Slowdown slowdown) {
+        this.self = self;
+        this.slowdown = slowdown;
+        this.comparison = new VoterComparison(self, times);
+        this.disk = new DiskProbe(directory);
+    }
+
+    public void start() {
+        disk.start();
+    }
+
+    public void close() {
+        disk.close();
+        probeUntil = Duration.ZERO;
+    }
+
+    /** Empty while this process is short of CPU: then everything is slow, and that is reported elsewhere. */
+    public Optional<VoterHealth> own() {
+        return isShortOfCpu()
+                ? Optional.empty()
+                : Optional.of(new VoterHealth(disk.syncMillis(), lossyVoters, comparison.backsOff(now())));
+    }
+
+    public HealthAssessment assess(RaftReport report) {
+        voters = report.voters();
+        // As leader, it judges the links by its heartbeats.
+        comparison.heard(self, own().map(own -> new VoterHealth(own.syncMillis(), 0, own.backsOff())), now());
+        return comparison.assess(report, now());
+    }
+
+    /** A follower has answered this leader. */
+    public void heard(PeerId follower, Optional<VoterHealth> health) {
+        comparison.heard(follower, health, now());
+    }
+
+    /** Its answer was late. */
+    public void delayed(PeerId follower, Duration roundTrip) {
+        Duration now = now();
+        comparison.delayed(follower, now.minus(roundTrip), now);
+    }
+
+    public boolean wantsProbes() {
+        return comparison.wantsProbes(now()) && !isShortOfCpu();
+    }
+
+    public void askedToLead() {
+        comparison.askedToLead(now());
+    }
+
+    /** Compares the links to the other voters for the next few seconds. */
+    public void probeLinks(PeerProbes probes) {
+        if (!isShortOfCpu()) {
+            probeUntil = now().plus(PROBING);
+            if (probing.compareAndSet(false, true)) {
+                Thread.ofPlatform().daemon().name("raft-link-probe").start(() -> probe(probes, voters));
+            }
+        }
+    }
+
+    private void probe(PeerProbes probes, List<PeerId> among) {
+        LinkComparison links = new LinkComparison(self, among);
+        try {
+            while (now().compareTo(probeUntil) < 0 && among.equals(voters)) {
+                links.tick(voter -> probes.answers(voter.toString())).forEach(voter -> probes.ping(voter.toString()));
+                lossyVoters = links.lossyVoters();
+                LockSupport.parkNanos(LinkComparison.TICK.toNanos());
+            }
+        } finally {
+            lossyVoters = 0;
+            probing.set(false);
+        }
+    }
+
+    private boolean isShortOfCpu() {
+        return slowdown.timeFor(LinkComparison.TICK).isPositive();
+    }
+
+    private Duration now() {
+        return Duration.ofNanos(System.nanoTime() - startNanos);
+    }
+}

@@ -1,0 +1,2 @@
+/** Measures this voter's disk and links. */
+package io.ringrift.agent.ratis.health;
