@@ -98,6 +98,7 @@ final class AgentRoutes {
                 new Route("POST", "/drain", Route.Access.CHANGE, Body.NONE, Query.NONE, this::drain),
                 CrashRoute.of(view),
                 relay,
+                RestartRoute.of(clock),
                 new Route(
                         "POST",
                         "/cluster/messages",

@@ -94,6 +94,17 @@ class ElectionIT {
     }
 
     @Test
+    void anAgentExitsForARestartOnlyIfItHasRunLongEnough() {
+        AgentProcess leader = cluster.agent(cluster.awaitLeader().getString("leader"));
+        new StateClient(leader)
+                .post("/restart", "{\"min_uptime_seconds\": 3600}")
+                .expect(409);
+        new StateClient(leader).post("/restart", "{\"min_uptime_seconds\": 0}").expect(202);
+
+        assertThat(leader.await(AgentCluster.PATIENCE)).isZero();
+    }
+
+    @Test
     void onlyTheLeaderOfTheNamedEpochCrashesOnRequest() {
         JsonObject first = cluster.awaitLeader();
         AgentProcess leader = cluster.agent(first.getString("leader"));
