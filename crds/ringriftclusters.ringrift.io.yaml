@@ -4510,6 +4510,18 @@ spec:
           status:
             description: "The observed state, and the next step of the operator."
             properties:
+              acceptedSpec:
+                description: "The last accepted spec. It stays in force while the\
+                  \ resource's spec is refused."
+                properties:
+                  secretData:
+                    description: "The spec as JSON, compressed with gzip, in base64.\
+                      \ Unset if it is unknown or too large."
+                    type: "string"
+                  stage:
+                    description: "The target stage that is in force."
+                    type: "integer"
+                type: "object"
               agentImage:
                 description: "The agent image that is used if spec.agent.image is\
                   \ unset."
@@ -4597,6 +4609,27 @@ spec:
                   maxLength: 64
                   type: "string"
                 maxItems: 32
+                type: "array"
+              disruptions:
+                description: "The members that should be replaced, removed or updated,\
+                  \ and what they wait for. At most 20."
+                items:
+                  properties:
+                    cause:
+                      description: "Why it should go: ScaleIn, NodeDrain, AgentImage,\
+                        \ Template or Placement."
+                      type: "string"
+                    message:
+                      description: "The details, with the deadline or the remedy."
+                      type: "string"
+                    pod:
+                      description: "The pod's name."
+                      type: "string"
+                    waitsFor:
+                      description: "What it waits for: StateCopy, Majority, Job, Pause,\
+                        \ Owner or Turn."
+                      type: "string"
+                  type: "object"
                 type: "array"
               drills:
                 description: "The latest rollback drill and failover drill, with their\

@@ -158,7 +158,7 @@ class LeaderEventsIT {
             assertThat(cluster.condition("LeaderElected").getMessage()).startsWith("typo-2 leads");
             assertThat(cluster.condition("Degraded").getMessage()).contains("limits.memory is 256m");
             assertThat(cluster.workload().get().getSpec()).isEqualTo(workload);
-            assertThat(cluster.status().rollout()).isEqualTo(rollout);
+            assertThat(cluster.status().rollout().generation()).isEqualTo(rollout.generation());
         }
     }
 }

@@ -15,6 +15,7 @@ import io.vertx.core.http.RequestOptions;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.SocketAddress;
 import java.net.HttpURLConnection;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -131,6 +132,11 @@ final class AgentClient {
     /** Has it hand leadership over, whoever elected it, and stand no more. Done when another leads, or after two seconds. */
     Future<Void> drain(AgentEndpoint endpoint, String token) {
         return order(endpoint, token, "/drain", Optional.empty());
+    }
+
+    Future<Void> restart(AgentEndpoint endpoint, String token, Duration minUptime) {
+        JsonObject body = JsonObject.of("min_uptime_seconds", minUptime.toSeconds());
+        return order(endpoint, token, "/restart", Optional.of(body.toBuffer()));
     }
 
     /** Has it crash if it leads under that epoch. The result is why it will never do so, or nothing if it does. */

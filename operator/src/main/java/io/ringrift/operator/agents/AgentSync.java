@@ -211,6 +211,11 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
         return onLoop(cluster, sync -> sync.crash(leader, epoch));
     }
 
+    /** Has an agent exit if it has run for at least that long. Fails with an {@link AgentException}. */
+    public CompletionStage<Void> restart(ResourceID cluster, String member, Duration minUptime) {
+        return onLoop(cluster, sync -> sync.restart(member, minUptime));
+    }
+
     /** How long ago an agent's event last told of a new leader. */
     public Optional<Duration> sinceElection(ResourceID cluster) {
         return Optional.ofNullable(elected.get(cluster)).map(now()::minus);

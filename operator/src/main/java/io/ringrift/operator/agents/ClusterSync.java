@@ -12,6 +12,7 @@ import io.ringrift.operator.observation.SuspendedWork;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -217,6 +218,11 @@ final class ClusterSync {
     /** See {@link AgentSync#transfer}. */
     Future<Void> transfer(String member, String successor) {
         return withToken(member, token -> reach(member, endpoint -> client.transfer(endpoint, token, successor)));
+    }
+
+    /** See {@link AgentSync#restart}. */
+    Future<Void> restart(String member, Duration minUptime) {
+        return withToken(member, token -> reach(member, endpoint -> client.restart(endpoint, token, minUptime)));
     }
 
     /** See {@link AgentSync#crash}. */

@@ -8,6 +8,7 @@ import io.fabric8.generator.annotation.Max;
 import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 
 /**
@@ -22,6 +23,7 @@ import java.util.List;
  * @param recoveryGeneration never null
  * @param leaderNeeds null: only the agent
  */
+@RecordBuilder
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record ConsensusSpec(
@@ -68,7 +70,8 @@ public record ConsensusSpec(
         @JsonPropertyDescription(
                 "What the leader's pod needs: Agent (the default), RunningWorkload or ReadyWorkload. If its containers"
                         + " have lacked this for 10 s, the operator moves leadership to a pod that has it.")
-        LeaderNeeds leaderNeeds) {
+        LeaderNeeds leaderNeeds)
+        implements ConsensusSpecBuilder.With {
     public ConsensusSpec {
         shadow = shadow != null && shadow;
         voterNames = voterNames == null ? List.of() : List.copyOf(voterNames);

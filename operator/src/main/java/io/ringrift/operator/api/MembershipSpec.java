@@ -3,6 +3,7 @@ package io.ringrift.operator.api;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
  * Who is alive, and how that is found out.
@@ -13,6 +14,7 @@ import io.fabric8.generator.annotation.Default;
  * @param swim never null; what is unset in it is the profile's
  * @param http never null
  */
+@RecordBuilder
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record MembershipSpec(
         @JsonPropertyDescription(
@@ -34,7 +36,8 @@ public record MembershipSpec(
         SwimSpec swim,
 
         @JsonPropertyDescription("The interval and timeouts of HTTP polling.")
-        HttpSpec http) {
+        HttpSpec http)
+        implements MembershipSpecBuilder.With {
     public MembershipSpec {
         shadow = shadow != null && shadow;
         profile = profile == null ? SwimProfile.DEFAULT : profile;

@@ -14,7 +14,6 @@ import io.fabric8.kubernetes.model.annotation.Version;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** A cluster of workers that know who is alive and agree on a leader. */
 @Group(RingRiftCluster.GROUP)
@@ -67,6 +66,15 @@ public class RingRiftCluster extends CustomResource<RingRiftClusterSpec, RingRif
         return getStatus() == null ? RingRiftClusterStatus.UNKNOWN : getStatus();
     }
 
+    /** A copy with that spec, which shares this resource's metadata and status. */
+    public RingRiftCluster withSpec(RingRiftClusterSpec other) {
+        var copy = new RingRiftCluster();
+        copy.setMetadata(getMetadata());
+        copy.setSpec(other);
+        copy.setStatus(getStatus());
+        return copy;
+    }
+
     /** The loss of replicated state that a user has acknowledged; empty: none. */
     public Optional<String> acknowledgedLoss() {
         return Optional.ofNullable(getMetadata().getAnnotations())
@@ -84,13 +92,11 @@ public class RingRiftCluster extends CustomResource<RingRiftClusterSpec, RingRif
         return workloadName() + "-" + ordinal;
     }
 
-    /**
-     * All members in the order of their ordinals. Where the cluster is made smaller, a voter of a running Raft group is a member until
-     * the group has let it go: else its majority could go with the pods. A member also stays until its work allows it to go.
-     */
+    /** The members that the spec asks for, in the order of their ordinals. */
     public List<String> memberNames() {
-        int count = Math.max(getSpec().replicas(), Math.max(keptForRaft(), keptForSuspension()));
-        return IntStream.range(0, count).mapToObj(this::memberName).toList();
+        return IntStream.range(0, getSpec().replicas())
+                .mapToObj(this::memberName)
+                .toList();
     }
 
     /** The value of the annotation that gives up a suspended state. */
@@ -102,51 +108,6 @@ public class RingRiftCluster extends CustomResource<RingRiftClusterSpec, RingRif
     /** Whether the user has given up the state of that suspension. */
     public boolean givesUp(SuspensionStatus suspension) {
         return givenUp().filter(suspension.since()::equals).isPresent();
-    }
-
-    /** One edit may switch Raft off and lower the replicas, before any suspension is recorded. */
-    private int keptForRaft() {
-        boolean suspends = getSpec().workloadRef() == null
-                && knownStatus().suspension() == null
-                && knownStatus().hasUsedQueue();
-        return raftRuns() || suspends ? Math.max(1 + highestVoter(), keptForWork()) : 0;
-    }
-
-    private int keptForSuspension() {
-        SuspensionStatus suspension = knownStatus().suspension();
-        if (suspension == null || getSpec().workloadRef() != null) {
-            return 0;
-        }
-        boolean needsVoters = !givesUp(suspension) && !suspension.copies().isEmpty();
-        int highestCopy = highestOrdinal(suspension.copies().stream().map(SuspensionStatus.Copy::pod));
-        return Math.max(needsVoters ? 1 + Math.max(highestVoter(), highestCopy) : 0, keptForWork());
-    }
-
-    private int keptForWork() {
-        WorkStatus work = knownStatus().work();
-        return work == null || work.members() == null ? 0 : work.members();
-    }
-
-    private boolean raftRuns() {
-        RolloutStatus rollout = knownStatus().rollout();
-        return rollout != null
-                && getSpec().workloadRef() == null
-                && Stream.of(knownStatus().stage(), rollout.from(), rollout.to())
-                        .anyMatch(stage ->
-                                stage != null && getSpec().modesAt(stage).raftEnabled());
-    }
-
-    /** The highest ordinal among the voters that the agents were told; -1 for none. */
-    private int highestVoter() {
-        RolloutStatus rollout = knownStatus().rollout();
-        return highestOrdinal(Stream.concat(rollout.voters().stream(), rollout.nextVoters().stream()));
-    }
-
-    private static int highestOrdinal(Stream<String> voters) {
-        return voters.filter(voter -> voter.matches(".*-[0-9]{1,4}"))
-                .mapToInt(voter -> Integer.parseInt(voter.substring(voter.lastIndexOf('-') + 1)))
-                .max()
-                .orElse(-1);
     }
 
     /** Who votes in Raft: the names that the resource gives, else the members with the lowest ordinals. */

@@ -13,6 +13,7 @@ import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.model.annotation.SpecReplicas;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 
 /**
@@ -40,6 +41,7 @@ import java.util.List;
  * @param service null: the defaults
  * @param outside null: no outside port
  */
+@RecordBuilder
 @JsonIgnoreProperties(ignoreUnknown = true)
 @ValidationRule(value = Rules.VOTERS_AT_MOST_REPLICAS, message = Rules.VOTERS_AT_MOST_REPLICAS_MESSAGE)
 @ValidationRule(value = Rules.RAFT_NEEDS_VOTERS, message = Rules.RAFT_NEEDS_VOTERS_MESSAGE)
@@ -150,7 +152,8 @@ public record RingRiftClusterSpec(
                 + " TLS, and accepts only limited tokens. Off unless set; {} gives the defaults. A change"
                 + " restarts nothing.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
-        OutsideSpec outside) {
+        OutsideSpec outside)
+        implements RingRiftClusterSpecBuilder.With {
     public RingRiftClusterSpec {
         stage = stage == null ? 0 : stage;
         replicas = replicas == null ? 3 : replicas;
@@ -162,31 +165,6 @@ public record RingRiftClusterSpec(
         ports = ports == null ? PortsSpec.UNSET : ports;
         disruptionBudget = disruptionBudget == null || disruptionBudget;
         awaitReadiness = awaitReadiness == null || awaitReadiness;
-    }
-
-    /** The same with another number of members. */
-    public RingRiftClusterSpec withReplicas(int members) {
-        return new RingRiftClusterSpec(
-                stage,
-                members,
-                template,
-                workloadRef,
-                agent,
-                membership,
-                consensus,
-                storage,
-                rollout,
-                security,
-                ports,
-                disruptionBudget,
-                awaitReadiness,
-                work,
-                backup,
-                volumeClaimTemplates,
-                takeOverDisksOf,
-                commonMetadata,
-                service,
-                outside);
     }
 
     /** The workload's claim templates; never null. */

@@ -48,6 +48,10 @@ public record RingRiftClusterStatus(
         @JsonPropertyDescription("The pods that finish their work before a roll or a scale-in removes them.")
         WorkStatus work,
 
+        @JsonPropertyDescription(
+                "The members that should be replaced, removed or updated, and what they wait for. At most 20.")
+        List<DisruptionStatus> disruptions,
+
         @JsonPropertyDescription("The work and pods that are waiting while the queue is suspended.")
         SuspensionStatus suspension,
 
@@ -75,6 +79,9 @@ public record RingRiftClusterStatus(
         @JsonPropertyDescription("True if reads are protected while spec.security.protectReads is unset.")
         Boolean protectReadsByDefault,
 
+        @JsonPropertyDescription("The last accepted spec. It stays in force while the resource's spec is refused.")
+        AcceptedSpecStatus acceptedSpec,
+
         @JsonPropertyDescription(
                 "Immutable fields of the spec that can still be corrected, because they are not in use yet.")
         List<String> correctable,
@@ -87,14 +94,14 @@ public record RingRiftClusterStatus(
         implements RingRiftClusterStatusBuilder.With {
     public RingRiftClusterStatus {
         correctable = correctable == null ? List.of() : List.copyOf(correctable);
+        disruptions = disruptions == null ? List.of() : List.copyOf(disruptions);
         history = history == null ? List.of() : List.copyOf(history);
         conditions = conditions == null ? List.of() : List.copyOf(conditions);
     }
 
     /** What is known of a cluster that was never looked at. */
-    public static final RingRiftClusterStatus UNKNOWN = new RingRiftClusterStatus(
-            null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-            null, null, null);
+    public static final RingRiftClusterStatus UNKNOWN =
+            RingRiftClusterStatusBuilder.builder().build();
 
     public boolean holdsState() {
         return ReplicatedStateStatus.isHeld(replicatedState);

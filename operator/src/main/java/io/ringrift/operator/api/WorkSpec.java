@@ -56,6 +56,11 @@ public record WorkSpec(
         return Boolean.TRUE.equals(holdDrains) && finishWithin != null;
     }
 
+    /** Whether the nodes have to be watched. */
+    public boolean needsNodes() {
+        return holdsDrains() || protect;
+    }
+
     /** How long a pod that is to go may keep working; empty if it may not. */
     public Optional<Duration> patience() {
         return Optional.ofNullable(finishWithin).map(Durations::parse).filter(Duration::isPositive);

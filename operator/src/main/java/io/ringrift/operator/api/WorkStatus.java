@@ -23,9 +23,4 @@ public record WorkStatus(
     public WorkStatus {
         draining = draining == null ? List.of() : List.copyOf(draining);
     }
-
-    /** The same after all cordons were released. */
-    public WorkStatus released() {
-        return new WorkStatus(members, List.of());
-    }
 }

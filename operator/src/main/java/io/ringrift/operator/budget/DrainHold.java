@@ -19,15 +19,6 @@ import java.util.Set;
 public record DrainHold(Set<String> busy, List<String> due) {
     public static final DrainHold NONE = new DrainHold(Set.of(), List.of());
 
-    /** Keeps these members, and lets the others go as far as the majority allows, highest ordinals first. */
-    public static DrainHold keeping(Set<String> kept, List<String> members) {
-        return new DrainHold(
-                kept,
-                members.reversed().stream()
-                        .filter(member -> !kept.contains(member))
-                        .toList());
-    }
-
     /** Returns the cluster's budget; empty if it needs none. */
     public Optional<PodDisruptionBudget> budget(ClusterModel model, Electorate electorate) {
         Optional<PodDisruptionBudget> majority = DesiredPodDisruptionBudget.isWanted(model)

@@ -16,15 +16,9 @@ public final class Electorates {
     private Electorates() {}
 
     /**
-     * @param stage where the cluster is
-     * @param seen with the agents' answers: every agent was asked
+     * @param raft whether the budget is for Raft's voters
      * @param outdated members whose pod a roll is going to replace
      */
-    public static Electorate of(ClusterModel model, int stage, ClusterObservation seen, Set<String> outdated) {
-        return of(model, model.spec().modesAt(stage).raftDecides(), seen, outdated);
-    }
-
-    /** @param raft whether the budget is for Raft's voters */
     public static Electorate of(ClusterModel model, boolean raft, ClusterObservation seen, Set<String> outdated) {
         List<String> electors = raft ? voters(model, seen) : model.members();
         Set<String> cutOff = seen.brokenLinks().cutOff(seen.leader()).stream()

@@ -28,6 +28,9 @@ public final class ForeignWorkload {
     /** On the workload, as an annotation: the name of the RingRiftCluster whose agent it is to get. */
     public static final String INVITATION = RingRiftCluster.GROUP + "/inject";
 
+    /** Keeps a resource until no pod has its agent: the volumes that the sidecar mounts go with the resource. */
+    public static final String FINALIZER = RingRiftCluster.GROUP + "/workload";
+
     private ForeignWorkload() {}
 
     /** How a workload and a cluster stand to each other. */
@@ -86,14 +89,7 @@ public final class ForeignWorkload {
     public static RingRiftCluster sized(RingRiftCluster cluster, Optional<StatefulSet> found) {
         Integer replicas =
                 found.map(workload -> workload.getSpec().getReplicas()).orElse(null);
-        if (replicas == null) {
-            return cluster;
-        }
-        var sized = new RingRiftCluster();
-        sized.setMetadata(cluster.getMetadata());
-        sized.setStatus(cluster.getStatus());
-        sized.setSpec(cluster.getSpec().withReplicas(Math.max(1, replicas)));
-        return sized;
+        return replicas == null ? cluster : cluster.withSpec(cluster.getSpec().withReplicas(Math.max(1, replicas)));
     }
 
     /**

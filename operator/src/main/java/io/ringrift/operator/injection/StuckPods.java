@@ -19,27 +19,26 @@ import java.util.stream.Stream;
  *
  * @param neverReady they may be evicted: the owner's strategy wants them replaced, and they have served nobody
  * @param crashing their agent ends again and again, but their workload may be at work, so that the owner has to decide
- * @param undecided there may be some, once the StatefulSet's controller has seen the present template
  */
-public record StuckPods(List<PodObservation> neverReady, List<PodObservation> crashing, boolean undecided) {
+public record StuckPods(List<PodObservation> neverReady, List<PodObservation> crashing) {
     private static final String REVISION = "controller-revision-hash";
 
     /** @param pods those with the cluster's label */
     public static StuckPods of(StatefulSet workload, Stream<Pod> pods) {
-        boolean rolls =
-                "RollingUpdate".equals(workload.getSpec().getUpdateStrategy().getType());
-        List<Pod> waiting = pods.filter(
-                        pod -> rolls && pod.hasOwnerReferenceFor(workload) && !pod.isMarkedForDeletion())
+
+        List<Pod> waiting = pods.filter(pod ->
+                        Injection.rolls(workload) && pod.hasOwnerReferenceFor(workload) && !pod.isMarkedForDeletion())
                 .filter(pod -> !VolumeRestore.isUnderWay(pod))
                 .filter(pod -> revision(pod) != null
                         && agent(pod).filter(ContainerStatus::getReady).isEmpty())
                 .toList();
         if (!Revisions.isObserved(workload)) {
-            return new StuckPods(List.of(), List.of(), !waiting.isEmpty());
+            return new StuckPods(List.of(), List.of());
         }
         List<Pod> outdated = waiting.stream()
-                .filter(pod -> !revision(pod).equals(workload.getStatus().getUpdateRevision())
-                        && ordinal(pod) >= firstUpdated(workload))
+                .filter(pod -> !isUpdated(pod, workload)
+                        && (ordinal(pod) >= firstUpdated(workload)
+                                || !revision(pod).equals(workload.getStatus().getCurrentRevision())))
                 .toList();
         return new StuckPods(
                 outdated.stream()
@@ -52,12 +51,17 @@ public record StuckPods(List<PodObservation> neverReady, List<PodObservation> cr
                                 .isPresent())
                         .map(PodObservation::of)
                         .filter(PodObservation::everReady)
-                        .toList(),
-                false);
+                        .toList());
+    }
+
+    /** Whether the pod has the last template that the StatefulSet's controller has seen. */
+    public static boolean isUpdated(Pod pod, StatefulSet workload) {
+        return workload.getStatus() != null
+                && Objects.equals(revision(pod), workload.getStatus().getUpdateRevision());
     }
 
     /** Below this ordinal the controller would make a pod from the old template again. */
-    private static int firstUpdated(StatefulSet workload) {
+    static int firstUpdated(StatefulSet workload) {
         RollingUpdateStatefulSetStrategy strategy =
                 workload.getSpec().getUpdateStrategy().getRollingUpdate();
         return Objects.requireNonNullElse(

@@ -8,6 +8,7 @@ import io.ringrift.operator.agents.AgentSync;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.disruption.ScaleIn;
 import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.reconcile.LocalReconciliation;
@@ -115,7 +116,7 @@ final class LocalCluster {
         Map<String, AgentReply> replies =
                 agents.map(sync -> sync.repliesFrom(id, runs)).orElse(Map.of());
         List<Pod> pods = members.pods(replies);
-        ClusterObservation seen = Members.observation(before.memberNames(), pods, replies);
+        ClusterObservation seen = Members.observation(ScaleIn.members(before), pods, replies);
         var result = LocalReconciliation.of(
                 before,
                 pods,
@@ -132,7 +133,7 @@ final class LocalCluster {
         result.news().forEach(news -> terminal.event(news.reason() + ": " + news.message()));
         explainDelay();
 
-        for (AgentProcess added : members.resize(before.memberNames())) {
+        for (AgentProcess added : members.resize(ScaleIn.members(before))) {
             start(added);
         }
         agents.ifPresent(sync -> push(sync, id));

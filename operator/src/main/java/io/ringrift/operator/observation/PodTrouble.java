@@ -1,11 +1,13 @@
 package io.ringrift.operator.observation;
 
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
+import io.ringrift.operator.model.PodAgent;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -33,7 +35,7 @@ final class PodTrouble {
         }
         return unscheduled(pod)
                 .or(() -> containers(pod)
-                        .flatMap(container -> of(container).stream())
+                        .flatMap(container -> of(container, pod).stream())
                         .findFirst());
     }
 
@@ -61,13 +63,19 @@ final class PodTrouble {
         return preemption < 0 ? message : message.substring(0, preemption).replaceFirst(",$", "");
     }
 
-    private static Optional<String> of(ContainerStatus container) {
+    private static Optional<String> of(ContainerStatus container, Pod pod) {
         ContainerStateWaiting waiting = Optional.ofNullable(container.getState())
                 .map(ContainerState::getWaiting)
                 .orElse(null);
         if (waiting != null && waiting.getReason() != null && IMAGE.contains(waiting.getReason())) {
-            return Optional.of("image " + container.getImage() + " of container " + container.getName()
-                    + " cannot be pulled" + because(cause(waiting.getMessage())));
+            // After an update in place, the status still names the image that ran before.
+            String image = Optional.ofNullable(pod.getSpec())
+                    .flatMap(PodAgent::in)
+                    .filter(agent -> agent.getName().equals(container.getName()))
+                    .map(Container::getImage)
+                    .orElse(container.getImage());
+            return Optional.of("image " + image + " of container " + container.getName() + " cannot be pulled"
+                    + because(cause(waiting.getMessage())));
         }
         if (Boolean.TRUE.equals(container.getReady())) {
             return Optional.empty();

@@ -5,9 +5,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Decides which pod makes way for the new template next.
@@ -28,8 +26,6 @@ public final class RollPlanner {
 
     /** After that the leader is evicted all the same: it hands over when it is told to end, too. */
     static final Duration HAND_OVER = Duration.ofSeconds(15);
-
-    private static final int MOST_NAMES = 5;
 
     private static final String OUTDATED = "its template is outdated";
 
@@ -65,10 +61,11 @@ public final class RollPlanner {
                         .thenComparing(pod -> !view.isCutOff(pod.name()))
                         .thenComparing(pod -> view.work().of(pod.name()).rank())
                         .thenComparing(order(view)));
-        return view.held()
-                .map(RollPlanner::waitFor)
+        return PodHolds.pause(view)
+                .map(pause -> waitFor(pause.reason()))
                 .or(() -> unsettled(view, now))
-                .orElseGet(() -> makeWay(view, next.orElseThrow(), OUTDATED, now));
+                .or(() -> next.map(pod -> makeWay(view, pod, OUTDATED, now)))
+                .orElseGet(() -> waitFor("the last outdated pod is terminating"));
     }
 
     /** A voter that could run where no other does goes as carefully as one with an old template, and only while all else rests. */
@@ -89,7 +86,7 @@ public final class RollPlanner {
                 .filter(pod -> !pod.leaving())
                 .filter(pod -> pod.neverBegan() || nothingEverWorked && nothingAtStake)
                 .filter(pod -> !view.work().of(pod.name()).mayHoldAwaitedWork()
-                        && !view.kept().contains(pod))
+                        && !view.kept().containsKey(pod.name()))
                 .sorted(Comparator.comparing(RollPod::name))
                 .toList();
     }
@@ -156,26 +153,23 @@ public final class RollPlanner {
     }
 
     private static RollStep makeWay(RollView view, RollPod pod, String why, Instant now) {
-        if (view.kept().contains(pod)) {
-            return waitFor(view.kept().reason());
-        }
-        Optional<RollStep> awaited =
-                view.work().of(pod.name()).waitsFor().map(reason -> new RollStep.AwaitWork(pod, reason));
-        if (!view.electors().contains(pod.name())) {
-            return awaited.orElseGet(() -> new RollStep.Evict(List.of(pod), why));
-        }
-        if (view.raft() && view.standings().isEmpty()) {
-            return new RollStep.AskVoters();
-        }
-        Optional<String> danger = view.raft() ? dangerToRaft(view, pod) : dangerToBully(view, pod);
-        if (danger.isPresent()) {
-            return new RollStep.Wait(danger.get(), Optional.of(MIN_READY));
-        }
-        if (awaited.isPresent()) {
-            return awaited.get();
+        Optional<PodHold> hold = PodHolds.ofReplacement(view, pod);
+        if (hold.isPresent()) {
+            String reason = hold.get().reason();
+            return switch (hold.get().kind()) {
+                case JOB, TURN -> new RollStep.AwaitWork(pod, reason);
+                case MAJORITY ->
+                    hold.get().equals(PodHolds.VOTERS_NOT_ASKED)
+                            ? new RollStep.AskVoters()
+                            : new RollStep.Wait(reason, Optional.of(MIN_READY));
+                default -> waitFor(reason);
+            };
         }
         boolean leads = view.leader().filter(pod.name()::equals).isPresent();
-        return view.raft() && leads && view.electors().size() > 1
+        return view.raft()
+                        && leads
+                        && view.electors().contains(pod.name())
+                        && view.electors().size() > 1
                 ? handOver(view, pod, why, now)
                 : new RollStep.Evict(List.of(pod), why);
     }
@@ -193,71 +187,11 @@ public final class RollPlanner {
     }
 
     private static Optional<String> successor(RollView view, RollPod leader) {
-        return others(view, leader)
-                .filter(elector -> works(view, elector))
+        return PodHolds.others(view, leader)
+                .filter(elector -> PodHolds.works(view, elector))
                 .min(Comparator.<String, Boolean>comparing(
                                 elector -> view.pods().get(elector).outdated())
                         .thenComparing(view.members()::indexOf));
-    }
-
-    private static Optional<String> dangerToRaft(RollView view, RollPod pod) {
-        Set<String> voters = view.standings().map(Standings::voters).orElse(Set.of());
-        if (!voters.isEmpty() && !voters.equals(view.electors())) {
-            return Optional.of("the voters are being changed");
-        }
-        List<String> lacking =
-                others(view, pod).filter(elector -> !works(view, elector)).toList();
-        if (lacking.isEmpty()) {
-            return view.holdsOnlyCopy(pod)
-                    ? Optional.of(pod.name()
-                            + " is the only voter and its log is in an emptyDir, so evicting it would lose the"
-                            + " state: use three voters, or delete the pod manually")
-                    : Optional.empty();
-        }
-        // What was acknowledged has to lie on a majority without this one's disk.
-        int electors = view.electors().size();
-        boolean enough = electors - 1 - lacking.size() > electors / 2;
-        if (enough || (pod.down() && view.durable())) {
-            return Optional.empty();
-        }
-        return lacking.stream().anyMatch(view::isCutOff)
-                ? Optional.of(
-                        pod.name() + " cannot be evicted while " + view.broken().describe())
-                : Optional.of(endangered(pod, lacking, "keep up with Raft's leader"));
-    }
-
-    private static Optional<String> dangerToBully(RollView view, RollPod pod) {
-        List<String> lacking =
-                others(view, pod).filter(elector -> !works(view, elector)).toList();
-        int electors = view.electors().size();
-        // Two have no majority without either: the best that can be had is that the other one is well.
-        int needed = electors < 3 ? electors - 1 : electors / 2 + 1;
-        boolean enough = electors - 1 - lacking.size() >= needed;
-        return pod.down() || enough ? Optional.empty() : Optional.of(endangered(pod, lacking, "answer"));
-    }
-
-    private static String endangered(RollPod pod, List<String> lacking, String whatTheyFailTo) {
-        String names = String.join(", ", lacking.subList(0, Math.min(MOST_NAMES, lacking.size())))
-                + (lacking.size() > MOST_NAMES ? " and others" : "");
-        return pod.name() + " cannot be evicted while " + names + (lacking.size() == 1 ? " does not " : " do not ")
-                + whatTheyFailTo + ", because the majority would be at risk";
-    }
-
-    private static Stream<String> others(RollView view, RollPod pod) {
-        return view.members().stream().filter(view.electors()::contains).filter(elector -> !elector.equals(pod.name()));
-    }
-
-    /** Counts in an election, whether or not the workload beside it is ready. */
-    private static boolean works(RollView view, String elector) {
-        RollPod pod = view.pods().get(elector);
-        return pod != null
-                && !pod.leaving()
-                && pod.answers()
-                && !view.isCutOff(elector)
-                && (!view.raft()
-                        || view.standings()
-                                .map(known -> known.caughtUp(elector))
-                                .orElse(false));
     }
 
     private static RollStep waitFor(String reason) {

@@ -6,6 +6,7 @@ import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.workload.TemplateAdditions;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @param everReady it is ready, or was
  * @param agentRan its agent has run, so that there may be something on its disk
  */
+@RecordBuilder
 public record RollPod(
         String name,
         String uid,
@@ -29,7 +31,8 @@ public record RollPod(
         Optional<Instant> readySince,
         boolean answers,
         boolean everReady,
-        boolean agentRan) {
+        boolean agentRan)
+        implements RollPodBuilder.With {
 
     /** Annotations of a pod that tell what it was made from: ours, and that of {@code kubectl rollout restart}. */
     private static final List<String> ORIGIN = List.of(Labels.TEMPLATE, "kubectl.kubernetes.io/restartedAt");
@@ -59,7 +62,7 @@ public record RollPod(
     }
 
     /** It never took part in anything, so nothing is lost with it. */
-    boolean neverBegan() {
+    public boolean neverBegan() {
         return !leaving && !everReady && !answers && !agentRan;
     }
 

@@ -26,11 +26,6 @@ public record RollProgress(int updated, int total, boolean underWay, Optional<St
         return new RollProgress(updated, total, underWay, Optional.of(what), scaleIn);
     }
 
-    /** The same, with what a scale-in waits for. */
-    public RollProgress scalingIn(Optional<String> waitsFor) {
-        return new RollProgress(updated, total, underWay, doing, waitsFor);
-    }
-
     /** How many pods run what, in a sentence that stays the same while nothing changes. */
     public String sentence() {
         String rolling = "Rolling pods: " + updated + " of " + total + " run the new template"

@@ -62,7 +62,7 @@ public record RollView(
         WorkGate work,
         Set<String> foreign,
         Optional<String> restoring,
-        KeptPods kept)
+        Map<String, PodHold> kept)
         implements RollViewBuilder.With {
     public RollView {
         members = List.copyOf(members);
@@ -127,7 +127,7 @@ public record RollView(
                         .map(pod -> pod.getMetadata().getName())
                         .filter(model.members()::contains)
                         .min(String::compareTo),
-                KeptPods.NONE);
+                Map.of());
     }
 
     /** The pod may have been read later than {@code seen}, whose reply is then that of the pod it has replaced. */
@@ -150,7 +150,7 @@ public record RollView(
 
     /** Whether the replicated state would be lost with that pod, so that it is never evicted. */
     public boolean holdsOnlyCopy(RollPod pod) {
-        return kept.contains(pod) || (raft && !durable && electors.equals(Set.of(pod.name())));
+        return PodHolds.stateCopy(this, pod).isPresent();
     }
 
     /** Whether that voter counts for nothing in an election, because Raft's port is blocked. */

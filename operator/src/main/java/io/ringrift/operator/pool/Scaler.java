@@ -7,6 +7,7 @@ import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.pool.ScalePlan.Cause;
 import io.ringrift.operator.pool.ScalePlan.Drain;
 import io.ringrift.operator.pool.ScalePlan.Removal;
+import io.ringrift.operator.work.JobHold;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -217,11 +218,11 @@ public final class Scaler {
     }
 
     private void retire(PoolPod pod, Cause cause, Optional<Instant> since, Optional<Instant> deadline) {
-        boolean overdue = deadline.filter(time -> !now.isBefore(time)).isPresent();
+
         boolean wasIdle = isSuspended() ? !isBusy(pod) : queue instanceof QueueObservation.Off && !memory.anyBusy();
         if (isRead() && !isBusy(pod)) {
             remove.add(new Removal(pod.name(), cause, true));
-        } else if (overdue || wasIdle || !pod.mayWork()) {
+        } else if (!new JobHold(pod.mayWork() && !wasIdle, deadline).keepsPod(now)) {
             remove.add(new Removal(pod.name(), cause, false));
         } else {
             draining.add(new Drain(pod.name(), cause, since, deadline));

@@ -41,10 +41,7 @@ final class ClusterActor {
             leader.moveLabel(observed, context);
             return new Outcome(applied, Optional.empty(), nextMove);
         }
-        return new Outcome(
-                applied,
-                Optional.of(pods.update(observed, plan, applied.secrets().rotation(), context)),
-                nextMove);
+        return new Outcome(applied, Optional.of(pods.update(observed, plan, applied, context)), nextMove);
     }
 
     /** Does the part that needs no plan, so that a failed step leaves the cluster with a leader that can be found. */

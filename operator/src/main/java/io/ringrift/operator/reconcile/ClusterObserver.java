@@ -10,15 +10,15 @@ import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.agents.AgentEndpoint;
 import io.ringrift.operator.agents.AgentSync;
 import io.ringrift.operator.api.RingRiftCluster;
-import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.budget.OtherBudgets;
+import io.ringrift.operator.disruption.ScaleIn;
 import io.ringrift.operator.drill.io.DrillProber;
 import io.ringrift.operator.events.PodFailures;
-import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.Platform;
 import io.ringrift.operator.model.VolumeRestore;
+import io.ringrift.operator.node.NodeView;
 import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.PodObservation;
@@ -28,6 +28,8 @@ import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.secrets.ClusterSecrets;
 import io.ringrift.operator.secrets.LimitedTokens;
 import io.ringrift.operator.suspension.io.VoterPoll;
+import io.ringrift.operator.validation.AcceptedSpec;
+import io.ringrift.operator.work.io.QueueWatcher;
 import io.ringrift.operator.workload.io.StoredPolicies;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -45,6 +47,8 @@ final class ClusterObserver {
     private final Hooks hooks;
     private final DrillProber drills;
     private final VoterPoll voters;
+    private final QueueWatcher queues;
+    private final Supplier<NodeView> nodes;
     private final PodFailures failures;
     private final Supplier<Platform> platform;
     private final String defaultAgentImage;
@@ -57,6 +61,8 @@ final class ClusterObserver {
             Hooks hooks,
             DrillProber drills,
             VoterPoll voters,
+            QueueWatcher queues,
+            Supplier<NodeView> nodes,
             PodFailures failures,
             Supplier<Platform> platform,
             String defaultAgentImage,
@@ -66,13 +72,19 @@ final class ClusterObserver {
         this.hooks = hooks;
         this.drills = drills;
         this.voters = voters;
+        this.queues = queues;
+        this.nodes = nodes;
         this.failures = failures;
         this.platform = platform;
         this.defaultAgentImage = defaultAgentImage;
         this.clock = clock;
     }
 
-    Observation observe(RingRiftCluster cluster, Optional<StatefulSet> foreign, Context<RingRiftCluster> context) {
+    Observation observe(
+            RingRiftCluster cluster,
+            AcceptedSpec accepted,
+            Optional<StatefulSet> foreign,
+            Context<RingRiftCluster> context) {
         String image = agentImage(cluster, context);
         ClusterModel model = withLimitedTokens(cluster, model(cluster, context), context)
                 .withPolicies(new StoredPolicies(context.eventSourceRetriever()).around(cluster, context.getClient()));
@@ -83,6 +95,7 @@ final class ClusterObserver {
                 model.namespace(), cluster.workloadName(), foreign.or(model::existing), members(model, pods));
         return new Observation(
                 cluster,
+                accepted,
                 foreign,
                 image,
                 model,
@@ -95,12 +108,15 @@ final class ClusterObserver {
                 hooks.queries().results(model.spec().rollout().knownPrometheus()),
                 drills.results(cluster),
                 voters.answers(cluster),
+                queues.latest(id(model)),
+                model.spec().knownWork().needsNodes() ? nodes.get() : NodeView.PENDING,
                 secrets,
                 clock.instant());
     }
 
     ClusterModel model(RingRiftCluster cluster, Context<RingRiftCluster> context) {
         return ClusterModel.of(cluster, agentImage(cluster, context))
+                .withMembers(ScaleIn.members(cluster))
                 .on(platform.get().asRecordedIn(cluster.knownStatus()))
                 .with(ownWorkload(cluster, context));
     }
@@ -120,20 +136,6 @@ final class ClusterObserver {
                         .map(model::withLimitedTokens)
                         .orElse(model)
                 : model;
-    }
-
-    /** The members and voters that run, whatever a refused spec asks for. Empty if nothing has run yet. */
-    Optional<ClusterModel> running(
-            RingRiftCluster cluster, Optional<StatefulSet> foreign, Context<RingRiftCluster> context) {
-        RingRiftClusterStatus status = cluster.knownStatus();
-        if (cluster.getSpec() == null || status.stage() == null || status.rollout() == null) {
-            return Optional.empty();
-        }
-        return foreign.or(() -> ownWorkload(cluster, context))
-                .map(workload -> ClusterModel.of(
-                                ForeignWorkload.sized(cluster, Optional.of(workload)), agentImage(cluster, context))
-                        .on(platform.get())
-                        .withVoters(status.rollout().voters()));
     }
 
     /** The StatefulSet that was made for the cluster, as it was seen or written last. */

@@ -1,9 +1,11 @@
 package io.ringrift.operator.reconcile;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.ringrift.operator.budget.DesiredPodDisruptionBudget;
 import io.ringrift.operator.budget.DrainHold;
@@ -20,6 +22,7 @@ import io.ringrift.operator.workload.DesiredStatefulSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Everything that should and should not exist for one cluster.
@@ -90,13 +93,15 @@ public record DesiredObjects(
         return new DesiredObjects(wanted, unwanted, secrets.corrections(), secrets.obstacles());
     }
 
-    /** What has to stay current while the spec is refused: nothing of it changes a pod or its configuration. */
-    public static DesiredObjects upkeep(
-            ClusterModel model, Optional<Electorate> electorate, DrainHold hold, ClusterSecrets secrets) {
-        var wanted = new ArrayList<HasMetadata>(secrets.secrets(model));
-        var unwanted = new ArrayList<HasMetadata>();
-        budget(model, electorate, hold, wanted, unwanted);
-        return new DesiredObjects(wanted, unwanted, secrets.corrections(), secrets.obstacles());
+    /** Only the Secrets, the agents' configuration and the budget, which is what an estimated spec may change. */
+    DesiredObjects essentials() {
+        Predicate<HasMetadata> essential = object ->
+                object instanceof Secret || object instanceof ConfigMap || object instanceof PodDisruptionBudget;
+        return new DesiredObjects(
+                wanted.stream().filter(essential).toList(),
+                unwanted.stream().filter(essential).toList(),
+                corrections,
+                obstacles);
     }
 
     private static void budget(

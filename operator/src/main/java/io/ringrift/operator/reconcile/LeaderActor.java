@@ -8,7 +8,6 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.events.EventRecorder;
 import io.ringrift.operator.leader.LeaderView;
 import io.ringrift.operator.leader.io.LeaderMover;
-import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.podupdate.io.LeaderDrainer;
 import io.ringrift.operator.workload.io.PodPatch;
@@ -70,15 +69,11 @@ final class LeaderActor {
             return;
         }
         try {
-            moveLabel(observed.model(), observer.members(observed.model(), context), observed.leaderless());
+            patcher.patch(
+                    observed.model().namespace(),
+                    PodPatch.labels(observer.members(observed.model(), context), observed.leaderless()));
         } catch (KubernetesClientException unwell) {
             // The caller has a failure of its own to report, and runs again soon.
         }
-    }
-
-    /** Returns whether the label is where it should be. */
-    boolean moveLabel(ClusterModel model, ClusterObservation seen, Duration leaderless) {
-        return patcher.patch(model.namespace(), PodPatch.labels(seen, leaderless))
-                .isEmpty();
     }
 }

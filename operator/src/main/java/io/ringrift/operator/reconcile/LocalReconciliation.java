@@ -7,7 +7,9 @@ import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.drill.ProbeResults;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Transition;
+import io.ringrift.operator.node.NodeView;
 import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.podupdate.RollProgress;
 import io.ringrift.operator.rollout.QueryResults;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
@@ -15,6 +17,7 @@ import io.ringrift.operator.rollout.io.RolloutAnnotation;
 import io.ringrift.operator.status.Facts;
 import io.ringrift.operator.status.StatusReport;
 import io.ringrift.operator.status.Transitions;
+import io.ringrift.operator.validation.AcceptedSpec;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,9 +49,10 @@ public record LocalReconciliation(
             Instant now) {
         var observed = new Observation(
                 cluster,
+                new AcceptedSpec(Optional.of(cluster.getSpec()), List.of(), false),
                 Optional.empty(),
                 NO_IMAGE,
-                ClusterModel.of(cluster, NO_IMAGE),
+                ClusterModel.of(cluster, NO_IMAGE).withMembers(seen.members()),
                 pods,
                 seen,
                 complete,
@@ -58,6 +62,8 @@ public record LocalReconciliation(
                 QueryResults.NONE,
                 ProbeResults.NONE,
                 List.of(),
+                new QueueObservation.Pending(),
+                NodeView.PENDING,
                 Map::of,
                 now);
         Plan plan = Plan.decide(observed);
@@ -68,9 +74,8 @@ public record LocalReconciliation(
     }
 
     private static RingRiftClusterStatus report(Observation observed, Plan plan) {
-        var recorded = new RingRiftCluster();
-        recorded.setMetadata(observed.cluster().getMetadata());
-        recorded.setSpec(observed.cluster().getSpec());
+        RingRiftCluster recorded =
+                observed.cluster().withSpec(observed.cluster().getSpec());
         recorded.setStatus(plan.status());
         return StatusReport.of(new Facts(
                 recorded,

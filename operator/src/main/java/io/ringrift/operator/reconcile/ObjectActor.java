@@ -6,14 +6,11 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.backup.BackupReport;
 import io.ringrift.operator.backup.io.BackupJobs;
 import io.ringrift.operator.budget.DrainHold;
-import io.ringrift.operator.budget.Electorate;
 import io.ringrift.operator.budget.io.BudgetGuards;
 import io.ringrift.operator.events.EventRecorder;
-import io.ringrift.operator.injection.io.SidecarInjector;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.model.Transition;
-import io.ringrift.operator.model.VolumeRestore;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.secrets.ClusterSecrets;
 import io.ringrift.operator.secrets.GossipAnnotation;
@@ -24,7 +21,6 @@ import io.ringrift.operator.storage.VolumeReport;
 import io.ringrift.operator.storage.io.StorageCorrector;
 import io.ringrift.operator.storage.io.StorageCorrector.Volumes;
 import io.ringrift.operator.storage.io.VolumeChanger;
-import io.ringrift.operator.work.io.WorkGuard;
 import io.ringrift.operator.workload.io.PodMonitors;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -38,9 +34,9 @@ final class ObjectActor {
     private final ClusterObjects objects;
     private final AgentActor agents;
     private final BudgetGuards budgets;
-    private final WorkGuard work;
+
     private final PodMonitors podMonitors;
-    private final SidecarInjector injector;
+
     private final StorageCorrector storage;
     private final VolumeChanger changer;
     private final BackupJobs backups;
@@ -52,9 +48,7 @@ final class ObjectActor {
             ClusterObjects objects,
             AgentActor agents,
             BudgetGuards budgets,
-            WorkGuard work,
             PodMonitors podMonitors,
-            SidecarInjector injector,
             StorageCorrector storage,
             VolumeChanger changer,
             BackupJobs backups,
@@ -62,9 +56,9 @@ final class ObjectActor {
         this.objects = objects;
         this.agents = agents;
         this.budgets = budgets;
-        this.work = work;
+
         this.podMonitors = podMonitors;
-        this.injector = injector;
+
         this.storage = storage;
         this.changer = changer;
         this.backups = backups;
@@ -102,23 +96,24 @@ final class ObjectActor {
         if (pushFirst) {
             agents.push(observed, plan.documents(), secrets);
         }
-        Optional<DrainHold> hold = work.hold(model, plan.status(), plan.pods(), observed.pods());
+        Optional<DrainHold> hold = plan.budget().hold().filter(any -> observed.complete());
         DesiredObjects desired = DesiredObjects.of(
                 OrphanedPods.asWorkloadOf(model, observed.pods()),
-                hold.flatMap(
-                        known -> plan.electorate().map(electorate -> budgets.guard(model, electorate, known, context))),
+                hold.map(known -> budgets.guard(model, plan.budget().electorate(), known, context)),
                 hold.orElse(DrainHold.NONE),
                 plan.documents(),
                 secrets,
                 podMonitors.supported(model.namespace()));
-        List<Obstacle> obstacles = new ArrayList<>(objects.apply(model, desired, stored, context));
-        // A changed template would have the StatefulSet's own controller replace pods that are being restored.
-        if (observed.pods().stream().noneMatch(VolumeRestore::isUnderWay)) {
-            injector.reconcile(model, cluster, observed.workload()).ifPresent(obstacles::add);
-        }
+        boolean estimated = observed.accepted().estimated();
+        List<Obstacle> obstacles =
+                new ArrayList<>(objects.apply(model, estimated ? desired.essentials() : desired, stored, context));
+
         announce(cluster, secrets, obstacles);
         if (!pushFirst) {
             agents.push(observed, plan.documents(), secrets);
+        }
+        if (estimated) {
+            return new Result(secrets, Volumes.NOTHING_KNOWN, VolumeReport.CURRENT, obstacles, Optional.empty());
         }
         Volumes volumes = storage.read(model, observed.seen());
         VolumeChanger.Result change = changer.change(
@@ -133,25 +128,6 @@ final class ObjectActor {
                 ? backups.reconcile(model, cluster.knownStatus(), observed.seen())
                 : Optional.empty();
         return new Result(secrets, volumes, change.report(), obstacles, backedUp);
-    }
-
-    /** Keeps only the Secrets and the disruption budget current. Returns whether all of them are as they should be. */
-    boolean maintain(
-            RingRiftCluster cluster,
-            ClusterModel model,
-            ClusterObservation seen,
-            Optional<Electorate> electorate,
-            DrainHold hold,
-            Instant now,
-            Context<RingRiftCluster> context) {
-        Map<String, Secret> stored = objects.secrets(model).get();
-        ClusterSecrets secrets = secrets(cluster, model, stored, seen, now);
-        Optional<Electorate> guarded = electorate.map(known -> budgets.guard(model, known, hold, context));
-        List<Obstacle> obstacles =
-                objects.apply(model, DesiredObjects.upkeep(model, guarded, hold, secrets), stored, context);
-        announce(cluster, secrets, obstacles);
-        agents.pollOnly(model, seen, secrets);
-        return obstacles.isEmpty();
     }
 
     /** Has the agents polled with the Secrets that are stored, and writes nothing. */

@@ -10,13 +10,16 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.drill.ProbeResults;
 import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.node.NodeView;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.Disruptions;
+import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.observation.SuspendedWork;
 import io.ringrift.operator.rollout.HookVerdict;
 import io.ringrift.operator.rollout.QueryResults;
 import io.ringrift.operator.rollout.soak.SoakInput;
 import io.ringrift.operator.status.StatusReport;
+import io.ringrift.operator.validation.AcceptedSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -25,8 +28,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What the observe step found of one valid resource.
+ * What the observe step found of one resource.
  *
+ * @param cluster with the accepted spec
  * @param foreign the workload that the resource refers to, if it does
  * @param agentImage the agents' image if the spec names none
  * @param pods all that carry the cluster's label, members or not
@@ -42,6 +46,7 @@ import java.util.function.Supplier;
  */
 record Observation(
         RingRiftCluster cluster,
+        AcceptedSpec accepted,
         Optional<StatefulSet> foreign,
         String agentImage,
         ClusterModel model,
@@ -54,6 +59,8 @@ record Observation(
         QueryResults queries,
         ProbeResults probes,
         List<SuspendedWork> suspendedWork,
+        QueueObservation queue,
+        NodeView nodes,
         Supplier<Map<String, Secret>> secrets,
         Instant now) {
 

@@ -1,12 +1,15 @@
 package io.ringrift.operator.reconcile;
 
+import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutStatus;
 import io.ringrift.operator.api.SuspensionStatus;
-import io.ringrift.operator.budget.Electorate;
-import io.ringrift.operator.budget.Electorates;
+import io.ringrift.operator.disruption.BudgetPlan;
+import io.ringrift.operator.disruption.DisruptionPlanner;
+import io.ringrift.operator.disruption.DisruptionView;
+import io.ringrift.operator.disruption.DisruptionViewBuilder;
 import io.ringrift.operator.drill.DrillPlan;
 import io.ringrift.operator.drill.DrillPlanner;
 import io.ringrift.operator.drill.DrillView;
@@ -14,8 +17,9 @@ import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.observation.AgentRestarts;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.Disruptions;
+import io.ringrift.operator.podupdate.RollMemory;
+import io.ringrift.operator.podupdate.RollProgress;
 import io.ringrift.operator.podupdate.RollView;
-import io.ringrift.operator.podupdate.io.PodRolls;
 import io.ringrift.operator.rollout.Assignment;
 import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.rollout.Gate;
@@ -41,18 +45,22 @@ import java.util.Optional;
  * @param decision which stage and configuration each agent gets, and why
  * @param status what has to be recorded before anybody acts on the decision
  * @param documents the configuration of each agent
- * @param electorate what the disruption budget protects; empty until every agent has been asked
- * @param pods the members' pods as a roll sees them
+ * @param disruptions the input of the disruption planner, whose pods are read again once the template is applied
+ * @param budget what the disruption budget protects; meaningless until every agent has been asked
  * @param drill what a drill needs
  */
 record Plan(
         Decision decision,
         RingRiftClusterStatus status,
         RuntimeDocuments documents,
-        Optional<Electorate> electorate,
-        RollView pods,
+        DisruptionView disruptions,
+        BudgetPlan budget,
         DrillPlan drill) {
 
+    /**
+     * The stage comes first, because nothing may delay a rollback. A drill can change that decision. The suspension follows
+     * from both, and says which pods must stay.
+     */
     static Plan decide(Observation observed) {
         RingRiftCluster cluster = observed.cluster();
         ClusterObservation seen = observed.seen();
@@ -85,18 +93,30 @@ record Plan(
         known = known.withSuspension(new SuspensionPlanner(cluster, known, next, seen, observed.suspendedWork(), now)
                 .next()
                 .orElse(null));
-        RollView pods = PodRolls.view(model, model.existing(), observed.pods(), seen, next)
-                .withKept(StateCopies.kept(cluster, known, seen));
-        Decision decision = PodRolls.described(next, pods);
+        DisruptionView disruptions = DisruptionViewBuilder.builder()
+                .cluster(cluster)
+                .status(known)
+                .model(model)
+                .decision(next)
+                .seen(seen)
+                .pods(observed.pods())
+                .adopted(observed.foreign())
+                .estimated(observed.accepted().estimated())
+                .queue(observed.queue())
+                .nodes(observed.nodes())
+                .memory(RollMemory.NONE)
+                .now(now)
+                .build();
+        BudgetPlan budget = DisruptionPlanner.budget(disruptions);
+        RollProgress roll = budget.roll().progress();
+        boolean quiet = !next.phase().isUnderWay() && next.phase() != Phase.DEGRADED;
+        Decision decision = quiet && roll.underWay() ? next.saying(roll.sentence()) : next;
         RolloutStatus rollout = RolloutAnnotation.recorded(
                 cluster,
                 decision,
                 drill.withEarlierSoak(
                         RolloutRecord.write(decision, cluster.knownStatus().rollout(), now)));
-        // In the shadow the budget guards the state's copies, which matter more than Bully's majority.
-        boolean guardsVoters = pods.raft()
-                || (model.spec().consensus().shadow()
-                        && !StateCopies.atRisk(cluster, known).isEmpty());
+
         if (observed.complete()) {
             boolean notCounted = Disruptions.areNotCounted(seen);
             rollout = rollout.withForecast(
@@ -106,23 +126,19 @@ record Plan(
                 StatusReport.decided(cluster, decision, rollout, model.state(), seen, observed.agentImage(), now);
         return new Plan(
                 decision,
-                RolledOutCondition.beforeRoll(decided, cluster, pods.progress(), now)
+                RolledOutCondition.beforeRoll(decided, cluster, roll, now)
+                        .withAcceptedSpec(observed.accepted().status())
                         .withDrills(drill.status())
                         .withSuspension(known.suspension())
                         .withProtectReadsByDefault(model.platform().protectReads() ? true : null),
                 RolloutPlanner.documents(model, decision.assignment()),
-                observed.complete() ? Optional.of(electorate(model, guardsVoters, seen, pods)) : Optional.empty(),
-                pods,
+                disruptions,
+                budget,
                 drill);
     }
 
-    /** The budget must not keep pods of another cluster's name, since they can only go together. */
-    private static Electorate electorate(ClusterModel model, boolean raft, ClusterObservation seen, RollView pods) {
-        Electorate electorate = Electorates.of(model, raft, seen, pods.outdatedMembers());
-        for (String member : pods.foreign()) {
-            electorate = electorate.without(member);
-        }
-        return electorate;
+    RollView pods() {
+        return budget.roll();
     }
 
     /** The recorded status with what is now known of the replicated state and its copies. */

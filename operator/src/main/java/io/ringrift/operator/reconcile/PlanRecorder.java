@@ -2,7 +2,6 @@ package io.ringrift.operator.reconcile;
 
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.RingRiftCluster;
-import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.injection.io.SidecarInjector;
 import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.status.FormerCluster;
@@ -49,7 +48,6 @@ final class PlanRecorder {
             news.forEach(transition -> statuses.events().publish(cluster, transition));
             return Optional.of(cluster);
         }
-        RingRiftCluster stored = statuses.write(cluster, plan.status(), news, context);
-        return Optional.of(ForeignWorkload.sized(stored, observed.foreign()));
+        return Optional.of(statuses.write(cluster, plan.status(), news, context));
     }
 }

@@ -1,34 +1,27 @@
 package io.ringrift.operator.reconcile;
 
-import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.status.io.StatusWriter.StaleException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The steps of reconciling a valid resource. It keeps nothing from one run to the next. Thread-safe. */
+/** The steps that follow the observation. It keeps nothing from one run to the next. Thread-safe. */
 final class Reconciliation {
-    private final ClusterObserver observer;
+
     private final PlanRecorder recorder;
     private final ClusterActor actor;
     private final StatusReporter reporter;
 
-    Reconciliation(ClusterObserver observer, PlanRecorder recorder, ClusterActor actor, StatusReporter reporter) {
-        this.observer = observer;
+    Reconciliation(PlanRecorder recorder, ClusterActor actor, StatusReporter reporter) {
+
         this.recorder = recorder;
         this.actor = actor;
         this.reporter = reporter;
     }
 
-    /**
-     * Returns when to run again if no event comes first.
-     *
-     * @param foreign the workload that the resource refers to, if it does
-     */
-    Optional<Duration> run(RingRiftCluster cluster, Optional<StatefulSet> foreign, Context<RingRiftCluster> context)
-            throws StaleException {
-        Observation observed = observer.observe(cluster, foreign, context);
+    /** Returns when to run again if no event comes first. */
+    Optional<Duration> run(Observation observed, Context<RingRiftCluster> context) throws StaleException {
         try {
             Plan plan = Plan.decide(observed);
             Optional<RingRiftCluster> recorded = recorder.record(observed, plan, context);

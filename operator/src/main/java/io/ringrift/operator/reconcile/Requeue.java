@@ -1,7 +1,7 @@
 package io.ringrift.operator.reconcile;
 
 import io.ringrift.operator.api.RingRiftCluster;
-import io.ringrift.operator.api.WorkSpec;
+import io.ringrift.operator.disruption.ScaleIn;
 import io.ringrift.operator.events.PodFailures;
 import io.ringrift.operator.injection.io.SidecarInjector;
 import io.ringrift.operator.observation.ClusterObservation;
@@ -44,8 +44,8 @@ final class Requeue {
         plan.suspension()
                 .flatMap(suspension -> VoterPoll.recheck(suspension, observed.now()))
                 .ifPresent(due::add);
-        WorkSpec work = observed.model().spec().knownWork();
-        if (plan.suspension().isPresent() && (work.holdsDrains() || work.protect())) {
+
+        if (plan.suspension().isPresent() && observed.model().spec().knownWork().needsNodes()) {
             due.add(FOR_NODES);
         }
         plan.soak(observed).recheck().ifPresent(due::add);
@@ -62,10 +62,10 @@ final class Requeue {
         }
         outcome.pods().ifPresent(pods -> {
             // A member that was kept only for its vote or its work may go now.
-            if (!reported.memberNames().equals(observed.model().members())) {
+            if (!ScaleIn.members(reported).equals(observed.model().members())) {
                 due.add(FOR_NEWER_VERSION);
             }
-            if (!outcome.objects().obstacles().isEmpty() || pods.stuck().isPresent()) {
+            if (!outcome.objects().obstacles().isEmpty() || pods.done().stuck().isPresent()) {
                 due.add(FOR_OBSTACLES);
             }
             // An annotation that hurries the kubelet may have met a conflict, and a revocation has a deadline.
@@ -81,7 +81,7 @@ final class Requeue {
             StatusReport.recheck(reported.knownStatus()).ifPresent(due::add);
             pods.nextPatch().ifPresent(due::add);
             pods.unpatched().ifPresent(pod -> due.add(pod.isUnanswered() ? FOR_ANSWERS : FOR_PODS));
-            pods.roll().recheck().ifPresent(due::add);
+            pods.done().recheck().ifPresent(due::add);
         });
         return due.stream().min(Duration::compareTo);
     }

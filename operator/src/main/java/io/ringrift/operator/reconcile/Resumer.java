@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
-import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Ownership;
 import io.ringrift.operator.observation.ClusterObservation;
@@ -62,9 +61,7 @@ final class Resumer {
         record Refused(String problem) implements Result {}
     }
 
-    /** @param foreign the workload that the resource refers to, if it does */
-    Result resume(RingRiftCluster cluster, Optional<StatefulSet> foreign, Context<RingRiftCluster> context)
-            throws StaleException {
+    Result resume(RingRiftCluster cluster, Context<RingRiftCluster> context) throws StaleException {
         if (cluster.knownStatus().rollout() != null) {
             return new Result.Proceed(cluster);
         }
@@ -106,7 +103,7 @@ final class Resumer {
                 .withStage(decision.state().stage());
         RingRiftCluster stored = statuses.store(cluster, status, context);
         Transitions.of(decision).forEach(news -> statuses.events().publish(stored, news));
-        return new Result.Proceed(ForeignWorkload.sized(stored, foreign));
+        return new Result.Proceed(stored);
     }
 
     /** After an ordinary delete, the pods of the earlier resource run on until the garbage collector reaches them. */

@@ -21,6 +21,8 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.backup.io.BackupJobs;
 import io.ringrift.operator.budget.io.BudgetGuards;
+import io.ringrift.operator.disruption.io.AgentUpdater;
+import io.ringrift.operator.disruption.io.DisruptionActor;
 import io.ringrift.operator.drill.io.DrillProber;
 import io.ringrift.operator.events.EventRecorder;
 import io.ringrift.operator.events.PodFailures;
@@ -38,6 +40,7 @@ import io.ringrift.operator.podupdate.io.LeaderDrainer;
 import io.ringrift.operator.podupdate.io.PodRoller;
 import io.ringrift.operator.podupdate.io.VoterMoves;
 import io.ringrift.operator.rollout.hooks.Hooks;
+import io.ringrift.operator.status.RefusedSpec;
 import io.ringrift.operator.status.StatusReport;
 import io.ringrift.operator.status.io.FormerClusters;
 import io.ringrift.operator.status.io.StatusRecorder;
@@ -46,13 +49,10 @@ import io.ringrift.operator.status.io.StatusWriter.StaleException;
 import io.ringrift.operator.storage.io.ClaimPatcher;
 import io.ringrift.operator.storage.io.StorageCorrector;
 import io.ringrift.operator.storage.io.VolumeChanger;
-import io.ringrift.operator.suspension.io.AgentUpdater;
 import io.ringrift.operator.suspension.io.VoterPoll;
-import io.ringrift.operator.validation.SpecValidator;
+import io.ringrift.operator.validation.AcceptedSpec;
 import io.ringrift.operator.work.io.MemberEndings;
-import io.ringrift.operator.work.io.NodeVacator;
 import io.ringrift.operator.work.io.QueueWatcher;
-import io.ringrift.operator.work.io.WorkGuard;
 import io.ringrift.operator.workload.io.PodMonitors;
 import io.ringrift.operator.workload.io.PodPatcher;
 import java.time.Duration;
@@ -94,7 +94,7 @@ public final class RingRiftClusterReconciler
     private final PlanRecorder recorder;
     private final Resumer resumer;
     private final Reconciliation reconciliation;
-    private final Upkeep upkeep;
+    private final ClusterObserver observer;
     private final ApiErrorLog apiErrorLog = new ApiErrorLog();
 
     /**
@@ -129,39 +129,50 @@ public final class RingRiftClusterReconciler
         var patcher = new PodPatcher(client, clock);
         var drills = new DrillProber(agents, clock);
         var voters = new VoterPoll(agents, clock);
-        var observer = new ClusterObserver(
-                objects, agents, hooks, drills, voters, new PodFailures(client, clock), platform, agentImage, clock);
+        this.observer = new ClusterObserver(
+                objects,
+                agents,
+                hooks,
+                drills,
+                voters,
+                queues,
+                nodes,
+                new PodFailures(client, clock),
+                platform,
+                agentImage,
+                clock);
         var leaderActor =
                 new LeaderActor(observer, new LeaderDrainer(agents, clock), new LeaderMover(agents), patcher, events);
-        var work = new WorkGuard(queues, nodes, patcher, clock);
+
         var objectActor = new ObjectActor(
                 objects,
                 new AgentActor(agents),
                 budgets,
-                work,
                 new PodMonitors(client, clock),
-                injector,
                 new StorageCorrector(client, clock),
                 new VolumeChanger(client, clock),
                 new BackupJobs(client, clock),
                 events);
 
-        var rollActor = new RollActor(
-                observer,
-                work,
+        var disruptions = new DisruptionActor(
+                queues,
                 new PodRoller(client, agents, clock),
-                new NodeVacator(client, clock),
-                new VoterMoves(client, clock),
-                new AgentUpdater(client, clock));
+                new AgentUpdater(client, agents, clock),
+                injector,
+                patcher);
         var podActor = new PodActor(
-                observer, patcher, new ClaimPatcher(client, clock), rollActor, work, injector, events, clock);
+                observer,
+                patcher,
+                new ClaimPatcher(client, clock),
+                new VoterMoves(client, clock),
+                disruptions,
+                events,
+                clock);
         this.resumer = new Resumer(client, observer, objectActor, statuses, clock);
         this.reconciliation = new Reconciliation(
-                observer,
                 recorder,
                 new ClusterActor(leaderActor, hooks, drills, voters, objectActor, podActor),
                 new StatusReporter(observer, statuses, metrics, hooks, client, clock));
-        this.upkeep = new Upkeep(observer, leaderActor, objectActor, work, statuses, agents, clock);
     }
 
     @Override
@@ -191,12 +202,7 @@ public final class RingRiftClusterReconciler
             if (!ClusterSources.areFilled(stored.getMetadata().getNamespace(), context)) {
                 return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(SEE_AGAIN);
             }
-            Optional<StatefulSet> foreign = injector.workload(stored);
-            RingRiftCluster cluster = ForeignWorkload.sized(stored, foreign);
-            List<String> problems = problems(cluster);
-            Optional<Duration> next = problems.isEmpty()
-                    ? reconcileValid(cluster, foreign, context)
-                    : upkeep.run(cluster, problems, foreign, context);
+            Optional<Duration> next = reconcileAccepted(stored, context);
             apiErrorLog.over(stored);
             metrics.failing(ResourceID.fromResource(stored), false);
             // Secrets are not watched, so a soak that is due in an hour must not put off the next look.
@@ -212,15 +218,29 @@ public final class RingRiftClusterReconciler
         }
     }
 
-    private Optional<Duration> reconcileValid(
-            RingRiftCluster valid, Optional<StatefulSet> foreign, Context<RingRiftCluster> context)
+    private Optional<Duration> reconcileAccepted(RingRiftCluster stored, Context<RingRiftCluster> context)
             throws StaleException {
-        RingRiftCluster cluster = ForeignWorkload.sized(recorder.inherit(valid, context), foreign);
-        return switch (resumer.resume(cluster, foreign, context)) {
-            case Resumer.Result.Proceed(RingRiftCluster known) -> reconciliation.run(known, foreign, context);
+        Optional<StatefulSet> named = injector.workload(stored);
+        AcceptedSpec accepted = AcceptedSpec.of(
+                ForeignWorkload.sized(stored, named), named.or(() -> observer.ownWorkload(stored, context)));
+        if (accepted.spec().isEmpty()) {
+            return refuse(stored, accepted.problems(), context);
+        }
+        RingRiftCluster inForce = stored.withSpec(accepted.spec().get());
+        Optional<StatefulSet> foreign = accepted.problems().isEmpty() ? named : injector.workload(inForce);
+        RingRiftCluster cluster = recorder.inherit(ForeignWorkload.sized(inForce, foreign), context);
+        return switch (resumer.resume(cluster, context)) {
+            case Resumer.Result.Proceed(RingRiftCluster known) ->
+                reconciliation.run(observer.observe(known, accepted, foreign, context), context);
             case Resumer.Result.Asking() -> Optional.of(Requeue.FOR_ANSWERS);
-            case Resumer.Result.Refused(String problem) -> upkeep.run(cluster, List.of(problem), foreign, context);
+            case Resumer.Result.Refused(String problem) -> refuse(cluster, List.of(problem), context);
         };
+    }
+
+    private Optional<Duration> refuse(RingRiftCluster cluster, List<String> problems, Context<RingRiftCluster> context)
+            throws StaleException {
+        statuses.write(cluster, RefusedSpec.addTo(cluster.knownStatus(), cluster, problems, clock.instant()), context);
+        return Optional.empty();
     }
 
     /** The API server is away, or does not let the operator do something: no defect, so it takes a line in the log and no more. */
@@ -252,12 +272,5 @@ public final class RingRiftClusterReconciler
     private void report(RingRiftCluster cluster, String words, Context<RingRiftCluster> context) throws StaleException {
         RingRiftClusterStatus failed = StatusReport.failed(cluster, words, clock.instant());
         statuses.write(cluster, failed, context);
-    }
-
-    private static List<String> problems(RingRiftCluster cluster) {
-        if (cluster.getSpec() == null) {
-            return List.of("spec cannot be read by this operator: it was stored under another version of the CRD");
-        }
-        return SpecValidator.problems(cluster);
     }
 }

@@ -5,17 +5,18 @@ import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.backup.BackupReport;
-import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.injection.io.SidecarInjector;
 import io.ringrift.operator.kube.ResourceWrites;
 import io.ringrift.operator.metrics.ClusterMetrics;
 import io.ringrift.operator.model.Obstacle;
+import io.ringrift.operator.node.NodeView;
 import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.rollout.io.RolloutAnnotation;
 import io.ringrift.operator.status.BackupCondition;
 import io.ringrift.operator.status.CorrectableFields;
 import io.ringrift.operator.status.Facts;
 import io.ringrift.operator.status.QueueConditions;
+import io.ringrift.operator.status.RefusedSpec;
 import io.ringrift.operator.status.RolledOutCondition;
 import io.ringrift.operator.status.SecurityConditions;
 import io.ringrift.operator.status.StatusReport;
@@ -70,7 +71,6 @@ final class StatusReporter {
                 observed, plan, recorded, outcome.objects(), outcome.pods().get(), context);
         RingRiftClusterStatus status = StatusReport.withNewLeader(
                         StatusReport.of(facts), observer.members(observed.model(), context))
-                .withWork(outcome.pods().get().roll().work().orElse(null))
                 .withCorrectable(CorrectableFields.fields(
                         recorded,
                         plan.assignment().decidingStage(),
@@ -80,14 +80,20 @@ final class StatusReporter {
                         SidecarInjector.isKept(observed.cluster())));
         status = SecurityConditions.addedTo(
                 status, facts, observed.model(), outcome.objects().secrets().rotation());
-        status = VolumeConditions.addTo(status, outcome.objects().volumeChange(), recorded, observed.now());
-        status = BackupCondition.addTo(status, outcome.objects().backups(), recorded, observed.now());
+        if (observed.accepted().estimated()) {
+            status = RefusedSpec.withUnchecked(status, recorded, observed.now());
+        } else {
+            status = VolumeConditions.addTo(status, outcome.objects().volumeChange(), recorded, observed.now());
+            status = BackupCondition.addTo(status, outcome.objects().backups(), recorded, observed.now());
+        }
+
         status = RolledOutCondition.addTo(status, facts, observed.model(), observed.pods());
-        status = QueueConditions.addTo(status, recorded, plan.pods(), observed.now());
+        status = QueueConditions.addTo(status, recorded, outcome.pods().get().planned(), observed.now());
+        status = RefusedSpec.addTo(status, recorded, observed.accepted().problems(), observed.now());
         RingRiftCluster reported = statuses.write(recorded, status, context);
         metrics.silent(observed.id(), observed.seen().silent().size());
         acknowledgeDirective(plan, reported);
-        return ForeignWorkload.sized(reported, observed.foreign());
+        return reported;
     }
 
     private Facts facts(
@@ -101,8 +107,11 @@ final class StatusReporter {
                 .filter(obstacle -> !obstacle.isUnanswered())
                 .toList();
         List<String> warnings = new ArrayList<>(objects.secrets().problems());
-        pods.stuck().ifPresent(warnings::add);
-        pods.roll().problem().ifPresent(warnings::add);
+        pods.done().stuck().ifPresent(warnings::add);
+        if (observed.model().spec().knownWork().holdsDrains()
+                && observed.nodes().access() == NodeView.Access.FORBIDDEN) {
+            warnings.add(NodeView.NO_PERMISSION);
+        }
         objects.volumeChange().problem().ifPresent(warnings::add);
         objects.backups().flatMap(BackupReport::problem).ifPresent(warnings::add);
         warnings.addAll(PlatformProblems.of(observed.model(), observed.workload()));
@@ -118,9 +127,9 @@ final class StatusReporter {
                 observed.agentImage(),
                 obstacles,
                 warnings,
-                pods.roll().progress(),
+                pods.done().progress(),
                 observed.workload(),
-                pods.roll().placement(),
+                pods.placement(),
                 observed.now());
     }
 

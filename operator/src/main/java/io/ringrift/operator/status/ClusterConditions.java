@@ -3,7 +3,6 @@ package io.ringrift.operator.status;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.api.Phase;
-import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.observation.AgentReport;
@@ -13,7 +12,6 @@ import io.ringrift.operator.podupdate.Placement;
 import io.ringrift.operator.podupdate.RollProgress;
 import io.ringrift.operator.rollout.Assignment;
 import io.ringrift.operator.rollout.UnreachableMembers;
-import io.ringrift.operator.storage.VolumeReport;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,51 +66,6 @@ final class ClusterConditions {
         builder.putSummary();
         builder.putDetails();
         return builder.conditions.list();
-    }
-
-    /** Where the resource itself cannot be acted on. */
-    static List<Condition> refused(List<Condition> previous, long generation, List<String> problems, Instant now) {
-        String message = sentence(String.join("; ", problems)) + " The running cluster is unchanged.";
-        var conditions = new Conditions(previous, generation, now);
-        conditions.put(READY, false, "SpecRefused", message);
-        conditions.put(RolledOutCondition.TYPE, false, "SpecRefused", message);
-        conditions.put(PROGRESSING, false, "SpecRefused", message);
-        conditions.put(DEGRADED, true, "SpecRefused", message);
-        List.of(CONVERGED, LEADER_ELECTED).forEach(conditions::keep);
-        conditions.put(SPEC_ACCEPTED, false, "Refused", message);
-        List.of(
-                        TEMPLATE_ACCEPTED,
-                        OBJECTS_APPLIED,
-                        CONFIG_ACCEPTED,
-                        PODS_UPDATED,
-                        VOTERS_SPREAD,
-                        AGENTS_CURRENT,
-                        DATA_DURABLE,
-                        VolumeReport.CONDITION,
-                        DisksCondition.TYPE,
-                        FaultsCondition.TYPE,
-                        SizeCondition.TYPE,
-                        SoakedCondition.TYPE,
-                        VotersCondition.TYPE,
-                        MeshCondition.TYPE,
-                        SecurityConditions.READS_PROTECTED,
-                        SecurityConditions.CREDENTIAL_CURRENT,
-                        BackupCondition.TYPE,
-                        QueueConditions.SUSPENDED,
-                        DataLossCondition.TYPE)
-                .forEach(conditions::keep);
-        return conditions.list();
-    }
-
-    /** The stored ones, with those anew that follow from the agents' word alone. */
-    static List<Condition> observed(RingRiftCluster cluster, ClusterObservation seen, Instant now) {
-        List<Condition> previous = cluster.knownStatus().conditions();
-        var conditions = new Conditions(previous, cluster.getMetadata().getGeneration(), now);
-        previous.forEach(condition -> conditions.keep(condition.getType()));
-        leaderElected(conditions, seen);
-        DataLossCondition.put(conditions, cluster, seen);
-        DisksCondition.put(conditions, seen);
-        return conditions.list();
     }
 
     /** Where the operator could not do its work; it tries again. */
@@ -309,7 +262,7 @@ final class ClusterConditions {
         MeshCondition.put(conditions, seen, httpPort());
         SoakedCondition.put(conditions, facts);
         facts.workload().ifPresent(state -> workloadAccepted());
-        if (facts.cluster().getSpec().workloadRef() == null) {
+        if (blocked().isEmpty()) {
             podsUpdated();
         }
         VolumeConditions.putDurable(conditions, facts.cluster().getSpec(), seen);

@@ -5,12 +5,14 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.Summary;
 import io.ringrift.operator.api.SuspensionStatus;
-import io.ringrift.operator.podupdate.KeptPods;
+import io.ringrift.operator.disruption.DisruptionPlan;
+import io.ringrift.operator.podupdate.PodHold;
 import io.ringrift.operator.podupdate.RollView;
 import io.ringrift.operator.suspension.Cause;
 import io.ringrift.operator.suspension.SuspensionMessages;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,8 +25,14 @@ public final class QueueConditions {
 
     /** @param recorded the resource with the status before this one */
     public static RingRiftClusterStatus addTo(
-            RingRiftClusterStatus status, RingRiftCluster recorded, RollView pods, Instant now) {
-        return withWaits(withSuspension(status, recorded, pods, now), recorded, pods.kept(), now);
+            RingRiftClusterStatus status, RingRiftCluster recorded, DisruptionPlan plan, Instant now) {
+        RingRiftClusterStatus planned =
+                status.withWork(plan.drains().status().orElse(null)).withDisruptions(plan.verdicts());
+        return withWaits(
+                withSuspension(planned, recorded, plan.roll(), now),
+                recorded,
+                plan.roll().kept(),
+                now);
     }
 
     private static RingRiftClusterStatus withSuspension(
@@ -50,7 +58,7 @@ public final class QueueConditions {
 
     /** Says in the roll-out's message, and in an idle Progressing, what waits although the stage is at rest. */
     private static RingRiftClusterStatus withWaits(
-            RingRiftClusterStatus status, RingRiftCluster recorded, KeptPods kept, Instant now) {
+            RingRiftClusterStatus status, RingRiftCluster recorded, Map<String, PodHold> kept, Instant now) {
         Optional<String> drain = heldDrain(status, kept);
         Conditions conditions = Conditions.changing(status, recorded, now);
         drain.filter(any -> !StatusReport.is(status.conditions(), ClusterConditions.PROGRESSING))
@@ -67,18 +75,18 @@ public final class QueueConditions {
                         .withRollout(status.rollout().withMessage(message));
     }
 
-    private static Optional<String> heldDrain(RingRiftClusterStatus status, KeptPods kept) {
+    private static Optional<String> heldDrain(RingRiftClusterStatus status, Map<String, PodHold> kept) {
         List<DrainingPod> pods = Stream.ofNullable(status.work())
                 .flatMap(work -> work.draining().stream())
                 .filter(pod -> DrainingPod.NODE_DRAIN.equals(pod.reason()))
-                .filter(pod -> kept.names().contains(pod.pod()) || pod.held() == null || pod.held() > 0)
+                .filter(pod -> kept.containsKey(pod.pod()) || pod.held() == null || pod.held() > 0)
                 .toList();
         return pods.stream()
                 .findFirst()
                 .map(pod -> "A node drain waits for " + pod.pod()
                         + (pods.size() > 1 ? " and " + (pods.size() - 1) + " more" : "") + ": "
-                        + (kept.names().contains(pod.pod())
-                                ? kept.reason()
+                        + (kept.containsKey(pod.pod())
+                                ? kept.get(pod.pod()).reason()
                                 : "it may finish " + (pod.work() == null ? "its work" : "work item " + pod.work())
                                         + " until " + pod.deadline())
                         + ".");

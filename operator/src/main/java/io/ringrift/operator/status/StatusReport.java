@@ -10,6 +10,7 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutStatus;
 import io.ringrift.operator.api.Summary;
+import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.ClusterObservation.ObservedLeadership;
@@ -47,6 +48,7 @@ public final class StatusReport {
                         previous.consensus()),
                 previous.replicatedState(),
                 previous.work(),
+                previous.disruptions(),
                 previous.suspension(),
                 previous.backup(),
                 previous.drills(),
@@ -56,49 +58,10 @@ public final class StatusReport {
                 facts.decision().state().lastGoodStage(),
                 facts.agentImage(),
                 previous.protectReadsByDefault(),
+                previous.acceptedSpec(),
                 previous.correctable(),
                 withFirstStage(facts, previous),
                 conditions);
-    }
-
-    /** The status of a resource that cannot be acted on: what runs stays as it is, and so does what is known of it. */
-    public static RingRiftClusterStatus refused(RingRiftCluster cluster, List<String> problems, Instant now) {
-        RingRiftClusterStatus previous = cluster.knownStatus();
-        long generation = cluster.getMetadata().getGeneration();
-        return previous.with()
-                .observedGeneration(generation)
-                .phase(Phase.DEGRADED)
-                .selector(selector(cluster))
-                // Pods go on meanwhile, and nobody looks at what comes to rest on these.
-                .correctable(List.of())
-                .work(previous.work() == null ? null : previous.work().released())
-                .conditions(ClusterConditions.refused(previous.conditions(), generation, problems, now))
-                .build();
-    }
-
-    /** The status of a refused resource that has run before, with what its pods and agents show now. */
-    public static RingRiftClusterStatus observed(
-            RingRiftCluster cluster, Optional<String> written, ClusterObservation seen, Instant now) {
-        RingRiftClusterStatus previous = cluster.knownStatus();
-        // One that the refused spec raises has reached no agent.
-        int recoveryGeneration = Optional.ofNullable(previous.replicatedState())
-                .map(ReplicatedStateStatus::recoveryGeneration)
-                .orElse(cluster.getSpec().consensus().recoveryGeneration());
-        ReplicatedStateStatus state = StateMemory.next(
-                previous.replicatedState(), recoveryGeneration, cluster.acknowledgedLoss(), written, seen, now);
-        var remembering = new RingRiftCluster();
-        remembering.setMetadata(cluster.getMetadata());
-        remembering.setSpec(cluster.getSpec());
-        remembering.setStatus(previous.withReplicatedState(state));
-        return previous.with()
-                .summary(summary(previous.stage(), cluster, seen))
-                .membership(membership(seen))
-                .consensus(consensus(seen, previous.rollout().voters(), previous.consensus()))
-                .replicatedState(state)
-                .replicas(seen.podCount())
-                .readyReplicas(seen.readyPods())
-                .conditions(ClusterConditions.observed(remembering, seen, now))
-                .build();
     }
 
     /**
@@ -175,6 +138,14 @@ public final class StatusReport {
                 .build();
     }
 
+    /** The status of a resource whose deletion waits. */
+    public static RingRiftClusterStatus waiting(RingRiftCluster cluster, Transition why, Instant now) {
+        Conditions conditions = Conditions.changing(cluster.knownStatus(), cluster, now);
+        conditions.put(ClusterConditions.PROGRESSING, true, why.reason(), why.message());
+        conditions.put(ClusterConditions.READY, false, why.reason(), why.message());
+        return cluster.knownStatus().withConditions(conditions.list());
+    }
+
     /** How long that status has said that nobody leads. Zero: it does not. */
     public static Duration leaderless(RingRiftClusterStatus status, Instant now) {
         return status.conditions().stream()
@@ -191,7 +162,7 @@ public final class StatusReport {
                 .anyMatch(condition -> type.equals(condition.getType()) && "True".equals(condition.getStatus()));
     }
 
-    private static String selector(RingRiftCluster cluster) {
+    static String selector(RingRiftCluster cluster) {
         return RingRiftCluster.GROUP + "/cluster=" + cluster.getMetadata().getName();
     }
 

@@ -11,7 +11,7 @@ import io.ringrift.operator.api.SuspensionStatus.Copy;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.PodObservation;
-import io.ringrift.operator.podupdate.KeptPods;
+import io.ringrift.operator.podupdate.PodHold;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +43,7 @@ public final class StateCopies {
 
     private static Optional<Copy> copyIn(PodObservation pod) {
         return pod.dataInEmptyDir()
-                ? Optional.of(new Copy(pod.name(), pod.uid())).filter(any -> !pod.leaving())
+                ? Optional.of(new Copy(pod.name(), pod.uid())).filter(any -> !pod.leaving() && pod.agentRan())
                 : Optional.of(new Copy(pod.name(), null));
     }
 
@@ -86,13 +86,17 @@ public final class StateCopies {
     }
 
     /** The members whose pod must stay, because the state would lose a copy with it. */
-    public static KeptPods kept(RingRiftCluster cluster, RingRiftClusterStatus status, ClusterObservation seen) {
+    public static Map<String, PodHold> kept(
+            RingRiftCluster cluster, RingRiftClusterStatus status, ClusterObservation seen) {
         // Reports may still show a Raft that has just been told to stop, so they count only with the shadow.
         boolean passedOn = cluster.getSpec().consensus().shadow() && areReplicated(status, seen);
         List<String> names = atRisk(cluster, status);
-        return names.isEmpty() || passedOn
-                ? KeptPods.NONE
-                : new KeptPods(Set.copyOf(names), SuspensionMessages.kept(cluster, status.suspension(), names));
+        return names.stream()
+                .filter(any -> !passedOn)
+                .collect(Collectors.toMap(
+                        name -> name,
+                        name -> PodHold.Kind.STATE_COPY.because(
+                                SuspensionMessages.kept(cluster, status.suspension(), names))));
     }
 
     /** The members whose copy is in an emptyDir, unless the user has given the state up. */

@@ -7,10 +7,11 @@ import io.ringrift.operator.api.SuspensionStatus.BusyPod;
 import io.ringrift.operator.api.SuspensionStatus.Copy;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Transition;
-import io.ringrift.operator.podupdate.KeptPods;
+import io.ringrift.operator.podupdate.PodHold;
 import io.ringrift.operator.rollout.UnreachableMembers;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Tells users what waits for a suspended queue, and the ways on. */
@@ -18,12 +19,12 @@ public final class SuspensionMessages {
     private SuspensionMessages() {}
 
     /** The message of the condition QueueSuspended. */
-    public static String describe(RingRiftCluster cluster, SuspensionStatus suspension, KeptPods kept) {
+    public static String describe(RingRiftCluster cluster, SuspensionStatus suspension, Map<String, PodHold> kept) {
         List<String> sentences = new ArrayList<>();
         sentences.add("Keys, locks and the work queue are suspended since " + suspension.since() + ", "
                 + Cause.of(suspension).explanation());
         waiting(suspension).ifPresent(sentences::add);
-        if (!kept.names().isEmpty()) {
+        if (!kept.isEmpty()) {
             sentences.add(copies(cluster, kept));
         }
         if (cluster.givesUp(suspension)) {
@@ -54,15 +55,17 @@ public final class SuspensionMessages {
                 + (running > 0 ? " on " + where : "") + ".");
     }
 
-    private static String copies(RingRiftCluster cluster, KeptPods kept) {
+    private static String copies(RingRiftCluster cluster, Map<String, PodHold> kept) {
         if (cluster.getSpec().workloadRef() != null) {
             return "The state is only in the emptyDirs of "
-                    + UnreachableMembers.names(kept.names().stream().sorted().toList())
-                    + ": do not replace these pods, or set spec.consensus.shadow to true first.";
+                    + UnreachableMembers.names(kept.keySet().stream().sorted().toList())
+                    + ". The operator replaces none of them, but cannot stop the StatefulSet's owner: a rolling update,"
+                    + " a scale-in or a node drain erases their copies. Set spec.consensus.shadow to true first.";
         }
         boolean budget = cluster.getSpec().disruptionBudget()
                 || cluster.getSpec().knownWork().holdsDrains();
-        return (budget ? "Rolls, scale-ins and evictions" : "Rolls and scale-ins") + " wait: " + kept.reason() + "."
+        return (budget ? "Rolls, scale-ins and evictions" : "Rolls and scale-ins") + " wait: "
+                + kept.values().iterator().next().reason() + "."
                 + (budget ? "" : " Evictions do not, because spec.disruptionBudget is false.");
     }
 

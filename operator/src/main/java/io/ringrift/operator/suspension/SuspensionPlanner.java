@@ -33,7 +33,7 @@ public record SuspensionPlanner(
         Instant now) {
 
     /** The last leader may have applied more than the others, so a mere majority is believed only after this time. */
-    static final Duration WAIT_FOR_ALL_VOTERS = Duration.ofSeconds(10);
+    private static final Duration WAIT_FOR_ALL_VOTERS = Duration.ofSeconds(10);
 
     /** This keeps the status below 200 KB. */
     private static final int MOST_BUSY = 1_000;
@@ -57,6 +57,12 @@ public record SuspensionPlanner(
     /** Whether the voters still have to be asked who held work. */
     public static boolean awaitsAnswers(SuspensionStatus suspension) {
         return !suspension.wasRead() && Cause.of(suspension) != Cause.RESUMING;
+    }
+
+    /** A voter that restarts forgets who held work, and would delay a return that has begun. */
+    public static boolean votersMayRestart(SuspensionStatus suspension, Instant now) {
+        Instant askedBy = Instant.parse(suspension.since()).plus(WAIT_FOR_ALL_VOTERS.multipliedBy(2));
+        return Cause.of(suspension) != Cause.RESUMING && (suspension.wasRead() || now.isAfter(askedBy));
     }
 
     private Optional<SuspensionStatus> begin() {

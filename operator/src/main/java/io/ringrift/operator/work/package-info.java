@@ -1,6 +1,2 @@
-/**
- * Keeps rolls, scale-ins and node autoscalers from costing work items. {@code DrainPlanner} decides which pods are
- * cordoned and when they may go, and {@code WorkProtection} which pods carry the autoscalers' annotations. The package
- * {@code io} keeps the cordons at the agents and patches the pods.
- */
+/** The rules for busy pods that members and pools share. Pure. */
 package io.ringrift.operator.work;

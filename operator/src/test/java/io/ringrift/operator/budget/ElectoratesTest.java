@@ -27,7 +27,7 @@ class ElectoratesTest {
 
     @Test
     void aVoterThatHasTheLogButNoVoteYetIsAbsent() {
-        var electorate = Electorates.of(Clusters.model("{stage: 4, replicas: 3}"), 4, seen(), Set.of());
+        var electorate = Electorates.of(Clusters.model("{stage: 4, replicas: 3}"), true, seen(), Set.of());
         assertThat(electorate.absent()).containsExactly("demo-0");
     }
 
@@ -41,7 +41,7 @@ class ElectoratesTest {
     void theBudgetCountsOnlyVotersThatReachEachOther(String blocked, String selected, int stay) {
         for (String spec : List.of("{stage: 4, replicas: 3}", "{stage: 4, replicas: 3, storage: {size: 1Gi}}")) {
             var model = Clusters.model(spec);
-            var electorate = Electorates.of(model, 4, Reports.blocked(blocked.split(" ")), Set.of());
+            var electorate = Electorates.of(model, true, Reports.blocked(blocked.split(" ")), Set.of());
             var budget = DesiredPodDisruptionBudget.spec(model.selector(), electorate)
                     .orElseThrow();
             assertThat(budget.getSelector().getMatchExpressions().getFirst().getValues())
@@ -52,7 +52,7 @@ class ElectoratesTest {
     }
 
     private static List<String> electors(String spec) {
-        return Electorates.of(Clusters.model(spec), 4, seen(), Set.of()).electors();
+        return Electorates.of(Clusters.model(spec), true, seen(), Set.of()).electors();
     }
 
     private static ClusterObservation seen() {

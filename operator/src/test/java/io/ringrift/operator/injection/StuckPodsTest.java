@@ -15,7 +15,7 @@ class StuckPodsTest {
     private static final String OBJECTS = """
             metadata: {name: theirs, uid: owner, generation: 2}
             spec: {updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}}
-            status: {observedGeneration: 2, updateRevision: new, currentReplicas: 3}
+            status: {observedGeneration: 2, updateRevision: new, currentRevision: old, currentReplicas: 3}
             ---
             metadata:
               name: theirs-2
@@ -31,6 +31,13 @@ class StuckPodsTest {
     @Test
     void anOutdatedPodWhoseAgentNeverBecameReadyMayGo() {
         assertThat(of(OBJECTS).neverReady()).extracting(PodObservation::name).containsExactly("theirs-2");
+    }
+
+    @Test
+    void belowThePartitionItMayGoIfItWouldReturnWithAnotherTemplate() {
+        assertThat(of(OBJECTS.replace("partition: 0", "partition: 3").replace("hash: old", "hash: typo"))
+                        .neverReady())
+                .hasSize(1);
     }
 
     @Test

@@ -93,7 +93,7 @@ class RollPlannerProperties {
                     WorkGate.OPEN,
                     Set.of(),
                     Optional.empty(),
-                    KeptPods.NONE);
+                    Map.of());
         }
 
         void misfortune() {

@@ -336,7 +336,7 @@ class RollPlannerTest {
                 WorkGate.OPEN,
                 Set.of(),
                 Optional.empty(),
-                KeptPods.NONE);
+                Map.of());
     }
 
     private void old(String member) {

@@ -2,26 +2,39 @@ package io.ringrift.operator.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringrift.operator.api.DisruptionStatus;
+import io.ringrift.operator.api.Modes;
+import io.ringrift.operator.api.RingRiftClusterSpec;
+import io.ringrift.operator.podupdate.PodHolds;
+import io.ringrift.operator.rollout.QueryResults;
+import io.ringrift.operator.rollout.io.RolloutAnnotation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 
-/** Random edits of stage, modes, template, image and replicas, with drains, a pool, jobs and operator restarts. */
+/**
+ * Random edits of stage, modes, template, image and replicas, also refused and undone ones and images that do not start.
+ * Drains, a pool, jobs, operator restarts and a silent Prometheus come on top, on our StatefulSet or an adopted one.
+ */
 class CrossFeatureProperties {
     private static final Duration FINISH_WITHIN = Duration.ofMinutes(2);
     private static final int STEPS = 120;
+    private static final QueryResults SILENT = new QueryResults(
+            new QueryResults.Result(QueryResults.Outcome.ERROR, "Prometheus does not answer"),
+            QueryResults.Result.UNSET);
     private static final Pattern DEADLINE = Pattern.compile("(demo-\\d+) [a-z ]+ until (\\S+Z)");
 
-    @Property(tries = 25, shrinking = ShrinkingMode.OFF)
-    void noStateIsDestroyedNoJobIsStoppedEarlyAndEveryWaitEndsOrIsExplained(@ForAll long seed) {
+    @Property(tries = 30, shrinking = ShrinkingMode.OFF)
+    void nothingIsLostALowerStageIsAlwaysReachedAndTheClusterConvergesOnceFaultsAreUndone(@ForAll long seed) {
         new Run(new Random(seed)).run();
     }
 
@@ -33,6 +46,7 @@ class CrossFeatureProperties {
 
     private static final class Run {
         private final Random random;
+        private final boolean adopted;
         private final boolean volumes;
         private final SimulatedOperator operator;
         private final SimulatedPool pool;
@@ -42,11 +56,16 @@ class CrossFeatureProperties {
         private int image;
         private boolean bully;
         private boolean shadow;
+        private boolean typo;
+        private boolean wrongImage;
+        private boolean paused;
 
         Run(Random random) {
             this.random = random;
-            this.volumes = random.nextInt(3) == 0;
+            this.adopted = random.nextInt(3) == 0;
+            this.volumes = !adopted && random.nextInt(3) == 0;
             this.operator = new SimulatedOperator(spec());
+            operator.world.oldKubelets = random.nextBoolean();
             this.pool = new SimulatedPool(operator, FINISH_WITHIN);
         }
 
@@ -61,34 +80,73 @@ class CrossFeatureProperties {
             }
             stage = 4;
             bully = false;
-            operator.edit(spec());
+            typo = false;
+            wrongImage = false;
+            paused = false;
+            operator.queries = QueryResults.NONE;
+            edit();
             operator.until(() -> {
                 step();
                 return operator.isSettled() && pool.isSettled() && operator.world.jobs.isEmpty();
             });
             assertThat(operator.status().suspension()).isNull();
+            assertThat(operator.status().disruptions()).isEmpty();
+            assertThat(operator.world.images()).containsOnly("agent:" + image);
+            operator.world.adopted.ifPresent(set -> assertThat(set.partition()).isZero());
             assertThat(operator.events).doesNotContain("DataLoss");
         }
 
         private void step() {
             Map<String, Instant> promised = operator.deadlines();
-            boolean suspended = "Suspended".equals(operator.status().summary().queue());
+            List<String> staying = staying();
+            var template = operator.world.workload.map(set -> set.getSpec().getTemplate());
+            boolean informed = operator.asked;
             operator.step();
             pool.step();
+            if (informed) {
+                assertNoAgentIsAboveTheSpec();
+                operator.status().disruptions().forEach(this::assertExplained);
+            }
+            if (typo) {
+                assertThat(operator.world.workload.map(set -> set.getSpec().getTemplate()))
+                        .isEqualTo(template);
+            }
+            if (paused && !adopted) {
+                assertThat(operator.world.alive()).as("the pods during a pause").containsAll(staying);
+            }
             operator.world.assertStateCanComeBack();
             operator.deadlines().forEach((pod, deadline) -> {
                 if (promised.containsKey(pod) && operator.world.jobs.containsKey(pod)) {
                     assertThat(deadline).as("the deadline of %s", pod).isAfterOrEqualTo(promised.get(pod));
                 }
             });
-            if (suspended && "Rolling".equals(operator.condition("PodsUpdated").getReason())) {
-                assertExplained(operator.condition("PodsUpdated").getMessage());
+        }
+
+        /** The members that neither a drain nor a scale-in may take. */
+        private List<String> staying() {
+            return operator.world.alive().stream()
+                    .filter(pod -> !operator.drained.contains(pod) && SimulatedCluster.ordinal(pod) < (volumes ? 1 : 3))
+                    .toList();
+        }
+
+        private void assertNoAgentIsAboveTheSpec() {
+            RingRiftClusterSpec spec = operator.cluster.getSpec();
+            for (SimulatedCluster.Running agent : operator.world.agents.values()) {
+                List<Modes> allowed =
+                        IntStream.rangeClosed(0, stage).mapToObj(spec::modesAt).toList();
+                assertThat(allowed)
+                        .extracting(Modes::membership)
+                        .contains(agent.modes().membership());
+                assertThat(allowed)
+                        .extracting(Modes::consensus)
+                        .contains(agent.modes().consensus());
             }
         }
 
-        /** The message names what the roll waits for, with a true deadline or a way out. */
-        private void assertExplained(String message) {
-            assertThat(message).containsPattern("; ([^.]*demo-\\d|waiting for the stage change|a pod is evicted)");
+        /** The verdict names a true deadline or a way out. */
+        private void assertExplained(DisruptionStatus verdict) {
+            String message = verdict.message();
+            assertThat(message).doesNotContain(PodHolds.VOTERS_NOT_ASKED.reason());
             DEADLINE.matcher(message)
                     .results()
                     .forEach(named -> assertThat(operator.deadlines())
@@ -113,38 +171,70 @@ class CrossFeatureProperties {
 
         private void disturb() {
             List<String> alive = operator.world.alive();
-            switch (random.nextInt(12)) {
+            switch (random.nextInt(19)) {
                 case 0, 1 -> stage = random.nextInt(5);
                 case 2 -> stage = 4;
                 case 3 -> bully = !bully && random.nextBoolean();
                 case 4 -> shadow = !shadow && random.nextBoolean();
                 case 5 -> template++;
                 case 6 -> image++;
-                case 7 -> replicas = 1 + random.nextInt(7);
-                case 8 -> operator.drained.add(alive.get(random.nextInt(alive.size())));
+                case 7 -> replicas = adopted ? replicas : 1 + random.nextInt(7);
+                case 8 ->
+                    alive.stream()
+                            .skip(random.nextInt(7))
+                            .findFirst()
+                            .filter(any -> !adopted)
+                            .ifPresent(operator.drained::add);
                 case 9 -> pool.changeTemplate();
                 case 10 -> pool.size = random.nextInt(4);
+                case 11 -> typo = !typo;
+                case 12 -> wrongImage = !wrongImage;
+                case 13 -> image = Math.max(0, image - 1);
+                case 14 -> template = Math.max(0, template - 1);
+                case 15 -> operator.queries = operator.queries.equals(SILENT) ? QueryResults.NONE : SILENT;
+                case 16 -> paused = !paused && random.nextBoolean();
+                case 17 -> evictAsAStranger();
                 default -> operator.restart();
             }
             // The only voter of a cluster without volumes is never replaced, so such a roll would not end.
             replicas = volumes ? replicas : Math.max(3, replicas);
+            edit();
+        }
+
+        /** A descheduler asks only the budget. That protects a job once the operator has seen it. */
+        private void evictAsAStranger() {
+            step();
+            step();
+            step();
+            operator.world.alive().stream()
+                    .skip(random.nextInt(5))
+                    .findFirst()
+                    .filter(any -> !adopted && replicas >= 3)
+                    .ifPresent(operator::evict);
+        }
+
+        private void edit() {
             operator.edit(spec());
+            operator.cluster.getMetadata().setAnnotations(paused ? Map.of(RolloutAnnotation.NAME, "pause") : Map.of());
         }
 
         private String spec() {
+            String workload = adopted
+                    ? "workloadRef: {name: demo}"
+                    : "work: {finishWithin: %ds, holdDrains: true}, template: {spec: {containers: [{name: w, image: w%d}]}}"
+                            .formatted(FINISH_WITHIN.toSeconds(), template);
             return """
-                    {stage: %d, replicas: %d, consensus: {shadow: %b%s}, agent: {image: "agent:%d"}%s,
-                     work: {finishWithin: %ds, holdDrains: true}, rollout: {soak: 0s, verify: 1s, steps: ["100%%"]},
-                     template: {spec: {containers: [{name: worker, image: "worker:%d"}]}}}
+                    {stage: %d, replicas: %d, consensus: {shadow: %b%s}, agent: {image: "agent:%s"%s}%s,
+                     rollout: {soak: 0s, verify: 1s, steps: ["100%%"]}, %s}
                     """.formatted(
                             stage,
                             replicas,
                             shadow,
                             bully ? ", mode: bully" : "",
-                            image,
+                            wrongImage ? "wrong" : image,
+                            typo ? ", resources: {limits: {memory: 512m}}" : "",
                             volumes ? ", storage: {size: 1Gi}" : "",
-                            FINISH_WITHIN.toSeconds(),
-                            template);
+                            workload);
         }
     }
 }

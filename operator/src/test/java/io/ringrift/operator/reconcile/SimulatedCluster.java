@@ -2,10 +2,11 @@ package io.ringrift.operator.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.api.ConsensusMode;
@@ -14,6 +15,7 @@ import io.ringrift.operator.model.PodAgent;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.Demand;
 import io.ringrift.operator.observation.HeldWork;
+import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.observation.Reports;
 import io.ringrift.operator.observation.SuspendedWork;
@@ -48,9 +50,14 @@ final class SimulatedCluster {
     Optional<StatefulSet> workload = Optional.empty();
     Instant now = Instant.parse("2026-01-01T00:00:00Z");
     boolean written = true;
+    Optional<SimulatedStatefulSet> adopted = Optional.empty();
+    /** Kubelets before 1.32 do not restart a running sidecar for a new image. */
+    boolean oldKubelets;
+    /** A webhook puts this before the agent's image of each new pod. */
+    String mirror = "";
 
     private final boolean volumes;
-    private final Map<String, Running> agents = new HashMap<>();
+    final Map<String, Running> agents = new HashMap<>();
     private Map<String, HeldWork> heldWhenStopped = Map.of();
     private int created;
 
@@ -64,7 +71,9 @@ final class SimulatedCluster {
     }
 
     void configure(String member, Running configuration) {
-        agents.put(member, configuration);
+        if (runs(member)) {
+            agents.put(member, configuration);
+        }
     }
 
     /** Five seconds pass, in which pods come and go, Raft copies its log, and results are reported. */
@@ -77,6 +86,7 @@ final class SimulatedCluster {
                         "demo-" + ordinal, name -> pod(name, set.getSpec().getTemplate()));
             }
         });
+        adopted.ifPresent(set -> set.control(this));
         replicate();
         if (queueIsOn()) {
             jobs.values().removeIf(job -> !job.ends().isAfter(now));
@@ -130,14 +140,26 @@ final class SimulatedCluster {
         jobs.remove(member);
     }
 
-    void restartAgent(String member, String image, Map<String, String> annotations) {
-        Pod pod = new PodBuilder(pods.get(member)).build();
+    void setImage(String member, String image, Map<String, String> annotations) {
+        Pod pod = pods.get(member);
         pod.getMetadata().getAnnotations().putAll(annotations);
-        PodAgent.in(pod.getSpec()).orElseThrow().setImage(image);
-        int restarts = pod.getStatus().getInitContainerStatuses().getFirst().getRestartCount();
-        pod.getStatus().setInitContainerStatuses(List.of(agentStatus(restarts + 1)));
-        pods.put(member, pod);
+        agent(pod).setImage(image);
+        if (!oldKubelets || !runs(member)) {
+            restartAgent(member);
+        }
+    }
+
+    void restartAgent(String member) {
+        Pod pod = pods.get(member);
+        startAgent(
+                pod,
+                PodObservation.of(pod).agentRan()
+                        ? pod.getStatus().getInitContainerStatuses().getFirst().getRestartCount()
+                        : -1);
         remembering.remove(member);
+        if (!runs(member)) {
+            agents.remove(member);
+        }
     }
 
     void assertStateCanComeBack() {
@@ -164,6 +186,27 @@ final class SimulatedCluster {
 
     List<String> alive() {
         return pods.keySet().stream().filter(this::isAlive).toList();
+    }
+
+    boolean runs(String member) {
+        return isAlive(member)
+                && pods.get(member)
+                        .getStatus()
+                        .getInitContainerStatuses()
+                        .getFirst()
+                        .getReady();
+    }
+
+    List<String> running() {
+        return pods.keySet().stream().filter(this::runs).toList();
+    }
+
+    List<String> images() {
+        return pods.values().stream().map(pod -> agent(pod).getImage()).toList();
+    }
+
+    private static Container agent(Pod pod) {
+        return PodAgent.in(pod.getSpec()).orElseThrow();
     }
 
     private boolean runsRaft(String member) {
@@ -225,8 +268,8 @@ final class SimulatedCluster {
         }
         Modes modes = agent.modes();
         boolean byRaft = modes.consensus() != ConsensusMode.BULLY && queueIsOn();
-        String leader = byRaft ? raftLeader().orElseThrow() : alive().getFirst();
-        Map<String, String> view = alive().stream().collect(Collectors.toMap(pod -> pod, pod -> "ALIVE"));
+        String leader = byRaft ? raftLeader().orElseThrow() : running().getFirst();
+        Map<String, String> view = running().stream().collect(Collectors.toMap(pod -> pod, pod -> "ALIVE"));
         return Optional.of(Reports.of(member, agent.generation(), leader, 7, view)
                 .with()
                 .modes(new AgentReport.AgentModes(
@@ -253,8 +296,8 @@ final class SimulatedCluster {
                 .build();
     }
 
-    private Pod pod(String name, PodTemplateSpec template) {
-        return new PodBuilder()
+    Pod pod(String name, PodTemplateSpec template) {
+        Pod pod = new PodBuilder()
                 .withNewMetadataLike(template.getMetadata())
                 .withName(name)
                 .withUid("uid-" + created++)
@@ -266,23 +309,46 @@ final class SimulatedCluster {
                 .endSpec()
                 .withNewStatus()
                 .withPodIP("10.0.0.1")
-                .addNewCondition()
-                .withType("Ready")
-                .withStatus("True")
-                .withLastTransitionTime(now.toString())
-                .endCondition()
-                .withInitContainerStatuses(agentStatus(0))
+                .withStartTime(now.toString())
                 .endStatus()
                 .build();
+        agent(pod).setImage(mirror + agent(pod).getImage());
+        startAgent(pod, -1);
+        return pod;
     }
 
-    private ContainerStatus agentStatus(int restarts) {
-        return new ContainerStatusBuilder()
+    /**
+     * An image with "wrong" in its name cannot be pulled.
+     *
+     * @param restarts -1 if the agent has never run
+     */
+    private void startAgent(Pod pod, int restarts) {
+        boolean starts = !agent(pod).getImage().contains("wrong");
+        var status = new ContainerStatusBuilder()
                 .withName(PodAgent.CONTAINER)
-                .withRestartCount(restarts)
-                .withNewState()
-                .withNewRunning(now.toString())
-                .endState()
-                .build();
+                .withReady(starts)
+                .withRestartCount(Math.max(0, restarts + (starts ? 1 : 0)));
+        if (starts) {
+            status.withNewState().withNewRunning(now.toString()).endState();
+        } else {
+            status.withNewState().withNewWaiting("not found", "ErrImagePull").endState();
+        }
+        if (restarts >= 0) {
+            status.withNewLastState()
+                    .withNewTerminated()
+                    .withExitCode(0)
+                    .endTerminated()
+                    .endLastState();
+        }
+        pod.getStatus().setInitContainerStatuses(List.of(status.build()));
+        String ready = starts ? "True" : "False";
+        if (pod.getStatus().getConditions().stream().noneMatch(condition -> ready.equals(condition.getStatus()))) {
+            pod.getStatus()
+                    .setConditions(List.of(new PodConditionBuilder()
+                            .withType("Ready")
+                            .withStatus(ready)
+                            .withLastTransitionTime(now.toString())
+                            .build()));
+        }
     }
 }

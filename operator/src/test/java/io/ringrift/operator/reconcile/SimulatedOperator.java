@@ -12,43 +12,40 @@ import io.ringrift.operator.api.DrainingPod;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
-import io.ringrift.operator.api.WorkStatus;
-import io.ringrift.operator.budget.DrainHold;
 import io.ringrift.operator.budget.OtherBudgets;
+import io.ringrift.operator.disruption.AgentUpdate;
+import io.ringrift.operator.disruption.DisruptionPlan;
+import io.ringrift.operator.disruption.DisruptionPlanner;
+import io.ringrift.operator.disruption.DisruptionView;
+import io.ringrift.operator.disruption.ScaleIn;
 import io.ringrift.operator.drill.ProbeResults;
+import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Clusters;
 import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.node.NodeState;
+import io.ringrift.operator.node.NodeView;
 import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.observation.QueueObservation;
-import io.ringrift.operator.podupdate.RollPlanner;
-import io.ringrift.operator.podupdate.RollProgress;
+import io.ringrift.operator.podupdate.RollMemory;
 import io.ringrift.operator.podupdate.RollStep;
-import io.ringrift.operator.podupdate.RollView;
-import io.ringrift.operator.podupdate.io.PodRolls;
 import io.ringrift.operator.rollout.QueryResults;
 import io.ringrift.operator.rollout.Setting;
 import io.ringrift.operator.status.Facts;
 import io.ringrift.operator.status.QueueConditions;
+import io.ringrift.operator.status.RefusedSpec;
 import io.ringrift.operator.status.StatusReport;
 import io.ringrift.operator.status.Transitions;
-import io.ringrift.operator.suspension.AgentUpdate;
-import io.ringrift.operator.suspension.SuspendedQueue;
-import io.ringrift.operator.suspension.SuspensionMessages;
-import io.ringrift.operator.work.DrainPlan;
-import io.ringrift.operator.work.DrainPlanner;
-import io.ringrift.operator.work.DrainView;
-import io.ringrift.operator.work.HoldPlanner;
+import io.ringrift.operator.validation.AcceptedSpec;
+import io.ringrift.operator.work.WorkProtection;
 import io.ringrift.operator.workload.DesiredStatefulSet;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -57,7 +54,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The operator's pure planners, wired as in the reconciler. It fails if a pod goes before the deadline of its job. */
+/** Applies the operator's plans to a simulated cluster. It fails if a pod goes before the deadline of its job. */
 final class SimulatedOperator {
     final RingRiftCluster cluster;
     final SimulatedCluster world;
@@ -68,13 +65,19 @@ final class SimulatedOperator {
 
     Map<String, String> cordons = Map.of();
     private Optional<PodDisruptionBudget> budget = Optional.empty();
-    private boolean asked = true;
+    QueryResults queries = QueryResults.NONE;
+    boolean asked = true;
     private boolean watching;
 
     SimulatedOperator(String spec) {
         cluster = Clusters.cluster(spec);
         cluster.getMetadata().setGeneration(1L);
         world = new SimulatedCluster(cluster.getSpec().storage() != null);
+        if (cluster.getSpec().workloadRef() != null) {
+            cluster.getMetadata().setFinalizers(List.of(ForeignWorkload.FINALIZER));
+            world.adopted =
+                    Optional.of(new SimulatedStatefulSet(cluster.getSpec().replicas()));
+        }
     }
 
     void edit(String spec) {
@@ -129,11 +132,26 @@ final class SimulatedOperator {
         ClusterModel model = observed.model();
         configureAgents(model, plan);
         if (asked) {
-            updateBudget(model, plan);
+            plan.budget()
+                    .hold()
+                    .ifPresent(hold -> budget =
+                            hold.budget(model, plan.budget().electorate()).filter(any -> world.adopted.isEmpty()));
         }
-        applyWorkload(model);
+        if (world.adopted.isEmpty() && !observed.accepted().estimated()) {
+            applyWorkload(model);
+        }
         if (asked) {
-            report(observed, plan, roll(observed, plan));
+            // A handover takes no time here.
+            DisruptionView view = plan.disruptions()
+                    .with()
+                    .model(plan.disruptions().model().with(world.workload))
+                    .pods(List.copyOf(world.pods.values()))
+                    .memory(new RollMemory(Optional.of(Instant.EPOCH), Set.of(), Set.of(), false))
+                    .mountsExist(true)
+                    .build();
+            DisruptionPlan planned = DisruptionPlanner.plan(view, roll -> world.standings());
+            apply(planned);
+            report(observed, plan, planned);
         }
         asked = true;
     }
@@ -142,7 +160,9 @@ final class SimulatedOperator {
     boolean evict(String member) {
         Pod pod = world.pods.get(member);
         boolean refused = budget.filter(known -> OtherBudgets.selects(known, pod))
-                .filter(known -> world.alive().stream()
+                .filter(known -> world.runs(member)
+                        || !"AlwaysAllow".equals(known.getSpec().getUnhealthyPodEvictionPolicy()))
+                .filter(known -> world.running().stream()
                                 .filter(other -> OtherBudgets.selects(known, world.pods.get(other)))
                                 .count()
                         <= known.getSpec().getMinAvailable().getIntVal())
@@ -174,7 +194,15 @@ final class SimulatedOperator {
     }
 
     private Observation observe() {
-        ClusterModel model = ClusterModel.of(cluster, Clusters.IMAGE).with(world.workload);
+        Optional<StatefulSet> adopted = world.adopted.map(set -> set.stored);
+        AcceptedSpec accepted = AcceptedSpec.of(cluster, adopted.or(() -> world.workload));
+        RingRiftCluster inForce = cluster.withSpec(accepted.spec().orElseThrow());
+        ClusterModel model = ClusterModel.of(inForce, Clusters.IMAGE)
+                .withMembers(ScaleIn.members(inForce))
+                .with(world.workload);
+        Map<String, NodeView.Leaving> nodes = drained.stream()
+                .collect(Collectors.toMap(
+                        member -> "node-" + member, member -> new NodeView.Leaving(NodeState.DRAINING, world.now)));
         Map<String, PodObservation> pods = new HashMap<>();
         Map<String, AgentReply> replies = new HashMap<>();
         model.members().stream().filter(world.pods::containsKey).forEach(member -> {
@@ -184,8 +212,9 @@ final class SimulatedOperator {
                     .ifPresent(report -> replies.put(member, new AgentReply.Reported(report)));
         });
         return new Observation(
-                cluster,
-                Optional.empty(),
+                inForce,
+                accepted,
+                adopted,
                 Clusters.IMAGE,
                 model,
                 List.copyOf(world.pods.values()),
@@ -194,9 +223,11 @@ final class SimulatedOperator {
                 Optional.empty(),
                 0,
                 Optional.empty(),
-                QueryResults.NONE,
+                queries,
                 ProbeResults.NONE,
                 asked ? world.suspendedWork() : List.of(),
+                watching ? world.queue(cordons) : new QueueObservation.Pending(),
+                new NodeView(NodeView.Access.GRANTED, nodes, Set.of()),
                 Map::of,
                 world.now);
     }
@@ -219,14 +250,6 @@ final class SimulatedOperator {
         }
     }
 
-    private void updateBudget(ClusterModel model, Plan plan) {
-        DrainView view = view(model, plan.pods());
-        Optional<DrainHold> hold = model.spec().knownWork().holdsDrains()
-                ? HoldPlanner.plan(view, member -> true)
-                : Optional.of(HoldPlanner.copiesOnly(view));
-        hold.ifPresent(known -> budget = known.budget(model, plan.electorate().orElseThrow()));
-    }
-
     private void applyWorkload(ClusterModel model) {
         StatefulSet workload = DesiredStatefulSet.of(model);
         workload.getMetadata().setGeneration(1L);
@@ -238,76 +261,54 @@ final class SimulatedOperator {
                 .forEach(this::remove);
     }
 
-    private DrainView view(ClusterModel model, RollView roll) {
-        Map<String, Instant> created = new HashMap<>();
-        world.pods.forEach(
-                (name, pod) -> created.put(name, PodObservation.of(pod).created()));
-        return new DrainView(
-                roll,
-                model.spec().replicas(),
-                world.pods.values().stream()
-                        .map(pod -> pod.getMetadata().getUid())
-                        .collect(Collectors.toSet()),
-                model.spec().knownWork().patience(),
-                SuspendedQueue.orElse(
-                        status(), created, () -> watching ? world.queue(cordons) : new QueueObservation.Pending()),
-                Objects.requireNonNullElse(status().work(), new WorkStatus(null, null)),
-                false,
-                drained.stream().collect(Collectors.toMap(member -> member, member -> NodeState.DRAINING)),
-                world.now);
-    }
-
-    private RollProgress roll(Observation observed, Plan plan) {
-        ClusterModel model = observed.model();
-        RollView view = PodRolls.view(model, world.workload, observed.pods(), observed.seen(), plan.decision())
-                .withKept(plan.pods().kept());
-        DrainPlan drains = DrainPlanner.plan(view(model, view));
-        watching = status().suspension() == null;
-        cordons = watching ? drains.cordons() : Map.of();
-        cluster.setStatus(status().withWork(drains.status().orElse(null)));
-        drains.vacate().forEach(pod -> evict(pod.name()));
-        // A handover is left out: it takes no time here.
-        RollView gated =
-                view.withWork(drains.gate()).with(world.standings()).withHandOverAsked(Optional.of(Instant.EPOCH));
-        RollProgress progress = view.progress()
-                .scalingIn(drains.scaleIn()
-                        .or(() -> plan.suspension()
-                                .flatMap(suspension -> SuspensionMessages.scaleIn(cluster, suspension, model))));
-        plan.suspension()
-                .flatMap(suspension ->
-                        AgentUpdate.next(suspension, gated, observed.pods(), model.agentImage(), world.now))
-                .ifPresent(this::update);
-        return switch (RollPlanner.next(gated, world.now)) {
-            case RollStep.Evict evict -> {
-                evict.pods().stream().filter(pod -> world.isAlive(pod.name())).forEach(pod -> evict(pod.name()));
-                yield progress.doing("a pod is evicted");
+    private void apply(DisruptionPlan plan) {
+        plan.injection().ifPresent(change -> world.adopted.orElseThrow().apply(change));
+        watching = plan.watchQueue();
+        cordons = watching ? plan.drains().cordons() : Map.of();
+        cluster.setStatus(status().withWork(plan.drains().status().orElse(null)));
+        if (plan.drains().vacate().stream()
+                .filter(pod -> evict(pod.name()))
+                .toList()
+                .isEmpty()) {
+            if (plan.step() instanceof RollStep.Evict evict) {
+                evict.pods().forEach(pod -> evict(pod.name()));
             }
-            case RollStep.Wait wait -> progress.doing(wait.reason());
-            case RollStep.AwaitWork await -> progress.doing(await.reason());
-            default -> progress;
-        };
+            plan.update().ifPresent(this::update);
+        }
+        for (WorkProtection.Change change : plan.annotations()) {
+            change.annotations()
+                    .forEach((key, value) -> change.pod()
+                            .getMetadata()
+                            .getAnnotations()
+                            .compute(key, (same, old) -> value.orElse(null)));
+        }
+        plan.stuck().ifPresent(stuck -> stuck.neverReady().forEach(pod -> evict(pod.name())));
     }
 
     private void update(AgentUpdate step) {
-        if (step instanceof AgentUpdate.SetImage set && world.isAlive(set.pod().name())) {
+        if (step.action().orElse(null) instanceof AgentUpdate.SetImage set) {
             events.add("AgentUpdated");
-            world.restartAgent(set.pod().name(), set.image(), Map.of(AgentUpdate.ANNOTATION, set.note()));
+            world.setImage(step.pod().name(), set.image(), set.annotations());
+        } else if (step.action().isPresent()) {
+            world.restartAgent(step.pod().name());
         }
     }
 
-    private void report(Observation observed, Plan plan, RollProgress progress) {
+    private void report(Observation observed, Plan plan, DisruptionPlan planned) {
+        RingRiftCluster recorded = cluster.withSpec(observed.cluster().getSpec());
         var facts = new Facts(
-                cluster,
+                recorded,
                 observed.seen(),
                 plan.decision(),
                 plan.status().rollout(),
                 Clusters.IMAGE,
                 List.of(),
                 List.of(),
-                progress,
-                Optional.empty(),
+                planned.progress(),
+                observed.workload(),
                 Optional.empty(),
                 world.now);
-        record(QueueConditions.addTo(StatusReport.of(facts), cluster, plan.pods(), world.now));
+        RingRiftClusterStatus reported = QueueConditions.addTo(StatusReport.of(facts), recorded, planned, world.now);
+        record(RefusedSpec.addTo(reported, recorded, observed.accepted().problems(), world.now));
     }
 }

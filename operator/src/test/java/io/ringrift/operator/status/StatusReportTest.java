@@ -624,31 +624,18 @@ class StatusReportTest {
     void aRefusedSpecKeepsWhatIsKnown() {
         RingRiftClusterStatus before = report(cluster("{stage: 0}", null), allHealthy(), NOW);
         RingRiftClusterStatus status =
-                StatusReport.refused(cluster("{stage: 0}", before), List.of("spec.stage is 7", "and more"), LATER);
+                RefusedSpec.addTo(before, cluster("{stage: 0}", before), List.of("spec.stage is 7", "and more"), LATER);
         assertThat(status.stage()).isZero();
         assertThat(status.consensus()).isEqualTo(before.consensus());
         assertThat(condition(status, "SpecAccepted").getMessage())
-                .isEqualTo("spec.stage is 7; and more. The running cluster is unchanged.");
+                .isEqualTo("spec.stage is 7; and more. Nothing is applied until this is corrected.");
+        assertThat(RefusedSpec.addTo(
+                        before,
+                        cluster("{stage: 0}", status),
+                        List.of("spec.stage is 7", "and more"),
+                        LATER.plusSeconds(9)))
+                .isEqualTo(status);
         assertThat(condition(status, "Ready").getStatus()).isEqualTo("False");
-    }
-
-    @Test
-    void aRefusedSpecShowsWhatBecomesOfItsPodsAndThenRests() {
-        List<String> problems = List.of("spec.stage is 7");
-        RingRiftClusterStatus before = report(cluster("{stage: 0}", null), allHealthy(), NOW);
-        RingRiftClusterStatus refused = StatusReport.refused(cluster("{stage: 0}", before), problems, NOW);
-
-        RingRiftClusterStatus status =
-                StatusReport.observed(cluster("{stage: 0}", refused), Optional.empty(), NONE, NOW);
-
-        assertThat(status.consensus().leader()).isNull();
-        assertThat(status.summary().alive()).isEqualTo("0/3");
-        assertThat(condition(status, "LeaderElected").getStatus()).isEqualTo("False");
-        assertThat(condition(status, "Degraded").getReason()).isEqualTo("SpecRefused");
-        assertThat(StatusReport.refused(cluster("{stage: 0}", status), problems, LATER))
-                .isEqualTo(status);
-        assertThat(StatusReport.observed(cluster("{stage: 0}", status), Optional.empty(), NONE, LATER))
-                .isEqualTo(status);
     }
 
     @Test

@@ -9,8 +9,10 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.injection.AgentRemoval;
 import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.injection.ForeignWorkload.State;
+import io.ringrift.operator.injection.Injection;
 import io.ringrift.operator.injection.StuckPods;
 import io.ringrift.operator.kube.ObjectWrites;
 import io.ringrift.operator.kube.OneTry;
@@ -20,6 +22,7 @@ import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.model.Transition;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.HttpURLConnection;
@@ -29,7 +32,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Puts the agent into workloads that somebody else owns, and takes it out again, by server-side apply under a field manager that does
@@ -38,9 +40,6 @@ import java.util.stream.Stream;
 public final class SidecarInjector {
     /** Owns what was put into workloads of others, and the finalizer. */
     static final String FIELD_MANAGER = "ringrift-injector";
-
-    /** Keeps a resource until its agent is out of the workload: the volumes that the sidecar mounts go with the resource. */
-    static final String FINALIZER = RingRiftCluster.GROUP + "/workload";
 
     /** Kubernetes' own finalizer, which stays until the garbage collector has orphaned the resource's objects. */
     private static final String ORPHANING = "orphan";
@@ -88,7 +87,7 @@ public final class SidecarInjector {
         boolean needed = workload.filter(State.Invited.class::isInstance).isPresent() && !isKept(cluster);
         if (needed) {
             List<String> finalizers = new ArrayList<>(cluster.getMetadata().getFinalizers());
-            finalizers.add(FINALIZER);
+            finalizers.add(ForeignWorkload.FINALIZER);
             try {
                 finalizers(cluster, finalizers);
             } catch (KubernetesClientException e) {
@@ -101,32 +100,28 @@ public final class SidecarInjector {
     }
 
     /**
-     * Takes the agent out of the workload and lets the resource go. Returns why it could not be taken out; empty: the resource may go.
+     * Takes the agent out of the workload, and lets the resource go once no pod has it. Returns why it must stay.
      *
      * <p>After a delete with {@code --cascade=orphan} the agent stays, because what it mounts stays too.
      *
-     * @param patient whether to wait until the workload's controller has seen the change
      * @param news is told what becomes of {@link StuckPods}
      * @throws UnansweredException if that is not known yet
      */
-    public Optional<String> release(RingRiftCluster cluster, boolean patient, Consumer<Transition> news) {
+    public Optional<Transition> release(RingRiftCluster cluster, Consumer<Transition> news) {
         if (cluster.getMetadata().getFinalizers().contains(ORPHANING)) {
             throw new UnansweredException();
         }
-        boolean takesOut = isKept(cluster) && !isOrphaned(cluster);
-        Optional<Obstacle> refused = takesOut ? takeOut(cluster) : Optional.empty();
-        if (refused.filter(Obstacle::isUnanswered).isPresent()) {
-            throw new UnansweredException();
-        }
-        if (isKept(cluster) && refused.isEmpty()) {
-            workload(cluster).filter(any -> takesOut).ifPresent(found -> leaveNoneStuck(cluster, found, patient, news));
+        Optional<Transition> waits = workload(cluster)
+                .filter(found -> !found.isMarkedForDeletion() && !isOrphaned(cluster))
+                .flatMap(found -> takeOut(cluster, found, news));
+        if (waits.isEmpty()) {
             finalizers(
                     cluster,
                     cluster.getMetadata().getFinalizers().stream()
-                            .filter(finalizer -> !finalizer.equals(FINALIZER))
+                            .filter(finalizer -> !finalizer.equals(ForeignWorkload.FINALIZER))
                             .toList());
         }
-        return refused.map(Obstacle::words);
+        return waits;
     }
 
     private boolean isOrphaned(RingRiftCluster cluster) {
@@ -140,29 +135,30 @@ public final class SidecarInjector {
                 && runtime.getMetadata().getOwnerReferences().isEmpty();
     }
 
-    /** Nobody looks at them once the resource is gone. One that cannot be evicted does not keep it. */
-    private void leaveNoneStuck(
-            RingRiftCluster cluster, StatefulSet workload, boolean patient, Consumer<Transition> news) {
+    private Optional<Transition> takeOut(RingRiftCluster cluster, StatefulSet workload, Consumer<Transition> news) {
+        String name = cluster.getMetadata().getName();
+        Optional<Injection> removal = Injection.removal(name, workload);
+        if (removal.isPresent()) {
+            // The pods are judged by the next call, which reads the changed workload.
+            Obstacle refusal = apply(removal.get())
+                    .filter(obstacle -> !obstacle.isUnanswered())
+                    .orElseThrow(UnansweredException::new);
+            return Optional.of(AgentRemoval.blocked(refusal.words()));
+        }
         List<Pod> pods = client.pods()
                 .inNamespace(cluster.getMetadata().getNamespace())
-                .withLabel(Labels.CLUSTER, cluster.getMetadata().getName())
+                .withLabelSelector(workload.getSpec().getSelector())
                 .list()
                 .getItems();
-        StuckPods stuck = StuckPods.of(workload, pods.stream());
-        if (stuck.undecided() && patient) {
-            throw new UnansweredException();
-        }
-        evictor.evict(ResourceID.fromResource(cluster), stuck, news)
-                .ifPresent(words -> news.accept(new Transition(true, "WorkloadKeepsAgent", words)));
+        var remaining = new AgentRemoval(name, workload, pods);
+        return evictStuck(ResourceID.fromResource(cluster), StuckPods.of(workload, remaining.withAgent()), news)
+                .map(AgentRemoval::blocked)
+                .or(remaining::waitsFor);
     }
 
-    /** Has the template reach {@link StuckPods} among the cluster's. Returns what is left to the workload's owner, as a sentence. */
-    public Optional<String> evictStuck(
-            RingRiftCluster cluster, StatefulSet workload, Stream<Pod> pods, Consumer<Transition> news) {
-        // Without the finalizer the owner has never agreed.
-        return isKept(cluster)
-                ? evictor.evict(ResourceID.fromResource(cluster), StuckPods.of(workload, pods), news)
-                : Optional.empty();
+    /** Evicts the pods that were never ready. Returns what is left to the workload's owner, as a sentence. */
+    public Optional<String> evictStuck(ResourceID cluster, StuckPods stuck, Consumer<Transition> news) {
+        return evictor.evict(cluster, stuck, news);
     }
 
     /** When to look at a workload again that is not watched because it has no agent yet. */
@@ -172,40 +168,35 @@ public final class SidecarInjector {
 
     /** Whether the resource stays, when it is deleted, until {@link #release}. */
     public static boolean isKept(RingRiftCluster cluster) {
-        return cluster.getMetadata().getFinalizers().contains(FINALIZER);
+        return cluster.getMetadata().getFinalizers().contains(ForeignWorkload.FINALIZER);
     }
 
-    /**
-     * Puts the agent in where the owner has agreed, and takes it out where that no longer holds.
-     *
-     * @return why that is not done
-     */
-    public Optional<Obstacle> reconcile(ClusterModel model, RingRiftCluster cluster, Optional<State> state) {
-        return state.flatMap(known -> reconcile(model, cluster, known));
+    /** Returns why the change was not made. The partition is raised before the template changes, and restored after it. */
+    public Optional<Obstacle> apply(Injection change) {
+        return change.partition().isPresent()
+                ? setPartition(change).or(() -> applyTemplate(change))
+                : applyTemplate(change).or(() -> setPartition(change));
     }
 
-    private Optional<Obstacle> reconcile(ClusterModel model, RingRiftCluster cluster, State state) {
-        return switch (state) {
-            case State.NotPossible notPossible -> takeOut(cluster);
-            case State.Invited(StatefulSet workload) ->
-                ForeignWorkload.isApplied(model, workload)
-                        ? Optional.empty()
-                        : patch(ForeignWorkload.withAgent(model, workload));
-        };
+    private Optional<Obstacle> setPartition(Injection change) {
+        StatefulSet workload = change.workload();
+        return change.partitionPatch()
+                .map(Json::encode)
+                .flatMap(patch -> writes.send(
+                        workload,
+                        () -> patches.call(
+                                once -> once.resource(workload).patch(PatchContext.of(PatchType.JSON_MERGE), patch))));
     }
 
-    private Optional<Obstacle> patch(StatefulSet wanted) {
-        return writes.send(
-                wanted, () -> patches.call(once -> once.resource(wanted).patch(apply, wanted)));
-    }
-
-    /** The API server refuses it where the owner's containers use what came with the agent, such as its volumes. */
-    private Optional<Obstacle> takeOut(RingRiftCluster cluster) {
-        return workload(cluster)
-                .filter(found ->
-                        ForeignWorkload.hasAgentOf(cluster.getMetadata().getName(), found))
-                .flatMap(found -> patch(ForeignWorkload.without(found)))
-                .map(obstacle -> obstacle.prefaced("The agent cannot be removed from StatefulSet " + obstacle.name()));
+    /** The API server refuses a removal if the owner's containers use what came with the agent, such as its volumes. */
+    private Optional<Obstacle> applyTemplate(Injection change) {
+        return change.template()
+                .flatMap(wanted -> writes.send(
+                                wanted,
+                                () -> patches.call(once -> once.resource(wanted).patch(apply, wanted)))
+                        .map(obstacle -> wanted.getSpec() == null
+                                ? obstacle.prefaced("The agent cannot be removed from StatefulSet " + obstacle.name())
+                                : obstacle));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.ringrift.operator.injection.io;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.injection.AgentRemoval;
 import io.ringrift.operator.kube.LifecycleSource;
 import io.ringrift.operator.kube.Refusals;
 import io.ringrift.operator.kube.UnansweredException;
@@ -21,10 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * that need none. Tries again until it succeeds or the resource is gone. Any thread.
  */
 public final class WorkloadReleases extends LifecycleSource {
-    private static final long LONGEST_WAIT_SECONDS = 60;
-
-    /** So often, once a second, it looks whether the workload's controller has seen the change. */
-    private static final int PATIENT_TRIES = 20;
+    private static final long LONGEST_WAIT_SECONDS = 10;
 
     private final System.Logger log = System.getLogger(LoggerNames.WORKLOAD_RELEASES);
     private final SidecarInjector injector;
@@ -40,7 +38,7 @@ public final class WorkloadReleases extends LifecycleSource {
     @Override
     public void start() {
         super.start();
-        leaving.keySet().forEach(id -> later(() -> release(id, 0, 0), 0));
+        leaving.keySet().forEach(id -> later(() -> release(id, 0), 0));
     }
 
     @Override
@@ -62,42 +60,40 @@ public final class WorkloadReleases extends LifecycleSource {
         if (resource.isMarkedForDeletion() && SidecarInjector.isKept(resource)) {
             ResourceID id = ResourceID.fromResource(resource);
             if (leaving.put(id, resource) == null) {
-                later(() -> release(id, 0, 0), 0);
+                later(() -> release(id, 0), 0);
             }
         }
     }
 
-    private void release(ResourceID id, long waited, int unanswered) {
+    private void release(ResourceID id, long waited) {
         RingRiftCluster resource = leaving.get(id);
         if (resource == null || !isRunning()) {
             return;
         }
-        Optional<String> failure;
+        Optional<Transition> failure;
         try {
-            failure = injector.release(
-                    resource,
-                    unanswered < PATIENT_TRIES,
-                    news -> statusRecorder.events().publish(resource, news));
+            failure = injector.release(resource, news -> statusRecorder.events().publish(resource, news));
+
         } catch (UnansweredException slow) {
-            later(() -> release(id, waited, unanswered + 1), 1);
+            later(() -> release(id, waited), 1);
             return;
         } catch (KubernetesClientException unwell) {
-            failure = Optional.of(Refusals.words(unwell));
+            failure = Optional.of(AgentRemoval.blocked(Refusals.words(unwell)));
         } catch (RuntimeException defect) {
-            failure = Optional.of(defect.toString());
+            failure = Optional.of(AgentRemoval.blocked(defect.toString()));
         }
         if (failure.isEmpty()) {
             leaving.remove(id, resource);
             return;
         }
-        tell(resource, "This resource will be deleted once the agent is removed from its workload. " + failure.get());
+        tell(resource, failure.get());
         long wait = Math.min(LONGEST_WAIT_SECONDS, Math.max(1, 2 * waited));
-        later(() -> release(id, wait, 0), wait);
+        later(() -> release(id, wait), wait);
     }
 
-    private void tell(RingRiftCluster resource, String words) {
+    private void tell(RingRiftCluster resource, Transition news) {
         try {
-            statusRecorder.failed(resource, new Transition(true, "WorkloadKeepsAgent", words));
+            statusRecorder.failed(resource, news);
         } catch (StaleException | UnansweredException changed) {
             log.log(Level.DEBUG, "The next attempt will update the resource's status");
         } catch (KubernetesClientException unwell) {
@@ -106,7 +102,7 @@ public final class WorkloadReleases extends LifecycleSource {
                     "{0}/{1}: {2} The status update also failed: {3}",
                     resource.getMetadata().getNamespace(),
                     resource.getMetadata().getName(),
-                    words,
+                    news.message(),
                     Refusals.words(unwell));
         }
     }

@@ -6,7 +6,7 @@ import io.ringrift.operator.agents.AgentSync;
 import io.ringrift.operator.kube.Evictions;
 import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.observation.RaftStanding;
-import io.ringrift.operator.podupdate.RollPlanner;
+import io.ringrift.operator.podupdate.RollMemory;
 import io.ringrift.operator.podupdate.RollPod;
 import io.ringrift.operator.podupdate.RollProgress;
 import io.ringrift.operator.podupdate.RollStep;
@@ -15,6 +15,7 @@ import io.ringrift.operator.podupdate.Standings;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -27,7 +28,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Does what {@link RollPlanner} decides: evicts pods, and has leaders hand over. May
+ * Takes the steps of a roll: evicts pods, and has leaders hand over. May
  * be called from any thread, for one cluster by one at a time.
  */
 public final class PodRoller {
@@ -73,30 +74,43 @@ public final class PodRoller {
      */
     public record Outcome(RollProgress progress, Optional<Duration> recheck) {}
 
-    /**
-     * Takes one step where one is due.
-     *
-     * @param news is told what was done, on any thread and maybe after this has returned
-     */
-    public Outcome roll(ResourceID cluster, RollView view, Consumer<Transition> news) {
+    /** What this class has done to these pods. */
+    public RollMemory memory(ResourceID cluster, RollView view) {
         String namespace = cluster.getNamespace().orElseThrow();
         view.pods().values().stream()
                 .filter(pod -> !pod.outdated() && pod.readySince().isPresent())
                 .forEach(pod -> taken.forget(namespace + "/" + pod.name()));
-        RollView known = view.withHandOverAsked(view.leaderPod().flatMap(leader -> asked.when(leader.uid())))
-                .withStranded(view.stranded().stream()
-                        .filter(member -> taken.when(namespace + "/" + member).isEmpty())
-                        .collect(Collectors.toUnmodifiableSet()));
-        RollStep step = view.pods().values().stream()
-                .filter(pod -> !pod.leaving() && gone.when(pod.uid()).isPresent())
-                .findFirst()
-                .<RollStep>map(pod -> new RollStep.Wait(pod.name() + " is terminating", Optional.empty()))
-                .orElseGet(() -> RollPlanner.next(known, clock.instant()));
-        return act(cluster, known, step, news);
+        return new RollMemory(
+                view.leaderPod().flatMap(leader -> asked.when(leader.uid())),
+                view.stranded().stream()
+                        .filter(member -> taken.when(namespace + "/" + member).isPresent())
+                        .collect(Collectors.toSet()),
+                view.pods().values().stream()
+                        .map(RollPod::uid)
+                        .filter(uid -> gone.when(uid).isPresent())
+                        .collect(Collectors.toSet()),
+                isStalled(cluster));
+    }
+
+    /**
+     * Evicts pods from their unschedulable nodes, and returns whether any has gone.
+     *
+     * @param mayDelete the first pod is deleted if two budgets select it, because Kubernetes would never evict it
+     */
+    public boolean vacate(ResourceID cluster, List<RollPod> pods, boolean mayDelete) {
+        for (RollPod pod : pods.stream().limit(MOST_AT_ONCE).toList()) {
+            Runnable evicted = () -> gone.remember(pod.uid(), clock.instant());
+            String refusal =
+                    evictions.evict(cluster, pod.name(), pod.uid(), evicted).orElse("");
+            if (refusal.contains("more than one PodDisruptionBudget") && mayDelete && pod.equals(pods.getFirst())) {
+                evictions.deleteOrEvict(cluster, pod.name(), pod.uid(), evicted);
+            }
+        }
+        return pods.stream().anyMatch(pod -> gone.when(pod.uid()).isPresent());
     }
 
     /** Whether the roll has been unable to evict a pod for minutes, for other reasons than work. */
-    public boolean isStalled(ResourceID cluster) {
+    private boolean isStalled(ResourceID cluster) {
         return blocked.when(cluster.toString())
                 .filter(since -> since.plus(STALLED_AFTER).isBefore(clock.instant()))
                 .isPresent();
@@ -117,28 +131,30 @@ public final class PodRoller {
     /** A stalled roll has released its cordons, and drains a pod again only if that pod could then be evicted. */
     private Outcome awaitWork(ResourceID cluster, RollStep.AwaitWork step, RollProgress progress) {
         if (!isStalled(cluster)) {
-            return unblocked(cluster, progress.doing(step.reason()), Optional.empty());
+            return unblocked(cluster, progress, Optional.empty());
         }
         return evictions
                 .dryRun(cluster, step.pod().name(), step.pod().uid())
                 .map(whyNot -> blocked(cluster, progress.doing(whyNot), Optional.of(TRY_AGAIN)))
-                .orElseGet(() -> unblocked(cluster, progress.doing(step.reason()), Optional.of(Duration.ofSeconds(1))));
+                .orElseGet(() -> unblocked(cluster, progress, Optional.of(Duration.ofSeconds(1))));
     }
 
-    private Outcome act(ResourceID cluster, RollView view, RollStep step, Consumer<Transition> news) {
-        RollProgress progress = view.progress();
+    /**
+     * Takes the step.
+     *
+     * @param news is told what was done, on any thread and maybe after this has returned
+     */
+    public Outcome roll(
+            ResourceID cluster, RollView view, RollStep step, RollProgress progress, Consumer<Transition> news) {
         return switch (step) {
             // A voter that cannot be moved yet may be cordoned already.
             case RollStep.Done done ->
                 view.misplaced().isPresent()
                         ? blocked(cluster, progress, Optional.empty())
                         : unblocked(cluster, progress, Optional.empty());
-            case RollStep.Wait wait -> blocked(cluster, progress.doing(wait.reason()), wait.recheck());
+            case RollStep.Wait wait -> blocked(cluster, progress, wait.recheck());
             case RollStep.AwaitWork await -> awaitWork(cluster, await, progress);
-            case RollStep.AskVoters ask -> {
-                RollView answered = view.with(standings(cluster, view));
-                yield act(cluster, answered, RollPlanner.next(answered, clock.instant()), news);
-            }
+            case RollStep.AskVoters ask -> throw new IllegalArgumentException("The planner has not asked the voters");
             case RollStep.HandOver handOver -> {
                 asked.remember(handOver.leader().uid(), clock.instant());
                 news.accept(handOver(cluster, handOver));
@@ -149,14 +165,19 @@ public final class PodRoller {
             case RollStep.Evict evict ->
                 evict.pods().stream()
                         .limit(MOST_AT_ONCE)
-                        .map(pod -> evict(cluster, pod, evict.why(), view, news))
+                        .map(pod -> evict(cluster, pod, evict.why(), view, progress, news))
                         .toList()
                         .getLast();
         };
     }
 
-    private Outcome evict(ResourceID cluster, RollPod pod, String why, RollView view, Consumer<Transition> news) {
-        RollProgress progress = view.progress();
+    private Outcome evict(
+            ResourceID cluster,
+            RollPod pod,
+            String why,
+            RollView view,
+            RollProgress progress,
+            Consumer<Transition> news) {
         Runnable evicted = () -> {
             gone.remember(pod.uid(), clock.instant());
             view.work().of(pod.name()).interruption().ifPresent(news);
@@ -196,13 +217,17 @@ public final class PodRoller {
     }
 
     /** The leader first: who has applied what it had committed by then has caught up. */
-    private Standings standings(ResourceID cluster, RollView view) {
+    public Standings standings(ResourceID cluster, RollView view) {
         Optional<RaftStanding> leader = view.leader().flatMap(name -> standing(agents.raft(cluster, name)));
         OptionalLong committed = leader.filter(RaftStanding::leads)
                 .map(RaftStanding::commitIndex)
                 .orElse(OptionalLong.empty());
         Map<String, CompletionStage<RaftStanding>> asking = new HashMap<>();
-        view.electors().forEach(voter -> asking.put(voter, agents.raft(cluster, voter)));
+        // Waiting for a silent voter would delay a rollback.
+        view.electors().stream()
+                .filter(voter ->
+                        view.pods().containsKey(voter) && view.pods().get(voter).answers())
+                .forEach(voter -> asking.put(voter, agents.raft(cluster, voter)));
         Map<String, Long> applied = new HashMap<>();
         asking.forEach((voter, answer) -> standing(answer)
                 .filter(RaftStanding::votes)

@@ -26,6 +26,7 @@ import io.ringrift.operator.pool.LossDetector;
 import io.ringrift.operator.pool.PoolPod;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
 import io.ringrift.operator.suspension.SuspendedQueue;
+import io.ringrift.operator.validation.AcceptedSpec;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
@@ -112,7 +113,11 @@ final class PoolObserver {
                                                 .inNamespace(namespace(pool))
                                                 .withName(name)
                                                 .get()
-                                        : null)));
+                                        : null)))
+                .map(stored -> AcceptedSpec.of(stored, Optional.empty())
+                        .spec()
+                        .map(stored::withSpec)
+                        .orElse(stored));
     }
 
     Admission admission(RingRiftPool pool, Optional<RingRiftCluster> cluster) {

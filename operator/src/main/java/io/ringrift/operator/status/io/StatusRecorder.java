@@ -2,6 +2,7 @@ package io.ringrift.operator.status.io;
 
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.events.EventRecorder;
 import io.ringrift.operator.kube.RecentChange;
@@ -50,30 +51,36 @@ public record StatusRecorder(
         return store(cluster, status, context, written -> {});
     }
 
-    /** Writes nothing where nothing has changed. */
+    /** Writes nothing if nothing has changed. The result keeps the given spec, which is the one in force. */
     private RingRiftCluster store(
             RingRiftCluster cluster,
             RingRiftClusterStatus status,
             Context<RingRiftCluster> context,
             Consumer<RingRiftCluster> announce)
             throws StaleException {
+        // Alerts must see the stage that was asked for, even if the spec is refused.
+        RingRiftClusterSpec edited = context.getPrimaryResource().getSpec();
+        RingRiftCluster asked =
+                edited == null ? cluster : cluster.withSpec(cluster.getSpec().withStage(edited.stage()));
         if (status.equals(cluster.getStatus())) {
-            metrics.recorded(cluster, status, clock.instant());
+            metrics.recorded(asked, status, clock.instant());
             announce.accept(cluster);
             return cluster;
         }
         RingRiftCluster stored = writer.write(cluster, status, written -> {
-            metrics.recorded(cluster, status, clock.instant());
+            metrics.recorded(asked, status, clock.instant());
             formerClusters.note(written);
-            announce.accept(written);
+            announce.accept(written.withSpec(cluster.getSpec()));
         });
         RecentChange.tell(context.eventSourceRetriever().getControllerEventSource(), stored, cluster);
-        return stored;
+        return stored.withSpec(cluster.getSpec());
     }
 
-    /** That the operator could not do its work, in the resource and as an Event; nothing where it says so already. */
+    /** That the operator could not do its work, or waits, in the resource and as an Event; nothing where it says so already. */
     public void failed(RingRiftCluster cluster, Transition transition) throws StaleException {
-        RingRiftClusterStatus status = StatusReport.failed(cluster, transition.message(), clock.instant());
+        RingRiftClusterStatus status = transition.warning()
+                ? StatusReport.failed(cluster, transition.message(), clock.instant())
+                : StatusReport.waiting(cluster, transition, clock.instant());
         if (!status.equals(cluster.getStatus())) {
             writer.write(cluster, status, written -> events.publish(written, transition));
         }

@@ -56,7 +56,7 @@ public final class StorageCorrector {
      * @param disposable some of the claims that are to be deleted
      */
     public record Volumes(Set<String> lacking, List<PersistentVolumeClaim> disposable) {
-        private static final Volumes NOTHING_KNOWN = new Volumes(Set.of(), List.of());
+        public static final Volumes NOTHING_KNOWN = new Volumes(Set.of(), List.of());
     }
 
     /** Asks the API server only where a member's pod is on no node: the scheduler places none without its volume. */

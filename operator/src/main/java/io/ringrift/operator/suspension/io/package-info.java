@@ -1,2 +1,2 @@
-/** Asks the voters who held work, and replaces the agent in pods that must stay. */
+/** Asks the voters who held work. */
 package io.ringrift.operator.suspension.io;

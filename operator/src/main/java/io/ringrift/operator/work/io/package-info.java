@@ -1,2 +1,2 @@
-/** Polls work queues, keeps the operator's cordons, and patches the annotations that protect busy pods. */
+/** Polls work queues, keeps the operator's cordons, and reports interrupted work. */
 package io.ringrift.operator.work.io;

@@ -1,4 +1,4 @@
-package io.ringrift.operator.work;
+package io.ringrift.operator.disruption;
 
 import io.ringrift.operator.api.DrainingPod;
 import io.ringrift.operator.api.WorkStatus;

@@ -1,4 +1,4 @@
-package io.ringrift.operator.work;
+package io.ringrift.operator.disruption;
 
 import io.ringrift.operator.api.DrainingPod;
 import io.ringrift.operator.model.Transition;
@@ -7,6 +7,7 @@ import io.ringrift.operator.observation.HeldWork;
 import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.podupdate.RollPod;
 import io.ringrift.operator.podupdate.WorkGate;
+import io.ringrift.operator.work.JobHold;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -52,7 +53,7 @@ record Drain(DrainView view, RollPod pod, String reason, Instant since, Optional
 
     /** Whether it may hold work and has time left for it. */
     boolean isFinishing() {
-        return view.mayBeBusy(pod) && deadline().filter(view.now()::isBefore).isPresent();
+        return deadline().isPresent() && new JobHold(view.mayBeBusy(pod), deadline()).keepsPod(view.now());
     }
 
     /** Whether it may go: its work is done or not waited for, and it cannot have taken more since that was seen. */

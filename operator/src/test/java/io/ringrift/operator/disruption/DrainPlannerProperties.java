@@ -1,4 +1,4 @@
-package io.ringrift.operator.work;
+package io.ringrift.operator.disruption;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.ringrift.operator.work;
+package io.ringrift.operator.disruption;
 
 import io.ringrift.operator.api.DrainingPod;
 import io.ringrift.operator.api.WorkStatus;
@@ -10,6 +10,7 @@ import io.ringrift.operator.podupdate.RollPod;
 import io.ringrift.operator.podupdate.RollView;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
  * @param toVacate the members that must leave their node, with its state
  * @param now wall-clock time
  */
-public record DrainView(
+record DrainView(
         RollView roll,
         int replicas,
         Set<String> livePods,
@@ -83,6 +84,11 @@ public record DrainView(
     /** Whether work matters: the queue is on, or jobs wait for it. */
     boolean hasQueue() {
         return roll.raft() || isSuspended();
+    }
+
+    /** Idle pods go first. */
+    Comparator<RollPod> order() {
+        return Comparator.comparing(this::mayBeBusy).thenComparing(RollPlanner.order(roll));
     }
 
     boolean isSuspended() {

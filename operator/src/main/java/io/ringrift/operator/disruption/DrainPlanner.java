@@ -1,9 +1,9 @@
-package io.ringrift.operator.work;
+package io.ringrift.operator.disruption;
 
 import io.ringrift.operator.api.DrainingPod;
 import io.ringrift.operator.api.WorkStatus;
 import io.ringrift.operator.observation.QueueObservation;
-import io.ringrift.operator.podupdate.RollPlanner;
+import io.ringrift.operator.podupdate.PodHolds;
 import io.ringrift.operator.podupdate.RollPod;
 import io.ringrift.operator.podupdate.RollView;
 import io.ringrift.operator.podupdate.WorkGate;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * A pod may go once it was seen idle after its cordon was set, or once its deadline has passed. Pure: planning again
  * with the result as the recorded status keeps every deadline.
  */
-public final class DrainPlanner {
+final class DrainPlanner {
     /** More pods are cordoned ahead as their work grows older, which no event tells. */
     private static final Duration LONGEST_RECHECK = Duration.ofSeconds(15);
 
@@ -35,7 +35,7 @@ public final class DrainPlanner {
         view.recorded().draining().forEach(pod -> recorded.put(pod.uid(), pod));
     }
 
-    public static DrainPlan plan(DrainView view) {
+    static DrainPlan plan(DrainView view) {
         return view.hasQueue() ? new DrainPlanner(view).plan() : DrainPlan.NONE;
     }
 
@@ -72,9 +72,10 @@ public final class DrainPlanner {
         List<DrainingPod> draining = Stream.concat(drains.stream().map(Drain::status), ending(drains))
                 .sorted(Comparator.comparing(DrainingPod::pod))
                 .toList();
+        WorkGate gate = gate(drains);
         return new DrainPlan(
                 Optional.of(new WorkStatus(members, draining)),
-                gate(drains),
+                gate,
                 highestKept.filter(Drain::isFinishing).flatMap(Drain::waitsFor),
                 Stream.concat(
                                 surplus.stream()
@@ -82,24 +83,20 @@ public final class DrainPlanner {
                                         .flatMap(drain -> drain.interruption().stream()),
                                 vacating.stream().flatMap(drain -> drain.announcement().stream()))
                         .toList(),
-                toEvict(vacating),
+                toEvict(vacating, view.roll().withWork(gate)),
                 watch,
                 drains.stream().map(this::recheck).min(Comparator.naturalOrder()));
     }
 
-    /** The cluster may have no budget, so of the working voters one goes at a time, and only while all others are there. */
-    private List<RollPod> toEvict(List<Drain> vacating) {
-        RollView roll = view.roll();
+    /** The cluster may have no budget, so of the working voters one goes at a time. */
+    private List<RollPod> toEvict(List<Drain> vacating, RollView roll) {
         Map<Boolean, List<RollPod>> byVote = vacating.stream()
-                .filter(drain -> drain.isOver() && !roll.holdsOnlyCopy(drain.pod()))
                 .map(Drain::pod)
-                .sorted(Comparator.comparing(view::mayBeBusy).thenComparing(RollPlanner.order(roll)))
+                .filter(pod -> PodHolds.ofEviction(roll, pod).isEmpty())
+                .sorted(view.order())
                 .collect(Collectors.partitioningBy(pod -> roll.electors().contains(pod.name()) && !pod.down()));
-        boolean allVote = roll.electors().stream()
-                .map(roll.pods()::get)
-                .allMatch(pod -> pod != null && !pod.leaving() && pod.answers());
         return Stream.concat(
-                        byVote.get(false).stream(), byVote.get(true).stream().limit(allVote ? 1 : 0))
+                        byVote.get(false).stream(), byVote.get(true).stream().limit(1))
                 .toList();
     }
 

@@ -1,4 +1,4 @@
-package io.ringrift.operator.work;
+package io.ringrift.operator.disruption;
 
 import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.podupdate.RollPlanner;
@@ -27,7 +27,7 @@ final class CordonWindow {
 
     private CordonWindow(DrainView view) {
         this.view = view;
-        this.order = Comparator.comparing(view::mayBeBusy).thenComparing(RollPlanner.order(view.roll()));
+        this.order = view.order();
         this.settled = RollPlanner.isSettled(view.roll(), view.now());
         this.claiming = view.staying().stream().filter(view::canClaim).count();
     }

@@ -1,4 +1,4 @@
-package io.ringrift.operator.work;
+package io.ringrift.operator.disruption;
 
 import io.ringrift.operator.api.WorkStatus;
 import io.ringrift.operator.budget.DrainHold;
@@ -9,7 +9,6 @@ import io.ringrift.operator.observation.BrokenLinks;
 import io.ringrift.operator.observation.Demand;
 import io.ringrift.operator.observation.HeldWork;
 import io.ringrift.operator.observation.QueueObservation;
-import io.ringrift.operator.podupdate.KeptPods;
 import io.ringrift.operator.podupdate.RollPlanner;
 import io.ringrift.operator.podupdate.RollPod;
 import io.ringrift.operator.podupdate.RollStep;
@@ -247,7 +246,7 @@ final class SimulatedWorkers {
         Set<String> uids = pods.values().stream().map(pod -> pod.uid).collect(Collectors.toSet());
         var view = new DrainView(roll, replicas, uids, finishWithin, seen, status, stalled, Map.copyOf(toVacate), now);
         if (holdDrains) {
-            HoldPlanner.plan(view, pod -> toVacate.get(pod) != NodeState.TERMINATING)
+            BudgetPlan.hold(view, pod -> toVacate.get(pod) != NodeState.TERMINATING)
                     .ifPresent(known -> hold = known);
         }
         plan = DrainPlanner.plan(view);
@@ -304,7 +303,7 @@ final class SimulatedWorkers {
                 .forEach(name -> ofMembers.put(name, pods.get(name).asSeen()));
         Map<String, Long> applied = voters.stream().collect(Collectors.toMap(voter -> voter, voter -> 1L));
         return RollViewBuilder.builder()
-                .kept(KeptPods.NONE)
+                .kept(Map.of())
                 .members(members)
                 .pods(ofMembers)
                 .electors(voters)

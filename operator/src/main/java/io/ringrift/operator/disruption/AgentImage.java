@@ -1,0 +1,78 @@
+package io.ringrift.operator.disruption;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.ringrift.operator.model.Labels;
+import io.ringrift.operator.model.PodAgent;
+import io.ringrift.operator.observation.Disruptions;
+import io.ringrift.operator.work.WorkProtection;
+import io.ringrift.operator.workload.TemplateDigest;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Tells which agent image a pod was asked to have. Its spec does not, because a webhook may rewrite image names. */
+final class AgentImage {
+    /** When the image was last changed in place. */
+    static final String UPDATED_AT = Disruptions.AGENT_UPDATED + "-at";
+    /** The image that the pod's template had, a space, and the name that a webhook gave it. */
+    private static final String REWRITTEN = Labels.PREFIX + "agent-image";
+
+    private AgentImage() {}
+
+    static String askedOf(Pod pod) {
+        String note = note(pod);
+        String rewritten = annotation(pod.getMetadata(), REWRITTEN);
+        if (!note.isEmpty()) {
+            return note.substring(note.indexOf(' ') + 1);
+        }
+        return rewritten.isEmpty() ? inSpec(pod) : rewritten.split(" ", 2)[0];
+    }
+
+    /** An undone edit restores the rewritten name, because the original may not be reachable. */
+    static String nameFor(Pod pod, String image) {
+        String rewritten = annotation(pod.getMetadata(), REWRITTEN);
+        return rewritten.startsWith(image + " ") ? rewritten.substring(image.length() + 1) : image;
+    }
+
+    /** Records each rewrite while the pod is current, because its template is forgotten with the next edit. */
+    static List<WorkProtection.Change> rewrites(DisruptionView view) {
+        String digest = TemplateDigest.of(view.model());
+        String image = view.model().agentImage();
+        return view.pods().stream()
+                .filter(pod ->
+                        digest.equals(annotation(pod.getMetadata(), Labels.TEMPLATE)) && !pod.isMarkedForDeletion())
+                .filter(pod -> note(pod).isEmpty()
+                        && annotation(pod.getMetadata(), REWRITTEN).isEmpty())
+                .filter(pod -> !inSpec(pod).isEmpty() && !inSpec(pod).equals(image))
+                .map(pod -> new WorkProtection.Change(pod, Map.of(REWRITTEN, Optional.of(image + " " + inSpec(pod)))))
+                .toList();
+    }
+
+    /** Empty if the agent was never updated in place. Operators before 0.5.0 noted no time. */
+    static Optional<Instant> updatedAt(Pod pod) {
+        String seconds = annotation(pod.getMetadata(), UPDATED_AT);
+        return Optional.of(Instant.ofEpochSecond(seconds.matches("[0-9]{1,12}") ? Long.parseLong(seconds) : 0))
+                .filter(any -> !note(pod).isEmpty());
+    }
+
+    static String note(Pod pod) {
+        return annotation(pod.getMetadata(), Disruptions.AGENT_UPDATED);
+    }
+
+    static String annotation(ObjectMeta metadata, String key) {
+        return Optional.ofNullable(metadata)
+                .map(ObjectMeta::getAnnotations)
+                .map(annotations -> annotations.get(key))
+                .orElse("");
+    }
+
+    private static String inSpec(Pod pod) {
+        return Optional.ofNullable(pod.getSpec())
+                .flatMap(PodAgent::in)
+                .map(Container::getImage)
+                .orElse("");
+    }
+}

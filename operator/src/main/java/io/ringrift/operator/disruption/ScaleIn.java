@@ -1,0 +1,53 @@
+package io.ringrift.operator.disruption;
+
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.api.RolloutStatus;
+import io.ringrift.operator.api.SuspensionStatus;
+import io.ringrift.operator.api.WorkStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Decides how far a scale-in may go. It reads only the recorded status, so a new operator removes nobody by mistake. */
+public final class ScaleIn {
+    private ScaleIn() {}
+
+    /** The members in the order of their ordinals: the replicas, and those kept for a vote, a copy of the state or a job. */
+    public static List<String> members(RingRiftCluster cluster) {
+        int count = Math.max(cluster.getSpec().replicas(), kept(cluster));
+        return IntStream.range(0, count).mapToObj(cluster::memberName).toList();
+    }
+
+    private static int kept(RingRiftCluster cluster) {
+        RingRiftClusterStatus status = cluster.knownStatus();
+        RolloutStatus rollout = status.rollout();
+        if (rollout == null || cluster.getSpec().workloadRef() != null) {
+            return 0;
+        }
+        Optional<SuspensionStatus> suspension = Optional.ofNullable(status.suspension());
+        // One edit may switch Raft off and lower the replicas, before any suspension is recorded.
+        boolean raft = (suspension.isEmpty() && status.hasUsedQueue())
+                || Stream.of(status.stage(), rollout.from(), rollout.to())
+                        .anyMatch(stage -> stage != null
+                                && cluster.getSpec().modesAt(stage).raftEnabled());
+        List<String> needed = new ArrayList<>();
+        suspension
+                .filter(known -> !cluster.givesUp(known))
+                .ifPresent(known -> known.copies().forEach(copy -> needed.add(copy.pod())));
+        if (raft || !needed.isEmpty()) {
+            needed.addAll(rollout.voters());
+            needed.addAll(rollout.nextVoters());
+        }
+        int forWork = Optional.ofNullable(status.work())
+                .filter(any -> raft || suspension.isPresent())
+                .map(WorkStatus::members)
+                .orElse(0);
+        return needed.stream()
+                .filter(member -> member.matches(".*-[0-9]{1,4}"))
+                .mapToInt(member -> 1 + Integer.parseInt(member.substring(member.lastIndexOf('-') + 1)))
+                .reduce(forWork, Math::max);
+    }
+}

@@ -1,0 +1,2 @@
+/** Applies a {@code DisruptionPlan}. */
+package io.ringrift.operator.disruption.io;

@@ -1,0 +1,135 @@
+package io.ringrift.operator.reconcile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringrift.operator.injection.Injection;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Clusters;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Rollbacks with typos and wrong images, on our StatefulSet and on an adopted one. */
+class WayBackTest {
+    private static final String OURS =
+            "work: {finishWithin: 12h, holdDrains: true}, template: {spec: {containers: [{name: w, image: w}]}}";
+    private static final String ADOPTED = "workloadRef: {name: demo}";
+    private static final String TYPO = "resources: {limits: {memory: 512m}}";
+
+    private SimulatedOperator operator;
+    private String workload;
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTypoKeepsTheHoldsAndALowerStageActsEvenIfNoSpecWasRecorded(boolean upgraded) {
+        start(OURS, "");
+        operator.world.start("demo-2", Duration.ofDays(1));
+        List<String> before = uids();
+        edit(4, TYPO);
+        if (upgraded) {
+            operator.cluster.setStatus(operator.status().withAcceptedSpec(null));
+        }
+        operator.restart();
+        operator.steps(5);
+        assertThat(operator.evict("demo-2")).isFalse();
+
+        edit(0, TYPO + ", image: other");
+        operator.steps(3);
+        assertThat(operator.status().stage()).isZero();
+
+        edit(4, TYPO);
+        operator.steps(20);
+        assertThat(operator.status().consensus().mode()).isEqualTo("bully");
+        assertThat(operator.condition("SpecAccepted").getMessage()).contains("512m", "the target stage is 0");
+        assertThat(uids()).isEqualTo(before);
+        assertThat(operator.events).doesNotContain("AgentUpdated");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {OURS, ADOPTED})
+    void anUndoneImageIsUndoneInPlaceUnderTheNameThatAWebhookGaveIt(String kind) {
+        start(kind, "mirror/");
+        operator.world.oldKubelets = true;
+        List<String> before = uids();
+        edit(2, "resources: {limits: {memory: 1Gi}}");
+        operator.steps(10);
+        assertThat(operator.events).doesNotContain("AgentUpdated");
+
+        edit(2, "image: wrong");
+        operator.steps(20);
+        assertThat(operator.world.running()).hasSize(2);
+        assertThat(operator.condition("Degraded").getMessage()).contains("image wrong");
+
+        edit(4, "");
+        operator.until(operator::isSettled);
+        assertThat(operator.world.images()).containsOnly("mirror/" + Clusters.IMAGE);
+        assertThat(uids()).isEqualTo(before);
+    }
+
+    @Test
+    void anAdoptedTemplateWaitsForTheQueueAndForTheJobThatSurvived() {
+        start(ADOPTED, "");
+        operator.world.start("demo-1", Duration.ofMinutes(10));
+        List<String> before = uids();
+        edit(2, "image: repaired");
+        operator.steps(30);
+        assertThat(operator.world.images()).containsOnly("repaired");
+        assertThat(ClusterModel.agentImageIn(adopted().stored)).contains(Clusters.IMAGE);
+        assertThat(operator.status().disruptions())
+                .hasSize(3)
+                .allMatch(pod -> pod.waitsFor().equals("StateCopy"));
+
+        edit(4, "image: repaired");
+        operator.steps(30);
+        assertThat(uids()).isEqualTo(before);
+        assertThat(operator.condition("PodsUpdated").getMessage()).contains("demo-1 may finish");
+
+        operator.until(operator::isSettled);
+        assertThat(uids()).doesNotContainAnyElementsOf(before);
+    }
+
+    @Test
+    void aRollbackStopsTheAdoptedRollThatTheOperatorHasStartedAndTheOwnersPartitionReturns() {
+        start(ADOPTED, "");
+        adopted().stored.getSpec().getUpdateStrategy().getRollingUpdate().setPartition(1);
+        edit(4, "image: faulty");
+        operator.until(() -> operator.world.alive().size() == 2);
+        edit(0, "image: faulty");
+        operator.steps(30);
+        assertThat(operator.world.logs).containsExactly("demo-0", "demo-1");
+        assertThat(adopted().partition()).isEqualTo(2);
+
+        edit(4, "image: faulty");
+        operator.steps(40);
+        assertThat(adopted().partition()).isEqualTo(1);
+        assertThat(Injection.ownersPartition(adopted().stored)).isEmpty();
+    }
+
+    private void start(String kind, String mirror) {
+        workload = kind;
+        operator = new SimulatedOperator(spec(4, ""));
+        operator.world.mirror = mirror;
+        operator.until(operator::isSettled);
+        operator.steps(3);
+    }
+
+    private SimulatedStatefulSet adopted() {
+        return operator.world.adopted.orElseThrow();
+    }
+
+    private void edit(int stage, String agent) {
+        operator.edit(spec(stage, agent));
+    }
+
+    private String spec(int stage, String agent) {
+        return "{stage: %d, rollout: {soak: 0s, verify: 1s}, agent: {%s}, %s}".formatted(stage, agent, workload);
+    }
+
+    private List<String> uids() {
+        return operator.world.pods.values().stream()
+                .map(pod -> pod.getMetadata().getUid())
+                .toList();
+    }
+}
