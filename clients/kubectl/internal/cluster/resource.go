@@ -107,10 +107,12 @@ type Status struct {
 	Summary struct {
 		Queue string `json:"queue"`
 	} `json:"summary"`
-	Suspension *Suspension `json:"suspension"`
-	Conditions []Condition `json:"conditions"`
-	History    []History   `json:"history"`
-	Drills     Drills      `json:"drills"`
+	AcceptedSpec *AcceptedSpec `json:"acceptedSpec"`
+	Disruptions  []Disruption  `json:"disruptions"`
+	Suspension   *Suspension   `json:"suspension"`
+	Conditions   []Condition   `json:"conditions"`
+	History      []History     `json:"history"`
+	Drills       Drills        `json:"drills"`
 }
 
 // Rollout is the change of configuration that is under way, or the last one.

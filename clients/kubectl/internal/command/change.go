@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -71,7 +72,7 @@ A lower stage is applied to all agents at once.`,
 				}
 			}
 			if !*wait {
-				return nil
+				return a.confirmStage(ctx, server, changed, stage)
 			}
 			return a.await(ctx, server, changed, stage, *timeout)
 		})
@@ -133,8 +134,9 @@ func (a *app) settle(ctx context.Context, server *kube.Server, name string) {
 	defer cancel()
 	pending := ""
 	_ = server.Follow(ctx, name, func(r *cluster.Resource) (bool, error) {
-		pending = show.Unsettled(r)
-		return pending == "", nil
+		pending = cmp.Or(r.Refusal(), show.Unsettled(r))
+		// Waiting does not correct a spec.
+		return pending == "" || r.Refusal() != "", nil
 	})
 	if pending != "" {
 		a.note("%s is not stable yet: %s", name, pending)

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -181,8 +182,5 @@ func isBelowTarget(r *cluster.Resource) bool {
 
 // standstill is the operator's explanation of why the cluster does not move.
 func standstill(r *cluster.Resource) string {
-	if c := r.Condition("SpecAccepted"); c != nil && c.Status == "False" {
-		return text.Sentence(c.Message)
-	}
-	return text.Sentence(r.Status.Rollout.Message)
+	return text.Sentence(cmp.Or(r.Refusal(), r.Status.Rollout.Message))
 }

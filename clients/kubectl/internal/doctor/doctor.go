@@ -75,6 +75,7 @@ func Examine(facts Facts) []Finding {
 	}
 	e.conditions()
 	e.rollout()
+	e.disruptions()
 	e.silent()
 	e.leader()
 	e.elections()
@@ -118,7 +119,9 @@ func (e *examination) find(stage int, level Level, subject, words, do string) {
 func (e *examination) conditions() {
 	summary := show.Summarize(e.Snapshot)
 	for _, a := range summary.Attention {
-		if !a.Risk {
+		if refusal := e.resource.Refusal(); refusal != "" && strings.HasPrefix(a.Message, refusal) && e.lowersDespiteRefusal() {
+			e.find(0, Warning, a.Type, a.Message, "")
+		} else if !a.Risk {
 			e.find(0, Trouble, a.Type, a.Message, "")
 		}
 	}

@@ -70,14 +70,31 @@ func (e *examination) risksOfASuspension() {
 	r := e.resource
 	if r.Spec.Storage == nil && !r.Spec.Consensus.Shadow {
 		fate := "If it was ever used, rolls, scale-ins and drains wait for these pods"
-		if !r.GuardsSuspension() {
+		if !r.GuardsSuspension() || r.Spec.WorkloadRef != nil && r.Status.AcceptedSpec == nil {
 			fate = "A roll or drain of these pods erases it"
+		} else if r.Spec.WorkloadRef != nil {
+			fate = "The operator replaces none of them, but only the StatefulSet's owner can prevent the rest: a rolling update, a scale-in or a node drain erases the copies"
 		}
 		e.find(0, Warning, "voters", "They have no volumes, so their pods have the only copies of the state. "+fate+listed(r.Voters()),
 			"spec.consensus.shadow: true keeps the log alive, so that they can be replaced.")
 	}
+	if r.Spec.WorkloadRef != nil {
+		e.find(0, Warning, "workload", "Pods that its owner replaces lose their jobs, and the results that they could not report", "Do not change the StatefulSet until the queue is back.")
+	}
 	if !r.GuardsSuspension() {
 		e.find(0, Warning, "operator", "The operator is older than 0.4.0, so rolls and drains no longer wait for the jobs of members (spec.work)", "Upgrade it, or replace no pod until the queue is back.")
+	}
+}
+
+func (e *examination) lowersDespiteRefusal() bool {
+	r := e.resource
+	return r.Status.Stage != nil && e.Stage < *r.Status.Stage && !r.IgnoresStage(e.Stage)
+}
+
+// disruptions repeats the operator's verdicts. None of them delays a change of stage.
+func (e *examination) disruptions() {
+	for _, words := range show.Disruptions(e.resource.Status.Disruptions) {
+		e.find(0, Warning, "pods", words, "")
 	}
 }
 

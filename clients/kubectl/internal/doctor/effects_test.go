@@ -19,6 +19,7 @@ func TestALowerStageSaysWhatStops(t *testing.T) {
 		{`"backup": {}, "outside": {}`, 0, []string{"keys and locks", "Running items: 2 (demo-1)", "Waiting items: 40", "outside workers", "(gpu)", "backups", "only copies", `{"mode":"http"}`}, []string{"erases", "older than"}},
 		{`"storage": {}`, 2, []string{"keys and locks", "stage demo 3"}, []string{"only copies", "backups", "outside", "membership"}},
 		{`"consensus": {"shadow": true}`, 1, []string{`{"mode":"hybrid"}`}, []string{"only copies"}},
+		{`"workloadRef": {}`, 2, []string{"erases", "its owner"}, []string{"drains wait"}},
 		{`"replicas": 3`, 3, []string{"Raft, else Bully"}, []string{"keys", "remedy"}},
 		{`"consensus": {"mode": "raft"}`, 0, []string{"polling"}, []string{"keys", "leadership"}},
 		{`"consensus": {"mode": "raft"}, "membership": {"mode": "swim"}`, 0, []string{"no effect", "SWIM and Raft"}, []string{"keys"}},

@@ -28,8 +28,8 @@ func ChangeTo(stage int, r *cluster.Resource) Outcome {
 	case !r.Seen():
 		return Outcome{Words: "the operator has not reconciled the change yet"}
 	}
-	if refused := r.Condition("SpecAccepted"); refused != nil && refused.Status == "False" {
-		return Outcome{true, problem.Failed, text.Sentence(refused.Message)}
+	if r.IgnoresStage(stage) {
+		return Outcome{true, problem.Failed, text.Sentence(r.Refusal())}
 	}
 	rollout := status.Rollout
 	if rollout.Direction == "" && rollout.FailedGeneration != nil {

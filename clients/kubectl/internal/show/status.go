@@ -48,9 +48,10 @@ type Summary struct {
 	// WorkUnknown says why the members show no work and no cordons, although they may have some.
 	WorkUnknown string `json:"workUnknown,omitempty"`
 	// Modes are those that really run.
-	Modes      cluster.Modes         `json:"modes"`
-	Suspension *cluster.Suspension   `json:"suspension,omitempty"`
-	Draining   []cluster.DrainingPod `json:"draining,omitempty"`
+	Modes       cluster.Modes         `json:"modes"`
+	Suspension  *cluster.Suspension   `json:"suspension,omitempty"`
+	Draining    []cluster.DrainingPod `json:"draining,omitempty"`
+	Disruptions []cluster.Disruption  `json:"disruptions,omitempty"`
 }
 
 // Member is a member and its pod. Without a pod it is only wanted.
@@ -95,6 +96,7 @@ func Summarize(seen Snapshot) Summary {
 		Modes:       r.RunningModes(),
 		Suspension:  r.Status.Suspension,
 		Draining:    r.Status.Work.Draining,
+		Disruptions: r.Status.Disruptions,
 	}
 	outside, inside := outsideWorkers(seen)
 	summary.OutsideWorkers = outside
@@ -240,6 +242,7 @@ func tree(seen Snapshot, summary Summary, most int) text.Node {
 		root = root.With(node)
 	}
 	root = root.With(suspensionList(summary.Suspension, most, seen.Now)...).With(drainList(summary.Draining, most, seen.Now)...)
+	root = root.With(disruptionList(summary.Disruptions)...)
 	root = root.With(leadership(seen.Resource), memberList(seen, summary.Members, min(most, len(summary.Members))))
 	return root.With(poolList(summary.Pools, most, seen.Now)...).
 		With(outsideList(summary.OutsideWorkers, most, seen.Now)...).With(workNotes(summary, most, seen.Now)...)

@@ -96,3 +96,9 @@ func unpack(t *testing.T, packed io.Reader) map[string]string {
 		contents[header.Name] = string(content)
 	}
 }
+
+func TestTheRecordedSpecIsRemoved(t *testing.T) {
+	if scrubbed := Scrub("acceptedSpec:\n  secretData: H4sI/a+b==\n"); strings.Contains(scrubbed, "H4sI") || strings.Contains(scrubbed, "b==") {
+		t.Errorf("a template's variables may be secret, but the bundle has: %s", scrubbed)
+	}
+}

@@ -1,0 +1,33 @@
+package command
+
+import (
+	"context"
+	"time"
+
+	"ringrift.io/kubectl-ringrift/internal/cluster"
+	"ringrift.io/kubectl-ringrift/internal/kube"
+	"ringrift.io/kubectl-ringrift/internal/problem"
+	"ringrift.io/kubectl-ringrift/internal/text"
+)
+
+// confirmTime is far more than a running operator needs to validate an edit.
+const confirmTime = 3 * time.Second
+
+// confirmStage fails if the operator will not act on the stage. The stage itself can make a spec valid or invalid.
+func (a *app) confirmStage(ctx context.Context, server *kube.Server, r *cluster.Resource, stage int) (err error) {
+	for deadline := time.Now().Add(confirmTime); !r.Seen() && time.Now().Before(deadline); {
+		time.Sleep(directivePoll)
+		if r, err = server.Find(ctx, r.Name); err != nil {
+			return err
+		}
+	}
+	switch {
+	case r.IgnoresStage(stage):
+		return problem.New(problem.Failed, "Stage %d is not applied, because the spec is refused: %s", stage, text.Sentence(r.Refusal()))
+	case !r.Seen():
+		a.note("The operator has not confirmed this yet. To check, run: kubectl ringrift status %s", r.Name)
+	case r.Refusal() != "":
+		a.note("The stage is applied, but the rest of the spec is refused: %s", r.Refusal())
+	}
+	return nil
+}
