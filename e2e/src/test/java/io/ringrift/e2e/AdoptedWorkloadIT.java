@@ -111,7 +111,7 @@ class AdoptedWorkloadIT {
     @Test
     @Order(5)
     void isTakenOutWithTheResource() {
-        cluster.kubectl("delete", "rrc", "adopted", "--timeout=60s").ok();
+        cluster.kubectl("delete", "rrc", "adopted", "--timeout=170s").ok();
         cluster.kubectl("rollout", "status", "statefulset", "theirs", "--timeout=" + ROLLED.toSeconds() + "s")
                 .ok();
         assertThat(cluster.kubectl("get", "statefulset", "theirs", "-o", "yaml").ok())

@@ -40,11 +40,11 @@ final class Fleet implements AutoCloseable {
     }
 
     void submit(NewWork work) {
-        withClient(client -> client.work().submit(work.heartbeat(Duration.ofSeconds(60))));
+        withClient(cluster, client -> client.work().submit(work.heartbeat(Duration.ofSeconds(60))));
     }
 
     void release(String id) {
-        withClient(client -> client.keys().put(id, true));
+        withClient(cluster, client -> client.keys().put(id, true));
     }
 
     JsonNode item(String id) {
@@ -90,7 +90,7 @@ final class Fleet implements AutoCloseable {
     }
 
     /** The request must be repeatable, because the client itself retries nothing. */
-    private void withClient(Consumer<io.ringrift.client.RingRift> request) {
+    static void withClient(RingRift cluster, Consumer<io.ringrift.client.RingRift> request) {
         eventually("an answer").untilAsserted(() -> {
             try (Worker worker = cluster.worker(cluster.leader())) {
                 request.accept(worker.client());
