@@ -40,7 +40,7 @@ public final class Routing {
     /** What the caller must do. */
     public sealed interface Effect {}
 
-    /** Ask the peer for a sign of life, and report the outcome to {@link #probed}. */
+    /** Send the peer a health check, and report the outcome to {@link #probed}. */
     public record Probe(String peer, Optional<String> relay) implements Effect {}
 
     /** The path has changed, so requests on the old one should not be waited for. */

@@ -51,9 +51,7 @@ public final class DisruptionPlanner {
         step = update.filter(AgentUpdate::stopsAgent)
                 .<RollStep>map(first -> new RollStep.Wait(first.hold().reason(), Optional.empty()))
                 .orElseGet(() -> view.ownsWorkload() ? RollPlanner.next(roll, view.now()) : new RollStep.Done());
-        verdicts = Stream.concat(
-                        work.surplus().stream().map(this::scaleIn),
-                        work.staying().stream().flatMap(pod -> verdict(pod).stream()))
+        verdicts = Stream.concat(scaleIn(), work.staying().stream().flatMap(pod -> verdict(pod).stream()))
                 .sorted(Comparator.comparing(verdict -> verdict.hold().kind()))
                 .toList();
     }
@@ -115,12 +113,12 @@ public final class DisruptionPlanner {
                 soon ? Optional.of(RECHECK) : drains.recheck());
     }
 
-    private Verdict scaleIn(RollPod pod) {
+    private Stream<Verdict> scaleIn() {
         PodHold hold = drains.scaleIn()
                 .map(Kind.JOB::because)
                 .or(() -> suspendedScaleIn().map(Kind.STATE_COPY::because))
                 .orElse(Kind.TURN.because("it is removed once it is cordoned and Raft has changed its voters"));
-        return new Verdict(pod.name(), PodDemand.SCALE_IN, hold);
+        return work.surplus().stream().map(pod -> new Verdict(pod.name(), PodDemand.SCALE_IN, hold));
     }
 
     private Optional<String> suspendedScaleIn() {

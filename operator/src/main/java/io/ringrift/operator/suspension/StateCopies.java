@@ -91,12 +91,11 @@ public final class StateCopies {
         // Reports may still show a Raft that has just been told to stop, so they count only with the shadow.
         boolean passedOn = cluster.getSpec().consensus().shadow() && areReplicated(status, seen);
         List<String> names = atRisk(cluster, status);
-        return names.stream()
-                .filter(any -> !passedOn)
-                .collect(Collectors.toMap(
-                        name -> name,
-                        name -> PodHold.Kind.STATE_COPY.because(
-                                SuspensionMessages.kept(cluster, status.suspension(), names))));
+        if (names.isEmpty() || passedOn) {
+            return Map.of();
+        }
+        PodHold hold = PodHold.Kind.STATE_COPY.because(SuspensionMessages.kept(cluster, status.suspension(), names));
+        return names.stream().collect(Collectors.toMap(name -> name, name -> hold));
     }
 
     /** The members whose copy is in an emptyDir, unless the user has given the state up. */

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * The spec that the operator acts on. After a refused edit that is the last accepted spec, plus whatever lowers the stage
@@ -65,17 +64,23 @@ public record AcceptedSpec(Optional<RingRiftClusterSpec> spec, List<String> prob
     private static RingRiftClusterSpec lowered(RingRiftClusterSpec last, RingRiftClusterSpec edited, int running) {
         int target = edited.stage() < 0 ? last.stage() : Math.min(last.stage(), edited.stage());
         // An override acts at once, so it must not raise the mode of the running stage either.
-        Function<Function<Modes, Token>, RingRiftClusterSpec> lower =
-                mode -> Stream.of(Math.min(running, target), target)
-                                .allMatch(stage -> ASCENDING.indexOf(mode.apply(edited.modesAt(stage)))
-                                        <= ASCENDING.indexOf(mode.apply(last.modesAt(stage))))
-                        ? edited
-                        : last;
-        MembershipMode membership = lower.apply(Modes::membership).membership().mode();
-        ConsensusMode consensus = lower.apply(Modes::consensus).consensus().mode();
+        List<Integer> stages = List.of(Math.min(running, target), target);
+        MembershipMode membership =
+                lowerOf(last, edited, stages, Modes::membership).membership().mode();
+        ConsensusMode consensus =
+                lowerOf(last, edited, stages, Modes::consensus).consensus().mode();
         return last.withStage(target)
                 .withMembership(last.membership().withMode(membership))
                 .withConsensus(last.consensus().withMode(consensus));
+    }
+
+    /** Returns the edited spec, unless it raises that mode at one of the stages. */
+    private static RingRiftClusterSpec lowerOf(
+            RingRiftClusterSpec last, RingRiftClusterSpec edited, List<Integer> stages, Function<Modes, Token> mode) {
+        boolean raises = stages.stream()
+                .anyMatch(stage -> ASCENDING.indexOf(mode.apply(edited.modesAt(stage)))
+                        > ASCENDING.indexOf(mode.apply(last.modesAt(stage))));
+        return raises ? last : edited;
     }
 
     /** The refused spec with the stage, size, voters and modes that are running. */

@@ -6,7 +6,6 @@ import io.ringrift.operator.disruption.DisruptionPlan;
 import io.ringrift.operator.injection.io.SidecarInjector;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.model.Transition;
-import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.podupdate.RollProgress;
 import io.ringrift.operator.podupdate.io.PodRoller;
 import io.ringrift.operator.work.io.QueueWatcher;
@@ -55,10 +54,7 @@ public record DisruptionActor(
                 cluster.getNamespace().orElseThrow(),
                 plan.annotations().stream()
                         .limit(MAX_PATCHES)
-                        .<PodPatch>map(change -> new PodPatch.Annotate(
-                                PodObservation.of(change.pod()),
-                                change.pod().getMetadata().getResourceVersion(),
-                                change.annotations()))
+                        .<PodPatch>map(change -> new PodPatch.Annotate(change.pod(), change.annotations()))
                         .toList());
         return new Result(
                 progress,

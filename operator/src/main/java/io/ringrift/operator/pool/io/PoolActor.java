@@ -217,10 +217,7 @@ final class PoolActor {
                                 view.pool(), view.cluster().orElseThrow()),
                         clock.instant())
                 .stream()
-                .map(change -> new PodPatch.Annotate(
-                        PodObservation.of(change.pod()),
-                        change.pod().getMetadata().getResourceVersion(),
-                        change.annotations())));
+                .map(change -> new PodPatch.Annotate(change.pod(), change.annotations())));
     }
 
     /** Labels the lost pods, which keeps new ones off their nodes and tells the next operator. */

@@ -41,7 +41,11 @@ public sealed interface PodPatch {
      * @param changes by key; empty removes it
      */
     record Annotate(PodObservation pod, String resourceVersion, Map<String, Optional<String>> changes)
-            implements PodPatch {}
+            implements PodPatch {
+        public Annotate(Pod pod, Map<String, Optional<String>> changes) {
+            this(PodObservation.of(pod), pod.getMetadata().getResourceVersion(), changes);
+        }
+    }
 
     /** It gets the present {@code spec.commonMetadata}. */
     record Relabel(PodObservation pod, MetadataChange change) implements PodPatch {}
@@ -159,10 +163,7 @@ public sealed interface PodPatch {
         return pods.filter(pod -> rotation.behind().contains(pod.getMetadata().getName()))
                 .filter(pod -> pod.getMetadata().getAnnotations() == null
                         || !revision.equals(pod.getMetadata().getAnnotations().get(key)))
-                .<PodPatch>map(pod -> new Annotate(
-                        PodObservation.of(pod),
-                        pod.getMetadata().getResourceVersion(),
-                        Map.of(key, Optional.of(revision))))
+                .<PodPatch>map(pod -> new Annotate(pod, Map.of(key, Optional.of(revision))))
                 .toList();
     }
 
