@@ -171,6 +171,31 @@ def test_a_lock_is_renewed_as_long_as_it_is_held(client: ringrift.Client, monkey
         assert lock.token > first
 
 
+def test_an_outage_after_a_slow_grant_does_not_end_an_unlimited_wait(
+    client: ringrift.Client, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    loop = SkippingLoop()
+    grants = []
+    request = Transport.request
+
+    async def failing(self: Transport, method: str, path: str, **how: Any) -> Any:
+        if path.endswith("/renew"):
+            raise ringrift.AgentUnreachable("an outage")
+        answer = await request(self, method, path, **how)
+        if path.endswith("/acquire"):
+            loop.skipped += 0 if grants else 500
+            grants.append(answer["token"])
+        return answer
+
+    async def hold() -> int:
+        async with ringrift.AsyncClient() as holder, holder.lock("slow", ttl=3000) as lock:
+            return lock.token
+
+    monkeypatch.setattr(Transport, "request", failing)
+    with closing(loop):
+        assert [loop.run_until_complete(hold())] * 2 == grants
+
+
 def test_a_lock_that_is_lost_ends_what_it_guards(client: ringrift.Client) -> None:
     with pytest.raises(ringrift.LockLost), client.lock("lost", ttl=1) as lock:
         take_away(client, "lost")

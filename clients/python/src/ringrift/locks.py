@@ -119,7 +119,8 @@ class AsyncLock:
                 if clock() - self._since <= self._ttl / 10:
                     break
                 # It was granted at some time since then; only what is asked for now says until when it is held.
-                with suppress(NotOwner, NotFound):
+                # An unlimited wait must outlast an outage, so it acquires the lock again instead of failing.
+                with suppress(RingRiftError) if self._wait is None else suppress(NotOwner, NotFound):
                     await self._renew(within=self._ttl)
                     break
         except asyncio.CancelledError:

@@ -64,7 +64,7 @@ public final class Lock implements AutoCloseable {
                         name, owner, ttl, Patience.shorter(LONGEST_WAIT, Patience.longer(Duration.ZERO, left)));
                 Lock lock = new Lock(api, lease, ttl, asked);
                 // It was granted at some time since then; only what is asked for now says until when it is held.
-                if (lock.age().compareTo(ttl.dividedBy(10)) <= 0 || lock.renew(ttl)) {
+                if (lock.age().compareTo(ttl.dividedBy(10)) <= 0 || lock.confirm(wait.isEmpty())) {
                     HELD.add(lock);
                     lock.keeper.start();
                     return Optional.of(lock);
@@ -84,6 +84,18 @@ public final class Lock implements AutoCloseable {
                         .ifPresent(held -> release(api, held)));
                 throw interrupted;
             }
+        }
+    }
+
+    /** An unlimited wait must outlast an outage, so it acquires the lock again instead of failing. */
+    private boolean confirm(boolean unlimited) {
+        try {
+            return renew(ttl);
+        } catch (RingRiftException failure) {
+            if (unlimited) {
+                return false;
+            }
+            throw failure;
         }
     }
 

@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 class LockTest {
@@ -48,6 +50,22 @@ class LockTest {
                     .isThrownBy(lock::close)
                     .withMessageContaining("token 7");
             assertThat(agent.asked()).noneMatch(asked -> asked.target().endsWith("/release"));
+        }
+    }
+
+    @Test
+    void anOutageAfterASlowGrantDoesNotEndAnUnlimitedWait() throws Exception {
+        AtomicInteger grants = new AtomicInteger();
+        try (StubAgent agent = new StubAgent(question -> {
+                    if (question.target().endsWith("/acquire") && grants.incrementAndGet() == 1) {
+                        LockSupport.parkNanos(Duration.ofMillis(400).toNanos());
+                    }
+                    boolean outage = question.target().endsWith("/renew") && grants.get() == 1;
+                    return outage ? Answer.refused(503, "NO_QUORUM") : heldBy("n-0");
+                });
+                Lock lock = client(agent).lock("shard", Duration.ofSeconds(3))) {
+            assertThat(lock.token()).isEqualTo(7);
+            assertThat(grants).hasValueGreaterThan(1);
         }
     }
 
