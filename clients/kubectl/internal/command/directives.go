@@ -158,15 +158,12 @@ func (d *directive) send(ctx context.Context, r *cluster.Resource, word string, 
 	if keeper := show.KeptBy(r, "metadata", "annotations", cluster.RolloutAnnotation); keeper != "" {
 		d.note("The annotation %s is also managed by %s, which may revert this change. Update it there too.", cluster.RolloutAnnotation, keeper)
 	}
-	for deadline := time.Now().Add(d.timeout); !answered(latest); {
-		if time.Now().After(deadline) {
-			return latest, problem.New(problem.TimedOut, "The operator did not act within %s, and the request stays in place. Last status: %s "+
-				"Check that the operator runs: kubectl get pods -A -l app.kubernetes.io/component=operator", d.timeout, standstill(latest))
-		}
-		time.Sleep(directivePoll)
-		if latest, err = d.server.Find(ctx, r.Name); err != nil {
-			return r, err
-		}
+	if latest, err = poll(ctx, d.server, latest, d.timeout, answered); err != nil {
+		return r, err
+	}
+	if !answered(latest) {
+		return latest, problem.New(problem.TimedOut, "The operator did not act within %s, and the request stays in place. Last status: %s "+
+			"Check that the operator runs: kubectl get pods -A -l app.kubernetes.io/component=operator", d.timeout, standstill(latest))
 	}
 	return latest, nil
 }
