@@ -25,6 +25,7 @@ final class AdoptedRoll {
     private final DisruptionView view;
     private final DrainView work;
     private final RollView roll;
+    private final PodHolds holds;
     private final StatefulSet workload;
     private final boolean applied;
     private final boolean stopped;
@@ -36,6 +37,7 @@ final class AdoptedRoll {
         this.work = work;
         this.roll = work.roll();
         this.workload = workload;
+        holds = new PodHolds(roll);
         applied = ForeignWorkload.isApplied(view.model(), workload);
         stopped = Injection.ownersPartition(workload).isPresent();
         for (Pod pod : view.pods()) {
@@ -119,7 +121,7 @@ final class AdoptedRoll {
         }
         boolean atStake = !roll.kept().isEmpty()
                 || (roll.raft() && (roll.led() || view.status().holdsState()));
-        return (atStake ? PodHolds.ofReplacement(roll, pod) : PodHolds.pause(roll)).or(() -> job(pod));
+        return (atStake ? holds.ofReplacement(pod) : PodHolds.pause(roll)).or(() -> job(pod));
     }
 
     /** A pod whose agent was updated in place is in no hurry, so the job that survived the suspension may finish. */

@@ -105,7 +105,7 @@ public record AgentUpdate(RollPod pod, PodHold hold, Optional<Action> action, bo
     }
 
     private static AgentUpdate setImage(RollView roll, RollPod member, Pod pod, String image, Instant now) {
-        Optional<PodHold> hold = PodHolds.majority(roll, member).filter(any -> roll.raft() && member.answers());
+        Optional<PodHold> hold = new PodHolds(roll).majority(member).filter(any -> roll.raft() && member.answers());
         if (hold.isPresent()) {
             return new AgentUpdate(member, hold.get(), Optional.empty(), false);
         }

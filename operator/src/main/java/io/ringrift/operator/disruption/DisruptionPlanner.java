@@ -34,6 +34,7 @@ public final class DisruptionPlanner {
     private final DrainView work;
     private final DrainPlan drains;
     private final RollView roll;
+    private final PodHolds holds;
     private final Optional<AdoptedRoll> adopted;
     private final Optional<AgentUpdate> update;
     private final RollStep step;
@@ -46,6 +47,7 @@ public final class DisruptionPlanner {
         work = view.drains(view.roll());
         drains = view.ownsWorkload() ? DrainPlanner.plan(work) : DrainPlan.NONE;
         roll = work.roll().withWork(drains.gate());
+        holds = new PodHolds(roll);
         adopted = view.adopted().map(workload -> new AdoptedRoll(view, work, workload));
         update = AgentUpdate.next(view, roll);
         step = update.filter(AgentUpdate::stopsAgent)
@@ -128,7 +130,7 @@ public final class DisruptionPlanner {
 
     private Optional<Verdict> verdict(RollPod pod) {
         if (work.mustVacate(pod)) {
-            PodHold hold = PodHolds.ofEviction(roll, pod)
+            PodHold hold = holds.ofEviction(pod)
                     .orElse(Kind.TURN.because("it is evicted as soon as the disruption budgets allow"));
             return Optional.of(new Verdict(pod.name(), PodDemand.NODE_DRAIN, hold));
         }
@@ -146,7 +148,7 @@ public final class DisruptionPlanner {
             return Optional.empty();
         }
         // The roll asks the voters only when it is the turn of one.
-        PodHold hold = PodHolds.ofReplacement(roll, pod)
+        PodHold hold = holds.ofReplacement(pod)
                 .filter(known -> !known.equals(PodHolds.VOTERS_NOT_ASKED))
                 .or(() -> PodHolds.job(roll, pod))
                 .filter(known -> known.kind() != Kind.TURN)

@@ -90,9 +90,10 @@ final class DrainPlanner {
 
     /** The cluster may have no budget, so of the working voters one goes at a time. */
     private List<RollPod> toEvict(List<Drain> vacating, RollView roll) {
+        var holds = new PodHolds(roll);
         Map<Boolean, List<RollPod>> byVote = vacating.stream()
                 .map(Drain::pod)
-                .filter(pod -> PodHolds.ofEviction(roll, pod).isEmpty())
+                .filter(pod -> holds.ofEviction(pod).isEmpty())
                 .sorted(view.order())
                 .collect(Collectors.partitioningBy(pod -> roll.electors().contains(pod.name()) && !pod.down()));
         return Stream.concat(

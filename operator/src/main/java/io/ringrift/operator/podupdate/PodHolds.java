@@ -13,20 +13,28 @@ public final class PodHolds {
 
     private static final int MOST_NAMES = 5;
 
-    private PodHolds() {}
+    private final RollView view;
+
+    /** Found once, because Bully may have a thousand electors, and a roll asks about each of them. */
+    private final List<String> notWorking;
+
+    public PodHolds(RollView view) {
+        this.view = view;
+        notWorking = electors(view).filter(elector -> !works(view, elector)).toList();
+    }
 
     /** A pod that is down is of no use to the majority, and must not keep its node. */
-    public static Optional<PodHold> ofEviction(RollView view, RollPod pod) {
+    public Optional<PodHold> ofEviction(RollPod pod) {
         return stateCopy(view, pod)
                 .or(() -> job(view, pod))
-                .or(() -> majority(view, pod).filter(any -> !pod.down()));
+                .or(() -> majority(pod).filter(any -> !pod.down()));
     }
 
     /** Unlike a node drain, a replacement can wait for a pause or a change of stage. */
-    public static Optional<PodHold> ofReplacement(RollView view, RollPod pod) {
+    public Optional<PodHold> ofReplacement(RollPod pod) {
         return stateCopy(view, pod)
                 .or(() -> pause(view))
-                .or(() -> majority(view, pod))
+                .or(() -> majority(pod))
                 .or(() -> job(view, pod));
     }
 
@@ -52,23 +60,24 @@ public final class PodHolds {
         return work.waitsFor().map((work.rank() == WorkGate.Rank.FINISHING ? Kind.JOB : Kind.TURN)::because);
     }
 
-    public static Optional<PodHold> majority(RollView view, RollPod pod) {
+    public Optional<PodHold> majority(RollPod pod) {
         if (!view.electors().contains(pod.name())) {
             return Optional.empty();
         }
         if (view.raft() && view.standings().isEmpty()) {
             return Optional.of(VOTERS_NOT_ASKED);
         }
-        return (view.raft() ? dangerToRaft(view, pod) : dangerToBully(view, pod)).map(Kind.MAJORITY::because);
+        List<String> lacking = notWorking.stream()
+                .filter(elector -> !elector.equals(pod.name()))
+                .toList();
+        return (view.raft() ? dangerToRaft(pod, lacking) : dangerToBully(pod, lacking)).map(Kind.MAJORITY::because);
     }
 
-    private static Optional<String> dangerToRaft(RollView view, RollPod pod) {
+    private Optional<String> dangerToRaft(RollPod pod, List<String> lacking) {
         Set<String> voters = view.standings().map(Standings::voters).orElse(Set.of());
         if (!voters.isEmpty() && !voters.equals(view.electors())) {
             return Optional.of("the voters are being changed");
         }
-        List<String> lacking =
-                others(view, pod).filter(elector -> !works(view, elector)).toList();
         if (lacking.isEmpty()) {
             return Optional.empty();
         }
@@ -84,9 +93,7 @@ public final class PodHolds {
                 : Optional.of(endangered(pod, lacking, "keep up with Raft's leader"));
     }
 
-    private static Optional<String> dangerToBully(RollView view, RollPod pod) {
-        List<String> lacking =
-                others(view, pod).filter(elector -> !works(view, elector)).toList();
+    private Optional<String> dangerToBully(RollPod pod, List<String> lacking) {
         int electors = view.electors().size();
         // Two have no majority without either: the best that can be had is that the other one is well.
         int needed = electors < 3 ? electors - 1 : electors / 2 + 1;
@@ -101,8 +108,8 @@ public final class PodHolds {
                 + whatTheyFailTo + ", because the majority would be at risk";
     }
 
-    static Stream<String> others(RollView view, RollPod pod) {
-        return view.members().stream().filter(view.electors()::contains).filter(elector -> !elector.equals(pod.name()));
+    static Stream<String> electors(RollView view) {
+        return view.members().stream().filter(view.electors()::contains);
     }
 
     /** Counts in an election, whether or not the workload beside it is ready. */

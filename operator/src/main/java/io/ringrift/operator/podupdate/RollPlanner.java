@@ -153,7 +153,7 @@ public final class RollPlanner {
     }
 
     private static RollStep makeWay(RollView view, RollPod pod, String why, Instant now) {
-        Optional<PodHold> hold = PodHolds.ofReplacement(view, pod);
+        Optional<PodHold> hold = new PodHolds(view).ofReplacement(pod);
         if (hold.isPresent()) {
             String reason = hold.get().reason();
             return switch (hold.get().kind()) {
@@ -187,8 +187,8 @@ public final class RollPlanner {
     }
 
     private static Optional<String> successor(RollView view, RollPod leader) {
-        return PodHolds.others(view, leader)
-                .filter(elector -> PodHolds.works(view, elector))
+        return PodHolds.electors(view)
+                .filter(elector -> !elector.equals(leader.name()) && PodHolds.works(view, elector))
                 .min(Comparator.<String, Boolean>comparing(
                                 elector -> view.pods().get(elector).outdated())
                         .thenComparing(view.members()::indexOf));
