@@ -48,6 +48,10 @@ class CrossFeatureProperties {
         private final Random random;
         private final boolean adopted;
         private final boolean volumes;
+
+        /** Jobs keep most pods anyway, which would hide the lack of another hold. */
+        private final boolean hasJobs;
+
         private final SimulatedOperator operator;
         private final SimulatedPool pool;
         private int stage = 4;
@@ -64,6 +68,7 @@ class CrossFeatureProperties {
             this.random = random;
             this.adopted = random.nextInt(3) == 0;
             this.volumes = !adopted && random.nextInt(3) == 0;
+            this.hasJobs = random.nextInt(3) != 0;
             this.operator = new SimulatedOperator(spec());
             operator.world.oldKubelets = random.nextBoolean();
             this.pool = new SimulatedPool(operator, FINISH_WITHIN);
@@ -98,7 +103,9 @@ class CrossFeatureProperties {
 
         private void step() {
             Map<String, Instant> promised = operator.deadlines();
-            List<String> staying = staying();
+            List<String> undrained = operator.world.alive().stream()
+                    .filter(pod -> !operator.drained.contains(pod))
+                    .toList();
             var template = operator.world.workload.map(set -> set.getSpec().getTemplate());
             boolean informed = operator.asked;
             operator.step();
@@ -112,7 +119,10 @@ class CrossFeatureProperties {
                         .isEqualTo(template);
             }
             if (paused && !adopted) {
-                assertThat(operator.world.alive()).as("the pods during a pause").containsAll(staying);
+                assertThat(undrained)
+                        .as("the pods during a pause")
+                        .filteredOn(operator.world::isWanted)
+                        .allMatch(operator.world::isAlive);
             }
             operator.world.assertStateCanComeBack();
             operator.deadlines().forEach((pod, deadline) -> {
@@ -120,13 +130,6 @@ class CrossFeatureProperties {
                     assertThat(deadline).as("the deadline of %s", pod).isAfterOrEqualTo(promised.get(pod));
                 }
             });
-        }
-
-        /** The members that neither a drain nor a scale-in may take. */
-        private List<String> staying() {
-            return operator.world.alive().stream()
-                    .filter(pod -> !operator.drained.contains(pod) && SimulatedCluster.ordinal(pod) < (volumes ? 1 : 3))
-                    .toList();
         }
 
         private void assertNoAgentIsAboveTheSpec() {
@@ -164,7 +167,7 @@ class CrossFeatureProperties {
                     .filter(pod -> world.queueIsOn() && !world.jobs.containsKey(pod))
                     .filter(pod -> !operator.cordons.containsKey(pod) && !pool.cordoned.contains(pod))
                     .filter(pod -> world.report(pod).isPresent() || pool.pods.containsKey(pod))
-                    .filter(pod -> random.nextInt(4) == 0)
+                    .filter(pod -> hasJobs && random.nextInt(4) == 0)
                     .toList()
                     .forEach(pod -> world.start(pod, Duration.ofSeconds(random.nextInt(300))));
         }
@@ -181,10 +184,10 @@ class CrossFeatureProperties {
                 case 7 -> replicas = adopted ? replicas : 1 + random.nextInt(7);
                 case 8 ->
                     alive.stream()
-                            .skip(random.nextInt(7))
-                            .findFirst()
+                            .skip(random.nextInt(5))
+                            .limit(1 + random.nextInt(2))
                             .filter(any -> !adopted)
-                            .ifPresent(operator.drained::add);
+                            .forEach(operator.drained::add);
                 case 9 -> pool.changeTemplate();
                 case 10 -> pool.size = random.nextInt(4);
                 case 11 -> typo = !typo;
@@ -207,10 +210,14 @@ class CrossFeatureProperties {
             step();
             step();
             operator.world.alive().stream()
-                    .skip(random.nextInt(5))
-                    .findFirst()
+                    .skip(random.nextInt(3))
                     .filter(any -> !adopted && replicas >= 3)
-                    .ifPresent(operator::evict);
+                    .forEach(pod -> {
+                        boolean needed = operator.world.hasIrreplaceableCopy(pod);
+                        assertThat(operator.evict(pod) && needed)
+                                .as("%s went with its copy", pod)
+                                .isFalse();
+                    });
         }
 
         private void edit() {

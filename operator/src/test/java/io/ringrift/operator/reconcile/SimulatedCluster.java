@@ -172,7 +172,25 @@ final class SimulatedCluster {
                 .isTrue();
     }
 
-    private boolean isWanted(String member) {
+    boolean hasIrreplaceableCopy(String member) {
+        return !volumes
+                && group.contains(member)
+                && logs.contains(member)
+                && group.stream().noneMatch(this::runsRaft);
+    }
+
+    void assertMajorityWithout(String member) {
+        List<String> voters =
+                queueIsOn() && runsRaft(member) ? agents.get(member).voters() : List.of();
+        if (voters.size() >= 3 && voters.contains(member)) {
+            assertThat(voters)
+                    .as("the working voters without %s", member)
+                    .filteredOn(voter -> !voter.equals(member) && runsRaft(voter) && logs.contains(voter))
+                    .hasSizeGreaterThan(voters.size() / 2);
+        }
+    }
+
+    boolean isWanted(String member) {
         return ordinal(member) < workload.orElseThrow().getSpec().getReplicas();
     }
 

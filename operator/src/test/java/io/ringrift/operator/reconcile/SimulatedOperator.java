@@ -173,7 +173,20 @@ final class SimulatedOperator {
         return !refused;
     }
 
+    /** The budget can be turned off, so the operator must not rely on it. */
+    private boolean evictAsPlanned(String member) {
+        assertNoJobIsCutShort(member);
+        world.assertMajorityWithout(member);
+        return evict(member);
+    }
+
     private void remove(String member) {
+        assertNoJobIsCutShort(member);
+        drained.remove(member);
+        world.delete(member);
+    }
+
+    private void assertNoJobIsCutShort(String member) {
         if (world.jobs.containsKey(member)
                 && cluster.getSpec().knownWork().patience().isPresent()) {
             assertThat(deadlines().get(member))
@@ -182,8 +195,6 @@ final class SimulatedOperator {
                                     status().withHistory(List.of()).withConditions(List.of())))
                     .isBeforeOrEqualTo(world.now);
         }
-        drained.remove(member);
-        world.delete(member);
     }
 
     Map<String, Instant> deadlines() {
@@ -267,11 +278,11 @@ final class SimulatedOperator {
         cordons = watching ? plan.drains().cordons() : Map.of();
         cluster.setStatus(status().withWork(plan.drains().status().orElse(null)));
         if (plan.drains().vacate().stream()
-                .filter(pod -> evict(pod.name()))
+                .filter(pod -> evictAsPlanned(pod.name()))
                 .toList()
                 .isEmpty()) {
             if (plan.step() instanceof RollStep.Evict evict) {
-                evict.pods().forEach(pod -> evict(pod.name()));
+                evict.pods().forEach(pod -> evictAsPlanned(pod.name()));
             }
             plan.update().ifPresent(this::update);
         }
@@ -282,7 +293,7 @@ final class SimulatedOperator {
                             .getAnnotations()
                             .compute(key, (same, old) -> value.orElse(null)));
         }
-        plan.stuck().ifPresent(stuck -> stuck.neverReady().forEach(pod -> evict(pod.name())));
+        plan.stuck().ifPresent(stuck -> stuck.neverReady().forEach(pod -> evictAsPlanned(pod.name())));
     }
 
     private void update(AgentUpdate step) {
