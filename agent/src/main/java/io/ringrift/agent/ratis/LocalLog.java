@@ -92,11 +92,15 @@ public final class LocalLog implements StateLog {
 
     @Override
     public boolean mayAct() {
-        return acting.isPresent()
-                && peer.get()
-                        .filter(running -> !running.isLoading())
-                        .flatMap(Peer::leaseLeft)
-                        .isPresent();
+        return acting.filter(this::hasLease).isPresent()
+                && peer.get().filter(Peer::isLoading).isEmpty();
+    }
+
+    /** A peer that leads again has applied the epochs in between, so the epoch is read after the lease. */
+    boolean hasLease(long epoch) {
+        return peer.get()
+                .filter(running -> running.leaseLeft().isPresent() && running.appliedEpoch() <= epoch)
+                .isPresent();
     }
 
     @Override

@@ -41,6 +41,9 @@ public interface Peer {
     /** See {@link ReplicatedState#isLoading}. */
     boolean isLoading();
 
+    /** {@link ReplicatedState#epoch}, without waiting for the state's lock. */
+    long appliedEpoch();
+
     /** The index of the last applied entry, also after {@link #close}; negative if there is none. */
     long appliedIndex();
 

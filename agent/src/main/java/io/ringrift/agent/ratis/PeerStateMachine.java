@@ -59,6 +59,7 @@ final class PeerStateMachine extends BaseStateMachine {
     private volatile int allowedEntry = EntryKinds.NEWEST;
     private volatile boolean wantsUpgrade;
     private volatile long stateBytes;
+    private volatile long appliedEpoch;
 
     /**
      * @param clock what time it is for entries
@@ -85,6 +86,10 @@ final class PeerStateMachine extends BaseStateMachine {
     /** Reads the applied state; return quickly, nothing is applied meanwhile. */
     <T> T read(Function<ReplicatedState, T> how) {
         return lock.read(() -> how.apply(state));
+    }
+
+    long appliedEpoch() {
+        return appliedEpoch;
     }
 
     boolean isLoading() {
@@ -218,6 +223,7 @@ final class PeerStateMachine extends BaseStateMachine {
             wasDowngrade = state.downgrades() > downgrades;
             wasPiece = state.restoring().isPresent() && !state.restoring().equals(restoring);
             noteKinds();
+            appliedEpoch = state.epoch();
             stateBytes = state.bytes();
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             // One without requests, which begins an epoch, bears no time.
@@ -297,6 +303,7 @@ final class PeerStateMachine extends BaseStateMachine {
             state.makeRoomForSnapshot();
             state.readSnapshot(in::read);
             noteKinds();
+            appliedEpoch = state.epoch();
             stateBytes = state.bytes();
             setLastAppliedTermIndex(index);
             clock.applied(state.nowMillis(), false);

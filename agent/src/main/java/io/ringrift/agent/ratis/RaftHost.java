@@ -164,9 +164,8 @@ public final class RaftHost implements RaftPort {
     }
 
     @Override
-    public Optional<Duration> leaseLeft() {
-        Peer running = peer;
-        return running == null ? Optional.empty() : running.leaseLeft();
+    public boolean hasLease(long epoch) {
+        return localLog.hasLease(epoch);
     }
 
     @Override

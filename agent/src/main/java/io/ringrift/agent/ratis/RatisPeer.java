@@ -328,6 +328,11 @@ final class RatisPeer implements Peer {
     }
 
     @Override
+    public long appliedEpoch() {
+        return machine.appliedEpoch();
+    }
+
+    @Override
     public long appliedIndex() {
         return machine.getLastAppliedTermIndex().getIndex();
     }

@@ -124,6 +124,11 @@ class RaftHostTest {
         }
 
         @Override
+        public long appliedEpoch() {
+            return 0;
+        }
+
+        @Override
         public Optional<Duration> leaseLeft() {
             return Optional.empty();
         }

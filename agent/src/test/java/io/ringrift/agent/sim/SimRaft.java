@@ -90,7 +90,10 @@ final class SimRaft {
     /** The epoch under which a node takes commands at this moment; 0 for none. */
     long acts(Simulation.Node node) {
         SimPeer host = host(node);
-        return host.acting.isPresent() && rounds.hasLease(host) ? host.acting.get() : 0;
+        return host.acting
+                .filter(epoch ->
+                        rounds.hasLease(host) && host.log.applied(host.commit).epoch() <= epoch)
+                .orElse(0L);
     }
 
     /** A voter stands at once, whatever it hears: as after a lost connection, or a hand-over. */

@@ -239,7 +239,7 @@ public final class CoreLoop {
                         .source()
                         .filter(Leadership.Source.RAFT::equals)
                         .isPresent()
-                && raft.flatMap(RaftPort::leaseLeft).isEmpty();
+                && raft.filter(port -> port.hasLease(view.leadership().epoch())).isEmpty();
     }
 
     /** Tells of every event from now on, on the loop's thread: return quickly. Run what is returned to end it. */

@@ -2,8 +2,6 @@ package io.ringrift.agent.coordinator.io;
 
 import io.ringrift.agent.raft.RaftOrder;
 import io.ringrift.agent.raft.RaftReport;
-import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /** This node's Raft peer as the loop drives it. Thread-safe; nothing here blocks. */
@@ -14,6 +12,6 @@ public interface RaftPort {
     /** Tells of every change from now on, and twice a second while a peer runs, from a thread of its own. */
     void follow(Consumer<RaftReport> follower);
 
-    /** How much longer this node may act as Raft's leader by what voters answered; empty where it may not. Cheap. */
-    Optional<Duration> leaseLeft();
+    /** Whether the voters' answers still let this node lead, and the log has no higher epoch. Cheap. */
+    boolean hasLease(long epoch);
 }
