@@ -117,7 +117,12 @@ final class RatisPeer implements Peer {
                 place.clock, changed, failed, this::purge, () -> timeout.restoring(System.nanoTime()));
         addresses(addresses);
         ElectionBackoff backoff = new ElectionBackoff(times, place.slowdown);
-        health = new HealthMonitor(plan.self(), times, place.directory.root(), place.slowdown);
+        health = new HealthMonitor(
+                plan.self(),
+                times,
+                place.directory.root(),
+                place.slowdown,
+                () -> timeout.isRestoring(System.nanoTime()));
         Parameters parameters = new Parameters();
         parameters.put(Followers.class.getName(), followers, Followers.class);
         InetSocketAddress at = new InetSocketAddress(place.host, place.port);

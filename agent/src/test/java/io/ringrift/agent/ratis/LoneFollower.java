@@ -85,7 +85,11 @@ final class LoneFollower implements AutoCloseable {
                 new PreVoteTieBreak(RaftTimes.of(RaftProfile.DEFAULT)),
                 new FormerLeases(System.nanoTime()),
                 new HealthMonitor(
-                        PeerId.parse(self).orElseThrow(), RaftTimes.of(RaftProfile.DEFAULT), root, Slowdown.NONE));
+                        PeerId.parse(self).orElseThrow(),
+                        RaftTimes.of(RaftProfile.DEFAULT),
+                        root,
+                        Slowdown.NONE,
+                        () -> false));
     }
 
     /** The connections of one of its peers; they lead to this follower only. */

@@ -38,9 +38,11 @@ public final class AdaptiveElectionTimeout {
 
     /** The silence that is tolerated even if no heartbeat was late before. */
     public synchronized Duration leastTolerated(long nowNanos) {
-        boolean restoring =
-                restoreNanos.isPresent() && nowNanos - restoreNanos.getAsLong() < AFTER_RESTORE_STEP.toNanos();
-        return restoring ? Durations.max(alwaysTolerated, RESTORE_PAUSE) : alwaysTolerated;
+        return isRestoring(nowNanos) ? Durations.max(alwaysTolerated, RESTORE_PAUSE) : alwaysTolerated;
+    }
+
+    public synchronized boolean isRestoring(long nowNanos) {
+        return restoreNanos.isPresent() && nowNanos - restoreNanos.getAsLong() < AFTER_RESTORE_STEP.toNanos();
     }
 
     /** Records a gap between two messages of the leader. */

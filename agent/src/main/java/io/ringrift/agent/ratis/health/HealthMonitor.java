@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /** Runs the probes of one peer, and feeds its {@link VoterComparison}. Thread-safe; nothing here blocks. */
 public final class HealthMonitor {
@@ -23,6 +24,7 @@ public final class HealthMonitor {
     private final long startNanos = System.nanoTime();
     private final PeerId self;
     private final Slowdown slowdown;
+    private final BooleanSupplier restoring;
     private final VoterComparison comparison;
     private final DiskProbe disk;
     private final AtomicBoolean probing = new AtomicBoolean();
@@ -30,9 +32,10 @@ public final class HealthMonitor {
     private volatile Duration probeUntil = Duration.ZERO;
     private volatile int lossyVoters;
 
-    public HealthMonitor(PeerId self, RaftTimes times, Path directory, Slowdown slowdown) {
+    public HealthMonitor(PeerId self, RaftTimes times, Path directory, Slowdown slowdown, BooleanSupplier restoring) {
         this.self = self;
         this.slowdown = slowdown;
+        this.restoring = restoring;
         this.comparison = new VoterComparison(self, times);
         this.disk = new DiskProbe(directory);
     }
@@ -46,9 +49,9 @@ public final class HealthMonitor {
         probeUntil = Duration.ZERO;
     }
 
-    /** Empty while this process is short of CPU: then everything is slow, and that is reported elsewhere. */
+    /** Empty during a restore or a shortage of CPU, whose pauses would look like a faulty disk or link. */
     public Optional<VoterHealth> own() {
-        return isShortOfCpu()
+        return isOverloaded()
                 ? Optional.empty()
                 : Optional.of(new VoterHealth(disk.syncMillis(), lossyVoters, comparison.backsOff(now())));
     }
@@ -72,7 +75,7 @@ public final class HealthMonitor {
     }
 
     public boolean wantsProbes() {
-        return comparison.wantsProbes(now()) && !isShortOfCpu();
+        return comparison.wantsProbes(now()) && !isOverloaded();
     }
 
     public void askedToLead() {
@@ -81,7 +84,7 @@ public final class HealthMonitor {
 
     /** Compares the links to the other voters for the next few seconds. */
     public void probeLinks(PeerProbes probes) {
-        if (!isShortOfCpu()) {
+        if (!isOverloaded()) {
             probeUntil = now().plus(PROBING);
             if (probing.compareAndSet(false, true)) {
                 Thread.ofPlatform().daemon().name("raft-link-probe").start(() -> probe(probes, voters));
@@ -103,8 +106,8 @@ public final class HealthMonitor {
         }
     }
 
-    private boolean isShortOfCpu() {
-        return slowdown.timeFor(LinkComparison.TICK).isPositive();
+    private boolean isOverloaded() {
+        return restoring.getAsBoolean() || slowdown.timeFor(LinkComparison.TICK).isPositive();
     }
 
     private Duration now() {
