@@ -139,6 +139,10 @@ func (s *Server) explainAgent(member string, err error) error {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return problem.New(problem.Unreachable, "The request to the agent of %s timed out.", member)
 	}
+	// The container runtime reports this in several lines about its sandbox.
+	if strings.Contains(err.Error(), "error forwarding port") && strings.Contains(err.Error(), "connection refused") {
+		return problem.New(problem.Unreachable, "The agent of %s is not listening (connection refused). Run kubectl describe pod %s -n %s for details.", member, member, s.Namespace)
+	}
 	return problem.New(problem.Unreachable, "The agent of %s cannot be reached: %v", member, err)
 }
 

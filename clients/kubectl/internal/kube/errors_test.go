@@ -38,3 +38,16 @@ func TestMetricsWithoutLabelsAreRead(t *testing.T) {
 		t.Errorf("got %v", got)
 	}
 }
+
+func TestAClosedPortIsDistinguishedFromAnUnreachableAPIServer(t *testing.T) {
+	const refused = "dial tcp 127.0.0.1:8770: connect: connection refused"
+	const inPod = "error forwarding port 8770 to pod 4f2a, uid : failed to execute portforward in network namespace: " + refused
+	for said, want := range map[string]string{
+		inPod:   "The agent of demo-0 is not listening (connection refused). Run kubectl describe pod demo-0 -n prod for details.",
+		refused: "The agent of demo-0 cannot be reached: " + refused,
+	} {
+		if err := (&Server{Namespace: "prod"}).explainAgent("demo-0", errors.New(said)); err.Error() != want {
+			t.Errorf("got\n%v\nwant\n%s", err, want)
+		}
+	}
+}
