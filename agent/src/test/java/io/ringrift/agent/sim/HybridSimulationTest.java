@@ -1,6 +1,7 @@
 package io.ringrift.agent.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.ringrift.agent.election.Leadership;
 import java.time.Duration;
@@ -35,6 +36,11 @@ class HybridSimulationTest {
             return;
         }
         LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS).parallel().forEach(HybridSimulationTest::run);
+    }
+
+    @Test
+    void aLeaderMayReachItsMajorityOneMemberAtATime() {
+        assertThatNoException().isThrownBy(() -> run(843_637_880));
     }
 
     @Test

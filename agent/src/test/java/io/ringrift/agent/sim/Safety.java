@@ -14,7 +14,7 @@ final class Safety {
     private final boolean leavesBehind;
     private final Map<Long, String> leaderOfEpoch = new HashMap<>();
     private final Map<String, Long> acceptedBy = new HashMap<>();
-    private final Map<String, Duration> hadMajority = new HashMap<>();
+    private final Map<String, Map<String, Duration>> lastContacts = new HashMap<>();
     /** In which anybody acted. */
     private long highestEpoch;
 
@@ -34,7 +34,7 @@ final class Safety {
         }
         Simulation.Node actor = null;
         for (Simulation.Node node : simulation.nodes) {
-            noteMajority(node);
+            noteContacts(node);
             if (node.acts() > 0) {
                 Simulation.Node other = actor;
                 require(other == null || leavesBehind, () -> "two may act: " + describe(other) + ", " + describe(node));
@@ -45,9 +45,9 @@ final class Safety {
         checkAccepted(touched);
     }
 
-    /** Notes who has a majority until now: since the last event of any node nothing has changed that. */
+    /** Notes who reaches whom until now: since the last event of any node nothing has changed that. */
     void beforeFault() {
-        simulation.nodes.forEach(this::noteMajority);
+        simulation.nodes.forEach(this::noteContacts);
     }
 
     /** The file is gone, and with it what the node remembers of earlier epochs. */
@@ -69,10 +69,18 @@ final class Safety {
                 () -> actor.id + " acts in epoch " + epoch + " after " + highestEpoch);
         highestEpoch = epoch;
         boolean byRaft = simulation.raft.acts(actor) > 0;
-        Duration last = hadMajority.getOrDefault(actor.id, Duration.ZERO);
         require(
-                byRaft || simulation.now().minus(last).compareTo(LEASE) <= 0,
-                () -> actor.id + " leads without a majority since " + last);
+                byRaft || reachedMajority(actor),
+                () -> actor.id + " leads without a majority; its last contacts are " + lastContacts.get(actor.id));
+    }
+
+    /** Each member grants its own lease, so they need not be reachable at the same time. */
+    private boolean reachedMajority(Simulation.Node node) {
+        Duration since = simulation.now().minus(LEASE);
+        long reached = lastContacts.get(node.id).values().stream()
+                .filter(contact -> contact.compareTo(since) >= 0)
+                .count();
+        return reached > simulation.nodes.size() / 2;
     }
 
     private void checkAccepted(Simulation.Node node) {
@@ -89,13 +97,13 @@ final class Safety {
                 () -> node.id + " follows " + leadership + " but " + run + " leads in that epoch");
     }
 
-    private void noteMajority(Simulation.Node node) {
-        int reachable = 0;
+    private void noteContacts(Simulation.Node node) {
+        Map<String, Duration> contacts = lastContacts.computeIfAbsent(node.id, id -> new HashMap<>());
+        Duration now = simulation.now();
         for (Simulation.Node other : simulation.nodes) {
-            reachable += other.runs() && simulation.connected(node, other) ? 1 : 0;
-        }
-        if (reachable > simulation.nodes.size() / 2) {
-            hadMajority.put(node.id, simulation.now());
+            if (other.runs() && simulation.connected(node, other)) {
+                contacts.put(other.id, now);
+            }
         }
     }
 
