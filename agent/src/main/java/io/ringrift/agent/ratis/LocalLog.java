@@ -34,6 +34,7 @@ public final class LocalLog implements StateLog {
     private volatile Runnable handOverListener = () -> {};
     private volatile WorkObserver workObserver = WorkObserver.NONE;
     private volatile Optional<Long> acting = Optional.empty();
+    private volatile boolean permitted = true;
     private volatile DiskUse.Room roomOfMajority = DiskUse.Room.ENOUGH;
 
     /**
@@ -61,6 +62,11 @@ public final class LocalLog implements StateLog {
     void act(Optional<Long> epoch) {
         acting = epoch;
         commands.act(epoch);
+    }
+
+    /** Without permission no request is admitted, whatever {@link #act} said last. Never blocks. */
+    void permit(boolean wanted) {
+        permitted = wanted;
     }
 
     /** What room a majority of the voters' disks has; it counts while this node leads. */
@@ -92,7 +98,8 @@ public final class LocalLog implements StateLog {
 
     @Override
     public boolean mayAct() {
-        return acting.filter(this::hasLease).isPresent()
+        return permitted
+                && acting.filter(this::hasLease).isPresent()
                 && peer.get().filter(Peer::isLoading).isEmpty();
     }
 
@@ -105,7 +112,7 @@ public final class LocalLog implements StateLog {
 
     @Override
     public boolean isLeaseLapsed() {
-        return acting.isPresent() && !mayAct();
+        return permitted && acting.isPresent() && !mayAct();
     }
 
     @Override

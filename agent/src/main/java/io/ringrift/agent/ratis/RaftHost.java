@@ -170,6 +170,10 @@ public final class RaftHost implements RaftPort {
 
     @Override
     public void carryOut(RaftOrder order) {
+        // The members may elect another leader at once, while this order still waits for a busy thread.
+        if (order instanceof RaftOrder.Act(Optional<Long> epoch)) {
+            localLog.permit(epoch.isPresent());
+        }
         run(() -> {
             switch (order) {
                 case RaftOrder.OpenDisk _ -> openDisk();

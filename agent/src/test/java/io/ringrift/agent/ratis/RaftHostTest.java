@@ -1,6 +1,7 @@
 package io.ringrift.agent.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
 import io.ringrift.agent.membership.Address;
@@ -87,6 +88,26 @@ class RaftHostTest {
         assertThat(next()).isEqualTo("abstains true");
     }
 
+    @Test
+    void actingEndsAtOnceAlthoughTheHostsThreadIsBusy() {
+        // Unlike a leader that never becomes ready, a follower is not restarted during the test.
+        start(RaftRole.FOLLOWER);
+        host.carryOut(new RaftOrder.Act(Optional.of(2L)));
+        await().until(host.localLog()::mayAct);
+        var release = new CompletableFuture<Void>();
+        host.follow(report -> {
+            happened.add("busy");
+            release.join();
+        });
+        await().until(() -> happened.contains("busy"));
+        assertThat(host.localLog().mayAct()).isTrue();
+
+        host.carryOut(new RaftOrder.Act(Optional.empty()));
+
+        assertThat(host.localLog().mayAct()).isFalse();
+        release.complete(null);
+    }
+
     /** @param role of every peer, whatever happens to it */
     private void start(RaftRole role) {
         host = new RaftHost(
@@ -130,7 +151,7 @@ class RaftHostTest {
 
         @Override
         public Optional<Duration> leaseLeft() {
-            return Optional.empty();
+            return Optional.of(Duration.ofSeconds(1));
         }
 
         @Override

@@ -44,6 +44,11 @@ class HybridSimulationTest {
     }
 
     @Test
+    void raftsLeaderStopsActingBeforeBullyElectsAnother() {
+        assertThatNoException().isThrownBy(() -> run(14_871_910));
+    }
+
+    @Test
     void sameSeedSameRun() {
         assertThat(run(4)).isEqualTo(run(4)).isNotEqualTo(run(5));
     }

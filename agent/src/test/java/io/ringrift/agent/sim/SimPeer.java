@@ -35,6 +35,7 @@ final class SimPeer {
     long heardLeader;
     FormerLeases leases = new FormerLeases(0);
     Optional<Long> acting = Optional.empty();
+    boolean permitted;
     boolean abstains;
     long latestTerm;
     boolean reporting;

@@ -91,6 +91,7 @@ final class SimRaft {
     long acts(Simulation.Node node) {
         SimPeer host = host(node);
         return host.acting
+                .filter(epoch -> host.permitted)
                 .filter(epoch ->
                         rounds.hasLease(host) && host.log.applied(host.commit).epoch() <= epoch)
                 .orElse(0L);
@@ -119,6 +120,9 @@ final class SimRaft {
 
     void carryOut(Simulation.Node node, RaftOrder order) {
         SimPeer host = host(node);
+        if (order instanceof RaftOrder.Act(Optional<Long> epoch)) {
+            host.permitted = epoch.isPresent();
+        }
         host.ordersOrdered = inTurn(host.ordersOrdered);
         simulation.input(node, Duration.ofNanos(host.ordersOrdered - simulation.nanos()), () -> obey(host, order));
     }
