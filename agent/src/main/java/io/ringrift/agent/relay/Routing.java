@@ -166,7 +166,8 @@ public final class Routing {
                     link.dueAt = now.plus(GRACE);
                     yield List.of();
                 }
-                link.enter(Phase.SEARCHING, now.plus(PROBE_TIMEOUT));
+                // A later answer does not count, because the direct probe would time out during the grace period.
+                link.enter(Phase.SEARCHING, now.plus(PROBE_TIMEOUT).minus(GRACE));
                 Collections.shuffle(relays, random);
                 Stream<Probe> relayed =
                         relays.stream().limit(RELAYS_PER_SEARCH).map(relay -> new Probe(peer, Optional.of(relay)));

@@ -76,6 +76,21 @@ class RoutingTest {
     }
 
     @Test
+    void aPeerThatWakesAsTheProbesTimeOutCausesNoDetour() {
+        forEachSeed(network -> {
+            network.pausedUntil = Integer.MAX_VALUE;
+            while (network.probes.isEmpty()) {
+                network.run(10);
+            }
+            // The probes through relays start 300 ms later, and time out after 1,500 ms.
+            network.pausedUntil = network.now + 1_700 + network.random.nextInt(100);
+            network.run(10_000);
+
+            assertThat(network.reroutes).isZero();
+        });
+    }
+
+    @Test
     void aDeadPeerIsProbedRarelyAndThenForgotten() {
         forEachSeed(network -> {
             network.pausedUntil = Integer.MAX_VALUE;
