@@ -49,6 +49,11 @@ class HybridSimulationTest {
     }
 
     @Test
+    void theFaultsSpareAMajorityOfTheFounders() {
+        assertThatNoException().isThrownBy(() -> run(843_635_670));
+    }
+
+    @Test
     void sameSeedSameRun() {
         assertThat(run(4)).isEqualTo(run(4)).isNotEqualTo(run(5));
     }

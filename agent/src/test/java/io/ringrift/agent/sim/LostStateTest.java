@@ -108,6 +108,29 @@ class LostStateTest {
         assertThat(views()).extracting(RaftView::lostState).containsOnly(Optional.empty());
     }
 
+    /** The remaining voter cannot know whether the other two committed entries without it. */
+    @Test
+    void aMajorityLostBeforeTheFirstEntryIsReportedAndCanBeRecovered() {
+        know(KnownState.NONE);
+        simulation.nodes.forEach(node -> simulation.start(node, false));
+        while (views().getLast().peer().flatMap(RaftPeer::group).isEmpty()) {
+            assertThat(simulation.now()).isLessThan(LONG);
+            simulation.runFor(Duration.ofMillis(1));
+        }
+        assertThat(simulation.raft.log(simulation.nodes.getLast()).size()).isZero();
+        startAgain(2);
+        simulation.runFor(LONG);
+        assertThat(acting()).as("%s", simulation.raft).isZero();
+        assertThat(views()).allMatch(RaftView::dataLost);
+
+        simulation.settings = (node, config) ->
+                config.modes(MembershipMode.HTTP, ConsensusMode.RAFT).raft(true, VOTERS, 1);
+        simulation.nodes.forEach(simulation::reconfigure);
+        simulation.runFor(LONG);
+        assertThat(acting()).as("%s", simulation.raft).isOne();
+        assertThat(views()).noneMatch(RaftView::dataLost);
+    }
+
     private String found() {
         simulation.check = new Safety(simulation)::check;
         know(KnownState.NONE);

@@ -31,6 +31,7 @@ final class SimRaft {
     private final SplittableRandom random;
     private final List<SimPeer> hosts;
     private final RaftRounds rounds;
+    private boolean peerLost;
 
     SimRaft(Simulation simulation, SplittableRandom random) {
         this.simulation = simulation;
@@ -59,6 +60,7 @@ final class SimRaft {
 
     /** The disk is lost. */
     void wipe(Simulation.Node node) {
+        peerLost |= host(node).self.isPresent();
         host(node).wipe();
     }
 
@@ -67,6 +69,10 @@ final class SimRaft {
      * alone does not tell, its owner may be the only one that has it.
      */
     boolean mayLoseOne() {
+        if (peerLost && hosts.stream().allMatch(host -> host.log.size() == 0)) {
+            // The lost peer may be a founder that members remember, although no disk names it.
+            return false;
+        }
         return hosts.stream()
                 .flatMap(host -> host.group().stream())
                 .allMatch(group -> group.everybody().stream().allMatch(this::hasDisk));
