@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,8 +24,7 @@ class BlockedRaftPortIT {
 
     @Test
     void aBlockedPortHoldsTheStageAndTheBudgetUntilItIsOpen(Kubernetes kubernetes, Release release) {
-        Assumptions.assumeTrue(kubernetes.faults().isPresent(), "packet filters need a cluster that e2e/kube made");
-        Faults faults = kubernetes.faults().orElseThrow();
+        Faults faults = kubernetes.assumeFaults();
         try (RingRift ring = RingRift.of(kubernetes, "links", "links", SPEC)) {
             ring.awaitReadyWith(3);
             String leader = ring.leader();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,8 +23,7 @@ class BrokenLinkIT {
 
     @Test
     void theLinkIsBypassedAndNamedAndTheNextStageWaits(Kubernetes kubernetes, Release release) {
-        Assumptions.assumeTrue(kubernetes.faults().isPresent(), "packet filters need a cluster that e2e/kube made");
-        Faults faults = kubernetes.faults().orElseThrow();
+        Faults faults = kubernetes.assumeFaults();
         try (RingRift ring = RingRift.of(kubernetes, NAME, NAME, SPEC)) {
             ring.awaitReadyWith(4);
             String leader = ring.leader();
@@ -44,7 +42,7 @@ class BrokenLinkIT {
                                     .contains(link));
             assertThat(kubernetes.plugin("why", MEMBER, "-n", NAME).out()).contains(link);
             assertThat(kubernetes.plugin("doctor", "-n", NAME).out()).contains(link);
-            String metrics = "/api/v1/namespaces/%s/pods/https:%s:8770/proxy/metrics".formatted(NAME, MEMBER);
+            String metrics = Prometheus.agentMetricsPath(NAME, MEMBER);
             assertThat(kubernetes.kubectl("get", "--raw", metrics).ok())
                     .containsPattern("ringrift_fault\\{.*peer=\"" + leader + "\".*} 1");
 

@@ -2,7 +2,6 @@ package io.ringrift.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -97,7 +96,7 @@ class DrillsIT {
     @Test
     @Order(3)
     void aClusterWithAVoterDownIsRefused() {
-        Faults faults = kubernetes.faults().orElseGet(() -> abort("faults need a cluster that e2e/kube made"));
+        Faults faults = kubernetes.assumeFaults();
         awaitRest();
         JsonNode before = ring.status().at("/drills/failover");
         Pod victim = ring.pod(ring.leader().equals("ring-1") ? "ring-2" : "ring-1");

@@ -1,5 +1,7 @@
 package io.ringrift.e2e;
 
+import static org.junit.jupiter.api.Assumptions.abort;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.client.Config;
@@ -72,6 +74,11 @@ final class Kubernetes implements AutoCloseable {
     /** What can go wrong below Kubernetes here; empty on a cluster that is not ours to break. */
     Optional<Faults> faults() {
         return Faults.of(kubeconfig);
+    }
+
+    /** Skips the test on a cluster that allows no faults. */
+    Faults assumeFaults() {
+        return faults().orElseGet(() -> abort("faults below Kubernetes need a cluster that e2e/kube made"));
     }
 
     /** Runs kubectl on this cluster to its end. */

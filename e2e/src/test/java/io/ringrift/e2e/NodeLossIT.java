@@ -2,7 +2,6 @@ package io.ringrift.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
@@ -37,7 +36,7 @@ class NodeLossIT {
 
     @BeforeAll
     static void start(@TempDir Path directory, Kubernetes kubernetes, Release release) throws IOException {
-        assumeTrue(kubernetes.faults().isPresent(), "only e2e/kube can crash a node");
+        kubernetes.assumeFaults();
         // The only API server runs on the first node, so that node gets the client and no operator.
         String first = kubernetes
                 .kubectl("get", "nodes", "-o", "jsonpath={.items[0].metadata.name}")
@@ -81,7 +80,7 @@ class NodeLossIT {
                 .orElseThrow();
         makeLeader(name(victim));
 
-        Faults faults = kubernetes.faults().orElseThrow();
+        Faults faults = kubernetes.assumeFaults();
         faults.crashNodeOf(victim);
         try {
             await().atMost(TIMEOUT)

@@ -3,7 +3,6 @@ package io.ringrift.e2e;
 import static io.ringrift.e2e.Fleet.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.ringrift.client.NewWork;
@@ -29,8 +28,7 @@ class PoolFailuresIT {
 
     @BeforeAll
     void apply(Kubernetes kubernetes, Release release) {
-        assumeTrue(kubernetes.faults().isPresent(), "faults below Kubernetes need a cluster that e2e/kube made");
-        faults = kubernetes.faults().orElseThrow();
+        faults = kubernetes.assumeFaults();
         String spared = release.node();
         String preferred = kubernetes.client().nodes().list().getItems().stream()
                 .map(node -> node.getMetadata().getName())

@@ -2,7 +2,6 @@ package io.ringrift.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.Assumptions.assumingThat;
 
 import io.fabric8.kubernetes.api.model.Node;
@@ -63,7 +62,7 @@ class PoolIT {
     void apply(Kubernetes given, Release installed) {
         kubernetes = given;
         release = installed;
-        assumeTrue(kubernetes.faults().isPresent(), "faults below Kubernetes need a cluster that e2e/kube made");
+        kubernetes.assumeFaults();
         cluster = RingRift.of(kubernetes, namespace, "fleet", CLUSTER);
         kubernetes.kubectlWith(POOL, "apply", "-n", namespace, "-f", "-").ok();
         cluster.walkTo(4);
@@ -169,7 +168,7 @@ class PoolIT {
     private void killLeader() {
         long epoch = cluster.epoch();
         Pod leader = cluster.pod(eventually("a leader").until(cluster::leader, name -> name != null));
-        Faults faults = kubernetes.faults().orElseThrow();
+        Faults faults = kubernetes.assumeFaults();
         try {
             faults.kill(leader);
         } finally {

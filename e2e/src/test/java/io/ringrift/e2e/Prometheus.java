@@ -145,8 +145,7 @@ final class Prometheus implements AutoCloseable {
                                 api,
                                 Map.of(
                                         "__metrics_path__",
-                                        "/api/v1/namespaces/%s/pods/https:%s:8770/proxy/metrics"
-                                                .formatted(pod.getNamespace(), pod.getName()),
+                                        agentMetricsPath(pod.getNamespace(), pod.getName()),
                                         "namespace",
                                         pod.getNamespace(),
                                         "pod",
@@ -158,6 +157,10 @@ final class Prometheus implements AutoCloseable {
                 "global", Map.of("scrape_interval", "1s", "evaluation_interval", "1s"),
                 "rule_files", List.of("rules.yaml"),
                 "scrape_configs", List.of(operator, agents)));
+    }
+
+    static String agentMetricsPath(String namespace, String pod) {
+        return "/api/v1/namespaces/%s/pods/https:%s:8770/proxy/metrics".formatted(namespace, pod);
     }
 
     private static Map<String, Object> target(String address, Map<String, String> labels) {

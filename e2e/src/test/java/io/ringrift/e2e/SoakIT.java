@@ -2,7 +2,6 @@ package io.ringrift.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Files;
@@ -27,7 +26,7 @@ class SoakIT {
 
     @Test
     void stallsCountButARollAndAnEvictionDoNot(Kubernetes kubernetes, Release release) {
-        faults = kubernetes.faults().orElseGet(() -> abort("faults need a cluster that e2e/kube made"));
+        faults = kubernetes.assumeFaults();
         try (RingRift made = RingRift.of(kubernetes, "soak", "soak", SPEC)) {
             ring = made;
             ring.awaitReadyWith(3);

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -69,7 +68,7 @@ class SwimStagesIT {
     @Test
     @Order(2)
     void fallsBackToPollingWhileUdpIsBlockedAndSaysWhy() {
-        var faults = faults();
+        var faults = kubernetes.assumeFaults();
         ring.walkTo(1);
         Pod blocked = ring.pod("ring-3");
         var lives = ring.lives();
@@ -108,7 +107,7 @@ class SwimStagesIT {
     @Test
     @Order(3)
     void goesBackByItselfWhenACanaryFailsAndDoesNotTryAgainButAlerts(Release release) {
-        var faults = faults();
+        var faults = kubernetes.assumeFaults();
         ring.walkTo(1);
         ring.awaitReadyWith(PODS);
         Pod canary = ring.pod("ring-4");
@@ -154,7 +153,7 @@ class SwimStagesIT {
     @Test
     @Order(4)
     void noticesAKilledPodWithinSeconds() {
-        var faults = faults();
+        var faults = kubernetes.assumeFaults();
         ring.walkTo(2);
         Pod victim = ring.pod(ring.leader().equals("ring-1") ? "ring-2" : "ring-1");
 
@@ -175,7 +174,7 @@ class SwimStagesIT {
     @Test
     @Order(5)
     void noticesANodeWithoutPowerWithinSeconds(Release release) {
-        var faults = faults();
+        var faults = kubernetes.assumeFaults();
         ring.walkTo(2);
         // The API server is on the first node, and who says what was noticed is on the operator's.
         String operators = release.node();
@@ -202,12 +201,6 @@ class SwimStagesIT {
             faults.bootNodeOf(victim);
         }
         ring.awaitReadyWith(PODS);
-    }
-
-    private static Faults faults() {
-        var faults = kubernetes.faults();
-        Assumptions.assumeTrue(faults.isPresent(), "faults below Kubernetes need a cluster that e2e/kube made");
-        return faults.orElseThrow();
     }
 
     /** All agents are in the mode, say so of each other, and have one view of the cluster. */
