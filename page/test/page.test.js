@@ -69,7 +69,7 @@ test("what the operator says is text, and a roll-out with a fault can be followe
       assert.match((await page.locator("#ladder li", { hasText: "rolling out, step 1" }).textContent()) ?? "", /^2/);
       assert.ok((await page.locator("#cluster").textContent())?.includes(HOSTILE));
       assert.match((await page.locator("#work").textContent()) ?? "", /pending3.*running2/);
-      assert.match((await page.locator("#pools").textContent()) ?? "", /Pool gpu3 of 4 pods, 2 busy, 1 idleWants 4 pods/);
+      assert.match((await page.locator("#pools").textContent()) ?? "", /Pool gpu3 of 4 pods, 2 busy, 1 idleDesired size is 4 pods/);
       assert.equal(await page.locator("#ring .accusations path").count(), 2);
       await page.locator("#accused button", { hasText: "demo-4 suspected, accused by demo-0, demo-2" }).click();
       assert.ok((await page.locator("#member").textContent())?.includes(`its agent ${HOSTILE}`));

@@ -141,7 +141,7 @@ export function operatorDocuments(words) {
         silent: i === 4 ? words : null,
       })),
       work: { pending: 3, running: 2 },
-      pools: [{ name: "gpu", desired: 4, pods: 3, busy: 2, idle: 1, decision: "Wants 4 pods.", trouble: words }],
+      pools: [{ name: "gpu", desired: 4, pods: 3, busy: 2, idle: 1, decision: "Desired size is 4 pods.", trouble: words }],
     },
     "/status/default/new": { namespace: "default", name: "new", stage: 0, status: {} },
     "/status/default/calm": { namespace: "default", name: "calm", stage: 4, status: calm },

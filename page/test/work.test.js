@@ -52,8 +52,8 @@ test("a sweep's progress counts forgotten and unsubmitted items", () => {
 });
 
 test("a sweep says what it waits for", () => {
-  assert.deepEqual(stateOf(sweep({ behind: true })), { text: "waits for its reader", bad: false });
-  assert.deepEqual(stateOf(sweep({ behind: true, reading: false })), { text: "waits, and nobody reads", bad: true });
+  assert.deepEqual(stateOf(sweep({ behind: true })), { text: "waiting for its collector", bad: false });
+  assert.deepEqual(stateOf(sweep({ behind: true, reading: false })), { text: "blocked: results are not being collected", bad: true });
   assert.deepEqual(stateOf(sweep({ pending: 0, running: 0, reading: false })), { text: "3,600 not submitted", bad: true });
 });
 

@@ -4616,8 +4616,8 @@ spec:
                 items:
                   properties:
                     cause:
-                      description: "Why it should go: ScaleIn, NodeDrain, AgentImage,\
-                        \ Template or Placement."
+                      description: "Why it must be replaced, removed or updated: ScaleIn,\
+                        \ NodeDrain, AgentImage, Template or Placement."
                       type: "string"
                     message:
                       description: "The details, with the deadline or the remedy."
@@ -5120,7 +5120,7 @@ spec:
                 description: "The highest stage that every agent has acknowledged."
                 type: "integer"
               summary:
-                description: "Short texts for kubectl get."
+                description: "The column values that kubectl get shows."
                 properties:
                   alive:
                     description: "Alive members and desired members, such as 5/5."

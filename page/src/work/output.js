@@ -55,7 +55,7 @@ export class OutputPanel {
 /** @param {any} output @returns {Section[]} */
 function sectionsOf({ enabled, parts, ended, cut_off: cutOff, unreachable }) {
   if (!enabled) {
-    return [{ note: "This cluster keeps no output (spec.work.output)." }];
+    return [{ note: "This cluster does not store job output (spec.work.output)." }];
   }
   /** @type {Section[]} */
   const sections = parts.map((/** @type {{text: string, missing?: number}} */ { text, missing }) =>

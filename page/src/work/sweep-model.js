@@ -68,14 +68,14 @@ export function describeSweep(sweep, perSecond) {
 /** @param {Sweep} sweep @returns {{text: string, bad: boolean}} */
 export function stateOf({ behind, reading, submission_complete: complete, pending, running, held, size, submitted }) {
   if (behind && pending > 0) {
-    return { text: reading ? "waits for its reader" : "waits, and nobody reads", bad: !reading };
+    return { text: reading ? "waiting for its collector" : "blocked: results are not being collected", bad: !reading };
   }
   if (running + pending > 0) {
     return { text: running > 0 ? `${formatCount(running)} running` : `${formatCount(pending)} pending`, bad: false };
   }
   if (!complete) {
     const missing = size === null ? "submission not finished" : `${formatCount(size - submitted)} not submitted`;
-    return { text: reading ? "waits for its submitter" : missing, bad: !reading };
+    return { text: reading ? "waiting for its submitter" : missing, bad: !reading };
   }
   return { text: held > 0 ? `ended, ${formatCount(held)} not collected` : "ended", bad: false };
 }

@@ -76,7 +76,7 @@ func (e *examination) risksOfASuspension() {
 			fate = "The operator replaces none of them, but only the StatefulSet's owner can prevent the rest: a rolling update, a scale-in or a node drain erases the copies"
 		}
 		e.find(0, Warning, "voters", "They have no volumes, so their pods have the only copies of the state. "+fate+listed(r.Voters()),
-			"spec.consensus.shadow: true keeps the log alive, so that they can be replaced.")
+			"spec.consensus.shadow: true keeps Raft running, so that they can be replaced.")
 	}
 	if r.Spec.WorkloadRef != nil {
 		e.find(0, Warning, "workload", "Pods that its owner replaces lose their jobs, and the results that they could not report", "Do not change the StatefulSet until the queue is back.")

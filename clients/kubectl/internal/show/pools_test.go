@@ -20,7 +20,7 @@ func TestWhyAPodOfAPoolDoesNotLead(t *testing.T) {
 
 func TestStatusShowsPoolsWithTheirWorkers(t *testing.T) {
 	pool := cluster.Pool{Status: cluster.PoolStatus{
-		Desired: 4, Pods: 3, Busy: 1, Idle: 1, Decision: "Wants 4 pods.",
+		Desired: 4, Pods: 3, Busy: 1, Idle: 1, Decision: "Desired size is 4 pods.",
 		Conditions: []cluster.Condition{{Type: "Degraded", Status: "True", Reason: "Unschedulable", Message: "No GPU."}},
 	}}
 	pool.Name = "gpu"
@@ -32,7 +32,7 @@ func TestStatusShowsPoolsWithTheirWorkers(t *testing.T) {
 	}
 	drawn := Status(seen, text.Screen{})
 	for _, want := range []string{
-		"pool gpu: 3 of 4 pods, 1 busy, 1 idle", "last decision: Wants 4 pods.", "gpu-bcdfghj  holds",
+		"pool gpu: 3 of 4 pods, 1 busy, 1 idle", "last decision: Desired size is 4 pods.", "gpu-bcdfghj  holds",
 		"Pool gpu (Unschedulable): No GPU.", "non-member workers: 1",
 	} {
 		if !strings.Contains(drawn, want) {

@@ -135,7 +135,7 @@ final class Agent {
                         PORT_OF_ANOTHER,
                         why -> log.log(
                                 Level.WARNING,
-                                "[HTTP] TCP port {0} cannot be bound: {1}. It is tried again for {2} s",
+                                "[HTTP] Failed to bind to TCP port {0}: {1}. Retrying for {2} s",
                                 Integer.toString(network.httpPort()),
                                 why,
                                 PORT_OF_ANOTHER.toSeconds()));

@@ -53,7 +53,7 @@ class BadConfigurationIT {
         String spec = "{stage: 0, template: {spec: {containers: [{name: w, image: '" + Release.image("helper")
                 + "', command: [sh, -c, 'sleep 8; exec httpd -f -p 8770']}]}}";
         RingRift taken = cluster.beside("taken", spec + "}");
-        awaitMessage(taken, "container w ends with exit code 1");
+        awaitMessage(taken, "container w terminated with exit code 1");
 
         await().atMost(Duration.ofMinutes(3))
                 .ignoreExceptions()

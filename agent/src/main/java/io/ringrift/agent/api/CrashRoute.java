@@ -44,7 +44,7 @@ final class CrashRoute {
         }
         LOG.log(
                 System.Logger.Level.WARNING,
-                "[Agent] Crashes for a failover drill, as {0} asked",
+                "[Agent] Crashing for a failover drill that {0} requested",
                 request.remoteHost());
         Vertx.currentContext()
                 .owner()

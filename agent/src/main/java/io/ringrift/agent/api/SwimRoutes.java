@@ -72,7 +72,7 @@ final class SwimRoutes {
                 .findFirst();
         return swim.why().apply(nodeId).map(steps -> {
             if (member.isEmpty() && steps.isEmpty()) {
-                throw new ApiException(ErrorCode.NOT_FOUND, "This agent knows no member with that name.");
+                throw new ApiException(ErrorCode.NOT_FOUND, "Member not found. GET /members lists the members.");
             }
             return Reply.ok(why(nodeId, member, steps));
         });

@@ -183,7 +183,7 @@ final class Conversation {
             outbox.complain("Another agent runs as " + nodeId
                     + " and started later: this one neither leads nor votes. Node ids must be unique in the cluster.");
         } else if (!alive && own.succeed(incarnation)) {
-            outbox.complain("The other agent that ran as " + nodeId + " is gone: this one takes part again.");
+            outbox.complain("The other agent that ran as " + nodeId + " is gone: this agent can lead and vote again.");
         }
     }
 

@@ -172,7 +172,7 @@ final class Lane {
     private Outcome failed(Throwable failure) {
         if (failure instanceof PeerTransport.NotSent unsent && unsent.isDistrust()) {
             return new Outcome.Failed(
-                    Kind.NO_QUORUM, "The leader at " + to + " is not trusted here: " + unsent.getMessage() + ".");
+                    Kind.NO_QUORUM, "The leader at " + to + " is not trusted: " + unsent.getMessage() + ".");
         }
         String why = "The leader at " + to + " does not answer.";
         if (failure instanceof ConnectException || ClosedConnection.isCauseOf(failure)) {

@@ -165,7 +165,7 @@ final class RemoteLongPolls {
                 return prospects;
             }
         } catch (IOException unreadable) {
-            throw new IllegalStateException("an answer that cannot be read", unreadable);
+            throw new IllegalStateException("cannot decode the leader's response", unreadable);
         }
         throw new IllegalStateException("HTTP status " + answer.status());
     }

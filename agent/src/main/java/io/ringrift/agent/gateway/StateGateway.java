@@ -453,7 +453,7 @@ public final class StateGateway implements StateApi {
                 .forEach(holders::add);
         Item item = new Item(How.STALE, request.encode());
         Future<byte[]> answer = Future.failedFuture(
-                new StateLogException(Kind.NO_QUORUM, "This agent knows no voter to forward the request to."));
+                new StateLogException(Kind.NO_QUORUM, "Cannot forward the request: no voter is known."));
         for (Address holder : holders) {
             answer = answer.recover(failed -> answers.retried(until, () -> send(holder, item)));
         }

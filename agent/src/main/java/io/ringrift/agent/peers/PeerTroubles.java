@@ -69,7 +69,7 @@ public final class PeerTroubles {
 
     private void clear(String where) {
         if (told.remove(where) != null) {
-            log.log(Level.INFO, "[Peers] {0} is all right again", where);
+            log.log(Level.INFO, "[Peers] {0} is reachable again", where);
         }
     }
 }

@@ -51,7 +51,7 @@ final class DiskWatch {
         switch (use.room()) {
             case ENOUGH -> {
                 if (before != DiskUse.Room.ENOUGH) {
-                    log.log(Level.INFO, "[Raft] There is room again on the disk of {0}", root);
+                    log.log(Level.INFO, "[Raft] The disk of {0} has enough free space again", root);
                 }
             }
             case LOW -> {

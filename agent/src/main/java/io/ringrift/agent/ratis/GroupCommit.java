@@ -189,8 +189,8 @@ final class GroupCommit {
         if (command.length > RaftSettings.MAX_COMMAND) {
             return Optional.of(new Outcome.Failed(
                     Kind.TOO_LARGE,
-                    "The request is " + command.length + " bytes on the log, and " + RaftSettings.MAX_COMMAND
-                            + " are allowed. It was not applied."));
+                    "The request is " + command.length + " bytes when encoded, and the limit is "
+                            + RaftSettings.MAX_COMMAND + ". It was not applied."));
         }
         if (epoch.isEmpty()) {
             return Optional.of(NOT_LEADER);

@@ -293,7 +293,7 @@ public final class RaftHost implements RaftPort {
         }
         if (blocked) {
             blocked = false;
-            log.log(Level.INFO, "[Raft] Nothing keeps the peer from starting any more");
+            log.log(Level.INFO, "[Raft] The problem is resolved; starting the peer");
         }
         try {
             peer = maker.make(disk.prepare(wanted), addresses, this::tellSoon, this::fail);
@@ -306,7 +306,7 @@ public final class RaftHost implements RaftPort {
         } catch (IOException | RuntimeException failure) {
             damaged = Stream.iterate((Throwable) failure, Objects::nonNull, Throwable::getCause)
                     .anyMatch(DamagedStateException.class::isInstance);
-            fail("Raft's peer does not start: " + reason(failure));
+            fail("The Raft peer failed to start: " + reason(failure));
         }
     }
 
@@ -459,7 +459,7 @@ public final class RaftHost implements RaftPort {
                 startAgain();
             }
             case START_AS_VOTER -> {
-                log.log(Level.INFO, "[Raft] Taken into the group; starting as a voter");
+                log.log(Level.INFO, "[Raft] Added to the group; starting as a voter");
                 startAgain();
             }
             case GIVE_UP_LEAD ->
@@ -520,7 +520,7 @@ public final class RaftHost implements RaftPort {
             OutOfMemoryExit.ifDirectMemoryIsFull();
             log.log(Level.ERROR, "[Raft] {0}", now.trouble().orElseThrow());
         } else if (latest.isStalled() && now.trouble().isEmpty()) {
-            log.log(Level.INFO, "[Raft] The disk writes again");
+            log.log(Level.INFO, "[Raft] The disk has recovered");
         }
     }
 

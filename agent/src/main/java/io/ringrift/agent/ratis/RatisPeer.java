@@ -188,7 +188,7 @@ final class RatisPeer implements Peer {
                 return RaftReport.without(
                         Optional.empty(),
                         RaftReport.State.FAILED,
-                        Optional.of("Raft's peer closed itself (" + info.getLifeCycleState() + ")"));
+                        Optional.of("The Raft peer stopped unexpectedly (" + info.getLifeCycleState() + ")"));
             }
             RaftReport running = running(division, info);
             RaftReport report =
@@ -197,7 +197,7 @@ final class RatisPeer implements Peer {
         } catch (IOException | IllegalStateException closed) {
             // A peer that closes itself after the check above leaves a log that throws.
             return RaftReport.without(
-                    Optional.empty(), RaftReport.State.FAILED, Optional.of("Raft's peer is closed: " + closed));
+                    Optional.empty(), RaftReport.State.FAILED, Optional.of("The Raft peer has stopped: " + closed));
         }
     }
 
@@ -214,7 +214,9 @@ final class RatisPeer implements Peer {
         return new RaftReport(
                 Optional.empty(),
                 starting ? RaftReport.State.STARTING : RaftReport.State.RUNNING,
-                starting ? Optional.of("Raft's peer waits for the leader to add it to the group") : Optional.empty(),
+                starting
+                        ? Optional.of("The Raft peer is waiting for the leader to add it to the group")
+                        : Optional.empty(),
                 joined ? role(info.getCurrentRole()) : RaftRole.NONE,
                 term,
                 Optional.ofNullable(info.getLeaderId())

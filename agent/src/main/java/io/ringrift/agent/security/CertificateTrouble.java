@@ -48,7 +48,7 @@ public final class CertificateTrouble {
                 .filter(Matcher::find)
                 .findFirst()
                 .map(alert -> "it refuses this node's certificate (" + alert.group(1)
-                        + "); its log says why, and a wrong clock there is often the reason");
+                        + "); see its log, and check its clock");
     }
 
     /** That a certificate does not count now, by this machine's clock. */
@@ -59,7 +59,7 @@ public final class CertificateTrouble {
                 + now.truncatedTo(ChronoUnit.SECONDS) + ": ";
         return times
                 + (now.isBefore(from)
-                        ? "this clock is behind, or the one of the machine that issued it was ahead"
+                        ? "this clock is behind, or the issuer's clock was ahead"
                         : "it was not renewed, or this clock is ahead");
     }
 

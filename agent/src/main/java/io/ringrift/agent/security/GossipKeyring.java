@@ -45,7 +45,7 @@ public final class GossipKeyring {
         }
         if (entries.isEmpty() || entries.size() > MAX_KEYS) {
             throw new IllegalArgumentException(
-                    "gossip keys: " + entries.size() + " keys in the file, allowed are 1-" + MAX_KEYS);
+                    "gossip keys: " + entries.size() + " keys in the file; it must have 1-" + MAX_KEYS);
         }
         if (entries.stream().map(Entry::id).distinct().count() < entries.size()) {
             throw new IllegalArgumentException("gossip keys: the same key is listed twice");

@@ -61,8 +61,8 @@ public final class TlsWatch {
     private void look() {
         TlsFiles.read(vertx, directory)
                 .onSuccess(this::consider)
-                .onFailure(
-                        cause -> log.log(Level.DEBUG, "[TLS] {0}; the certificate in use stays", cause.getMessage()));
+                .onFailure(cause ->
+                        log.log(Level.DEBUG, "[TLS] {0}; keeping the current certificate", cause.getMessage()));
     }
 
     private void consider(TlsFiles files) {
@@ -81,7 +81,7 @@ public final class TlsWatch {
             metrics.certificateRefused();
             log.log(
                     Level.WARNING,
-                    "[TLS] New certificate in {0} refused, the one in use stays: {1}",
+                    "[TLS] Rejected the new certificate in {0}, keeping the current one: {1}",
                     directory,
                     e.getMessage());
         }

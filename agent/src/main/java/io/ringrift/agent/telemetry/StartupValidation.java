@@ -51,7 +51,7 @@ public final class StartupValidation implements Consumer<AgentView> {
         if (!started && config.peers().isEmpty()) {
             log.log(
                     Level.WARNING,
-                    "[Startup Validation] No other node is named, so this one is a cluster by itself; RINGRIFT_PEERS names the others");
+                    "[Startup Validation] No peers are configured, so this is a single-node cluster; set RINGRIFT_PEERS to add peers");
         }
         started = true;
     }

@@ -26,7 +26,7 @@ class PeerTroublesTest {
                 .containsExactly(
                         "WARNING [Peers] peer:8770 rejects this agent's messages: HTTP status 401, Not the credential.",
                         "WARNING [Peers] peer:8770 rejects this agent's messages: HTTP status 400, Another cluster.",
-                        "INFO [Peers] peer:8770 is all right again");
+                        "INFO [Peers] peer:8770 is reachable again");
     }
 
     @Test
@@ -39,7 +39,7 @@ class PeerTroublesTest {
                 .containsExactly(
                         "WARNING [Peers] peer:8770 cannot be resolved to an address",
                         "WARNING [Peers] headless cannot be resolved to an address",
-                        "INFO [Peers] headless is all right again");
+                        "INFO [Peers] headless is reachable again");
     }
 
     @Test

@@ -266,7 +266,7 @@ class JavaSweepIT {
             String id = queue.submit(NewWork.of("nested")).id();
             awaitLog("keeps its slot");
             queue.inSweep("inner").delete();
-            assertThat(queue.await(id, AgentCluster.PATIENCE).result()).hasToString("[\"Somebody deleted it.\"]");
+            assertThat(queue.await(id, AgentCluster.PATIENCE).result()).hasToString("[\"The work item was deleted.\"]");
         }
     }
 

@@ -24,9 +24,9 @@ class GossipKeyringTest {
                 .hasMessage("gossip keys, line 1: not base64; it must be a base64 key of 32 bytes")
                 .hasNoCause();
         assertThatThrownBy(() -> GossipKeyring.parse("\n#\n"))
-                .hasMessage("gossip keys: 0 keys in the file, allowed are 1-16");
+                .hasMessage("gossip keys: 0 keys in the file; it must have 1-16");
         assertThatThrownBy(() -> GossipKeyring.parse((KEY + "\n").repeat(17)))
-                .hasMessage("gossip keys: 17 keys in the file, allowed are 1-16");
+                .hasMessage("gossip keys: 17 keys in the file; it must have 1-16");
         assertThatThrownBy(() -> GossipKeyring.parse(KEY + "\n" + KEY))
                 .hasMessage("gossip keys: the same key is listed twice");
     }

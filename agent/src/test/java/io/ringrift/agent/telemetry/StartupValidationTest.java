@@ -97,8 +97,8 @@ class StartupValidationTest {
                 .containsExactly(
                         SWIM_OFF,
                         RAFT_OFF,
-                        "WARNING [Startup Validation] No other node is named, so this one is a cluster by itself;"
-                                + " RINGRIFT_PEERS names the others");
+                        "WARNING [Startup Validation] No peers are configured, so this is a single-node cluster;"
+                                + " set RINGRIFT_PEERS to add peers");
     }
 
     private void start(int size, int observed, ConsensusMode mode, boolean raft) {

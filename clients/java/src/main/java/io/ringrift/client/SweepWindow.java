@@ -247,7 +247,8 @@ final class SweepWindow {
     }
 
     private WorkItem deleted(String id) {
-        return new WorkItem(unfinished.get(id).json().put("status", "cancelled").put("error", "Somebody deleted it."));
+        return new WorkItem(
+                unfinished.get(id).json().put("status", "cancelled").put("error", "The work item was deleted."));
     }
 
     private Optional<WorkItem> read(String id) {

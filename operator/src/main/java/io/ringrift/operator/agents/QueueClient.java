@@ -114,7 +114,7 @@ public final class QueueClient {
 
     /** Returns what the node holds at that position of the log; empty if it is not idle, or a voter is too old. */
     Future<Optional<QueueDocuments.Node>> cordon(String node, String owner, boolean ifIdle) {
-        JsonObject body = JsonObject.of("owner", owner, "reason", "its pod is about to go")
+        JsonObject body = JsonObject.of("owner", owner, "reason", "its pod is about to be removed")
                 .put("ttl_seconds", CORDON_TTL.toSeconds())
                 .put("if_idle", ifIdle);
         return change(HttpMethod.POST, path(node, "cordon"), Optional.of(body.toBuffer()));

@@ -8,7 +8,8 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 public record DisruptionStatus(
         @JsonPropertyDescription("The pod's name.") String pod,
 
-        @JsonPropertyDescription("Why it should go: ScaleIn, NodeDrain, AgentImage, Template or Placement.")
+        @JsonPropertyDescription(
+                "Why it must be replaced, removed or updated: ScaleIn, NodeDrain, AgentImage, Template or Placement.")
         String cause,
 
         @JsonPropertyDescription("What it waits for: StateCopy, Majority, Job, Pause, Owner or Turn.")

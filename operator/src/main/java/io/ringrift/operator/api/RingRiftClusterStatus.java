@@ -30,7 +30,7 @@ public record RingRiftClusterStatus(
         @JsonPropertyDescription("Pending, Stable, Soaking, Canary, Verifying, RollingBack, Paused or Degraded.")
         Phase phase,
 
-        @JsonPropertyDescription("Short texts for kubectl get.")
+        @JsonPropertyDescription("The column values that kubectl get shows.")
         Summary summary,
 
         @JsonPropertyDescription("The current change of stage, or the last one.")

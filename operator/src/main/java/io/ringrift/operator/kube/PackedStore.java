@@ -133,7 +133,7 @@ public final class PackedStore<T extends HasMetadata> implements ItemStore<T> {
             packed.made = new WeakReference<>(made);
             return made;
         } catch (DataFormatException e) {
-            throw new IllegalStateException("what was packed cannot be read", e);
+            throw new IllegalStateException("cannot decode a cached object", e);
         } finally {
             inflater.end();
         }

@@ -97,7 +97,7 @@ final class PodTrouble {
                 .map(ContainerState::getTerminated)
                 .filter(end -> end.getExitCode() != 0 || container.getRestartCount() > 0)
                 .findFirst()
-                .map(end -> "container " + container.getName() + " ends" + how(end));
+                .map(end -> "container " + container.getName() + " terminated" + how(end));
     }
 
     private static String how(ContainerStateTerminated end) {

@@ -138,7 +138,7 @@ public record PoolReport(
 
     private Reason size() {
         Sizing sizing = goal.sizing();
-        String wanted = "Wants " + pods(plan.desired());
+        String wanted = "Desired size is " + pods(plan.desired());
         if (goal.closingSince().isPresent()) {
             String cause = pool.isMarkedForDeletion() ? "is being deleted" : "cannot join its cluster";
             return new Reason("Closing", wanted + " because the pool " + cause + ".");

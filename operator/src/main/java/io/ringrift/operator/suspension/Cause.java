@@ -9,15 +9,15 @@ import java.util.Arrays;
 
 /** Why the queue is suspended, and what brings it back. */
 public enum Cause {
-    STAGE("Stage", "spec.stage is below 3", "Set spec.stage to 3 or 4 to bring it back."),
+    STAGE("Stage", "spec.stage is below 3", "Set spec.stage to 3 or 4 to resume the queue."),
     MODE_OVERRIDE("ModeOverride", "spec.consensus.mode is bully", "Remove that field, and use stage 3 or 4."),
-    DRILL("Drill", "a rollback drill is in progress", "The drill brings it back."),
+    DRILL("Drill", "a rollback drill is in progress", "The queue resumes when the drill ends."),
     ROLLBACK(
             "Rollback",
             "the roll-out has failed",
-            "It comes back when a retry reaches stage 3; see the condition Degraded."),
+            "The queue resumes when a retry reaches stage 3; see the condition Degraded."),
     ROLLING_OUT("RollingOut", "the roll-out has not reached stage 3 yet", "See status.rollout.message for details."),
-    RESUMING("Resuming", "Raft has no leader yet", "It comes back with the leader.");
+    RESUMING("Resuming", "Raft has no leader yet", "The queue resumes once a leader is elected.");
 
     private final String word;
     private final String clause;

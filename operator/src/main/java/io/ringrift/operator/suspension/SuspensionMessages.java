@@ -74,7 +74,7 @@ public final class SuspensionMessages {
                 ? ""
                 : cluster.getSpec().consensus().shadow()
                         ? "wait until Raft runs at every voter, "
-                        : "set spec.consensus.shadow to true to keep Raft's log alive, ";
+                        : "set spec.consensus.shadow to true to keep Raft running, ";
         return "the replicated state is only in the emptyDirs of " + UnreachableMembers.names(names)
                 + ". To continue, bring the queue back, " + shadow + "or abandon the state with: "
                 + giveUp(cluster, suspension);
@@ -88,7 +88,8 @@ public final class SuspensionMessages {
                         model.members().size());
         return surplus.isEmpty() || cluster.givesUp(suspension)
                 ? Optional.empty()
-                : Optional.of("the suspended state needs its voters, which keeps " + UnreachableMembers.names(surplus)
+                : Optional.of("the suspended state needs its voters, so the scale-in cannot remove "
+                        + UnreachableMembers.names(surplus)
                         + ". To continue, bring the queue back, set spec.consensus.shadow to true so that Raft can"
                         + " change its voters, or abandon the state with: " + giveUp(cluster, suspension));
     }

@@ -77,7 +77,7 @@ class PoolReportTest {
                         1,
                         0,
                         1,
-                        "Wants 1 pod for 3 claimable and 0 held work items; limited by scaling.max.",
+                        "Desired size is 1 pod for 3 claimable and 0 held work items; limited by scaling.max.",
                         null));
     }
 

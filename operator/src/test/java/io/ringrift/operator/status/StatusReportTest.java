@@ -395,7 +395,7 @@ class StatusReportTest {
         RingRiftClusterStatus lasting =
                 report(cluster("{stage: 4}", first), withVoter(false), NOW.plusSeconds(90), rest(4, 1));
         assertThat(condition(lasting, "VotersRunning").getMessage())
-                .isEqualTo("Raft is not running on demo-0: Raft's peer does not start: Log entry corrupted. "
+                .isEqualTo("Raft is not running on demo-0: The Raft peer failed to start: Log entry corrupted. "
                         + "The other voters continue as long as they are a majority.");
         assertThat(condition(lasting, "Degraded").getReason()).isEqualTo("VotersNotRunning");
         assertThat(Transitions.between(first, lasting))
@@ -440,7 +440,7 @@ class StatusReportTest {
                 ? peer
                 : peer.with()
                         .available(false)
-                        .message(Optional.of("Raft's peer does not start: Log entry corrupted"))
+                        .message(Optional.of("The Raft peer failed to start: Log entry corrupted"))
                         .build();
         return three(voter("demo-0", first), voter("demo-1", peer), voter("demo-2", peer));
     }

@@ -41,7 +41,7 @@ public final class OutputRoutes {
 
     private static final Check ID = text(128);
     private static final Check TEXT = new Check(
-            "a text of at most " + MAX_TEXT_BYTES + " bytes",
+            "a string of at most " + MAX_TEXT_BYTES + " bytes",
             value -> value instanceof String text && text.getBytes(UTF_8).length <= MAX_TEXT_BYTES,
             false);
 

@@ -33,7 +33,7 @@ final class StateDocuments {
         try {
             return Answer.decode(encoded);
         } catch (IOException e) {
-            throw new IllegalStateException("the log's answer cannot be read: " + e.getMessage(), e);
+            throw new IllegalStateException("cannot decode the response of the replicated state: " + e.getMessage(), e);
         }
     }
 

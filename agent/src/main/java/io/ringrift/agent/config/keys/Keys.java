@@ -233,7 +233,7 @@ public final class Keys {
     public static final Key<Path> GOSSIP_KEYS_FILE = Key.fixed(
             "RINGRIFT_GOSSIP_KEYS_FILE",
             Values.FILE,
-            "none: gossip is not sealed",
+            "none: gossip is not encrypted",
             "A watched file with one base64 key of 32 bytes on each line. The first encrypts.");
     public static final Key<Path> TLS_DIR = Key.fixed(
             "RINGRIFT_TLS_DIR",

@@ -181,7 +181,7 @@ final class ConfigParser {
                     Keys.OUTSIDE_PORT.name(),
                     port.get().toString(),
                     fixed.tlsDir().isEmpty() ? "needs TLS" : "is the port of the REST API or of Raft",
-                    "a port of its own, if " + Keys.TLS_DIR.name() + " is set"));
+                    "an unused port, with " + Keys.TLS_DIR.name() + " set"));
         }
         return port.filter(any -> fixed.pool().isEmpty());
     }

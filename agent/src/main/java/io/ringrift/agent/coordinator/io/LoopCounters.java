@@ -46,7 +46,7 @@ public final class LoopCounters {
         dropped.forEach((reason, count) -> metrics.dropped(reason.token(), count::sum));
         metrics.counter("ringrift_messages_sent", "Requests to peers.", sent::sum);
         metrics.counter("ringrift_messages_unanswered", "Requests to peers that got no answer.", unanswered::sum);
-        metrics.counter("ringrift_messages_received", "Requests of peers.", received::sum);
+        metrics.counter("ringrift_messages_received", "Requests from peers.", received::sum);
         metrics.counter(
                 "ringrift_promise_store_failures",
                 "Election promises that could not be written to disk.",

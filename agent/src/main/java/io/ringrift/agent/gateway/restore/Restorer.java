@@ -190,7 +190,7 @@ public final class Restorer {
                             ErrorCode.of(refused.code()), refused.message() + " The state is unchanged."))
                     : Optional.empty();
         } catch (IOException unreadable) {
-            throw new IllegalStateException("the log's answer cannot be read", unreadable);
+            throw new IllegalStateException("cannot decode the response of the replicated state", unreadable);
         }
     }
 }

@@ -62,7 +62,10 @@ public final class HttpListeners {
         for (String host : hosts) {
             opened = opened.compose(shared -> open(new Listener(host, true), shared)
                     .recover(cause -> {
-                        log.log(Level.WARNING, "[HTTP] {0} Others do not reach this node there.", cause.getMessage());
+                        log.log(
+                                Level.WARNING,
+                                "[HTTP] {0} Other nodes cannot reach this node at that address.",
+                                cause.getMessage());
                         return Future.succeededFuture(shared);
                     }));
         }
@@ -127,7 +130,7 @@ public final class HttpListeners {
         server.updateSSLOptions(material.server())
                 .onFailure(cause -> log.log(
                         Level.ERROR,
-                        "[TLS] The listener could not take the new certificate, the old one stays",
+                        "[TLS] Failed to load the new certificate; the listener keeps the old one",
                         cause));
     }
 

@@ -27,7 +27,7 @@ public record Check(String allowed, Predicate<Object> holds, boolean raw) {
 
     public static Check text(int maxLength) {
         return new Check(
-                "a text of 1 to " + maxLength + " characters",
+                "a string of 1 to " + maxLength + " characters",
                 value -> value instanceof String text && !text.isEmpty() && text.length() <= maxLength);
     }
 
@@ -102,7 +102,7 @@ public record Check(String allowed, Predicate<Object> holds, boolean raw) {
     public static Check texts(int minCount, int maxCount, int maxLength) {
         Check each = text(maxLength);
         return new Check(
-                "a list of " + minCount + " to " + maxCount + " texts of 1 to " + maxLength + " characters",
+                "a list of " + minCount + " to " + maxCount + " strings of 1 to " + maxLength + " characters",
                 value -> elements(value)
                         .filter(list -> list.size() >= minCount
                                 && list.size() <= maxCount
@@ -113,7 +113,7 @@ public record Check(String allowed, Predicate<Object> holds, boolean raw) {
     /** An object whose values are texts. */
     public static Check textMap() {
         return new Check(
-                "an object whose values are texts",
+                "an object whose values are strings",
                 value -> members(value)
                         .filter(map -> map.values().stream().allMatch(String.class::isInstance))
                         .isPresent());

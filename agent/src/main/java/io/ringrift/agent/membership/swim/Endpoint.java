@@ -17,7 +17,7 @@ public record Endpoint(long high, long low, int port) {
 
     public Endpoint {
         if (!isPort(port)) {
-            throw new IllegalArgumentException("port " + port + ": allowed is 1-65535");
+            throw new IllegalArgumentException("port " + port + ": must be 1-65535");
         }
     }
 

@@ -35,10 +35,10 @@ public record MemberRecord(
     public MemberRecord {
         if (!isInstance(nodeId, instance)) {
             throw new IllegalArgumentException("node id '" + nodeId + "', instance " + Long.toHexString(instance)
-                    + ": allowed are 1-63 letters, digits, '.', '_', '-', and an instance made from that id");
+                    + ": must be 1-63 letters, digits, '.', '_', '-', and an instance made from that id");
         }
         if (incarnation < 0 || incarnation > MAX_INCARNATION) {
-            throw new IllegalArgumentException("incarnation " + incarnation + ": allowed is 0-" + MAX_INCARNATION);
+            throw new IllegalArgumentException("incarnation " + incarnation + ": must be 0-" + MAX_INCARNATION);
         }
     }
 

@@ -147,7 +147,7 @@ public final class OutputGateway {
         Iterator<String> next =
                 Placement.order(append.key().item().id(), view.get().voters()).iterator();
         if (!next.hasNext()) {
-            return Future.failedFuture(new ApiException(ErrorCode.NOT_READY, "This agent knows no voter yet."));
+            return Future.failedFuture(new ApiException(ErrorCode.NOT_READY, "No voter is known yet."));
         }
         List<Future<Stored>> copies = new ArrayList<>();
         while (copies.size() < Placement.COPIES && next.hasNext()) {

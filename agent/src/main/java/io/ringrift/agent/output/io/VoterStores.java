@@ -101,7 +101,8 @@ final class VoterStores {
     private static Stored stored(String voter, PeerTransport.Answer answer) {
         if (answer.status() == ErrorCode.NOT_FOUND.status()) {
             throw new ApiException(
-                    ErrorCode.UPGRADE_PENDING, "The voter " + voter + " runs a version that keeps no output.");
+                    ErrorCode.UPGRADE_PENDING,
+                    "The voter " + voter + " runs a version that does not store job output.");
         }
         if (answer.status() != 200) {
             boolean busy = ErrorCode.OVERLOADED

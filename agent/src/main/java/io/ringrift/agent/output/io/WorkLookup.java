@@ -52,7 +52,7 @@ record WorkLookup(StateApi state) {
                 default -> throw new IOException("it is not a work item");
             };
         } catch (IOException unreadable) {
-            throw new UncheckedIOException("the log's answer cannot be read", unreadable);
+            throw new UncheckedIOException("cannot decode the response of the replicated state", unreadable);
         }
     }
 }

@@ -68,7 +68,7 @@ public final class Recovery {
                 .findFirst();
         if (running.isEmpty() && !members.isEmpty() && disk.incarnation() > 0) {
             return Optional.of(new Step.Wait(members.getFirst().self().nodeId()
-                    + " is in the group of this recovery generation already, and its peer does not run yet."));
+                    + " has already joined the recovered group; waiting for its Raft peer to start."));
         }
         return running.or(() -> members.stream().findFirst())
                 .map(member -> join(member.founders(), member.origin()))

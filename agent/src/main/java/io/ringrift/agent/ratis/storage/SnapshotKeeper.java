@@ -96,7 +96,7 @@ public final class SnapshotKeeper {
         if (damage != null && !followsInLog(-1)) {
             throw new DamagedStateException(
                     "the snapshot " + found.getFirst().getFile().getPath() + " is damaged (" + damage.getMessage()
-                            + "), and what it held is not in the log any more. Other voters restore it if they are"
+                            + "), and the log no longer has its entries. The other voters restore it if they are"
                             + " a majority; otherwise move " + directory.root() + " away and restore a backup",
                     damage);
         }
@@ -159,7 +159,7 @@ public final class SnapshotKeeper {
                     begun.complete(applied.getIndex());
                 } catch (IOException | RuntimeException failed) {
                     freed.countDown();
-                    log.log(Level.WARNING, "[Raft] No snapshot was written: {0}", failed.getMessage());
+                    log.log(Level.WARNING, "[Raft] Failed to write a snapshot: {0}", failed.getMessage());
                     begun.completeExceptionally(failed);
                 }
             });

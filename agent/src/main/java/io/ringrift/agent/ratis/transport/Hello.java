@@ -38,8 +38,9 @@ record Hello(String from, String to) {
             throw new IOException("a connection must begin with a hello frame, not with " + frame.kind());
         }
         if (frame.call() < VERSION || frame.call() > NEWEST) {
-            throw new IOException("version " + frame.call() + " of the protocol between Raft's peers, here it is "
-                    + VERSION + " to " + NEWEST + ": an agent of another version");
+            throw new IOException(
+                    "the peer uses version " + frame.call() + " of the Raft protocol, but this agent supports "
+                            + VERSION + " to " + NEWEST + ": upgrade the older agent");
         }
         return new Hello(names[0], names[1]);
     }

@@ -120,7 +120,7 @@ final class PeerPort implements Closeable {
         if (listening.isClosed()) {
             return;
         }
-        log.log(Level.WARNING, "[Raft] No connection was accepted: {0}", failed.toString());
+        log.log(Level.WARNING, "[Raft] Failed to accept a connection: {0}", failed.toString());
         try {
             Thread.sleep(AFTER_FAILURE.toMillis());
         } catch (InterruptedException ended) {

@@ -34,7 +34,7 @@ final class Pulse {
                 Thread.ofPlatform().daemon().name("raft-pulse").start(this::run);
                 running = true;
             } catch (OutOfMemoryError noThread) {
-                log.log(Level.WARNING, "[Raft] No thread for heartbeats: {0}", noThread.getMessage());
+                log.log(Level.WARNING, "[Raft] Failed to start the heartbeat thread: {0}", noThread.getMessage());
             }
         }
     }

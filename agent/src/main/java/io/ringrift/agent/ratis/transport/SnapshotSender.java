@@ -47,7 +47,7 @@ final class SnapshotSender {
             snapshotDelayed = false;
             log.log(
                     Level.INFO,
-                    "[Raft] {0} has the snapshot of {1}",
+                    "[Raft] {0} has received the snapshot at {1}",
                     appender.getFollowerId(),
                     snapshot.getTermIndex());
             return true;
@@ -61,12 +61,16 @@ final class SnapshotSender {
     private void delayed(String why) {
         if (!snapshotDelayed) {
             snapshotDelayed = true;
-            log.log(Level.INFO, "[Raft] {0} has not got the snapshot yet: {1}", appender.getFollowerId(), why);
+            log.log(
+                    Level.INFO,
+                    "[Raft] Failed to send the snapshot to {0}, retrying: {1}",
+                    appender.getFollowerId(),
+                    why);
         }
     }
 
     private void refused(InstallSnapshotReplyProto reply) {
-        delayed("it answers " + reply.getResult());
+        delayed("it answered " + reply.getResult());
         if (reply.getResult() == InstallSnapshotResult.NOT_LEADER) {
             appender.onFollowerTerm(reply.getTerm());
         }

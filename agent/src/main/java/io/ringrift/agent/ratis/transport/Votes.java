@@ -20,8 +20,8 @@ import org.apache.ratis.server.RaftServer;
  * network may, so Raft's safety does not depend on them. Thread-safe.
  */
 final class Votes {
-    private static final String EARLY = "its leader is late, not gone";
-    private static final String OTHER_CANDIDATE = "another candidate goes first";
+    private static final String EARLY = "vote refused: the leader has not timed out yet";
+    private static final String OTHER_CANDIDATE = "vote refused: another candidate has priority";
 
     private final RaftServer server;
     private final Function<RequestVoteRequestProto, CompletableFuture<RequestVoteReplyProto>> network;

@@ -100,7 +100,8 @@ public final class RelayRoute {
                 .orElseThrow(() -> new ApiException(
                         ErrorCode.INVALID_REQUEST, "The parameter uri must be a route between agents."));
         Address address = topology.address(to)
-                .orElseThrow(() -> new ApiException(NO_ANSWER, "The relay knows no living member " + to + "."));
+                .orElseThrow(() -> new ApiException(
+                        NO_ANSWER, "The relay cannot forward to " + to + ": it is not a live member."));
         Optional.ofNullable(request.query().get("broken"))
                 .map(from -> brokenLink(from, to, address))
                 .filter(fault -> reportedUntil.size() < MAX_REPORTS || reportedUntil.containsKey(fault))

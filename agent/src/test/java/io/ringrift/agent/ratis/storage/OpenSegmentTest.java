@@ -73,8 +73,8 @@ class OpenSegmentTest {
                         new PeerPlan(leader, 1, RealPeers.VOTERS, PeerPlan.Way.RESUME, RaftProfile.THROTTLED))));
                 await().atMost(RealPeers.PATIENCE)
                         .untilAsserted(() -> assertThat(said.get().trouble())
-                                .hasValueSatisfying(why ->
-                                        assertThat(why).startsWith("Raft's peer does not start: Log entry corrupted")));
+                                .hasValueSatisfying(why -> assertThat(why)
+                                        .startsWith("The Raft peer failed to start: Log entry corrupted")));
             } finally {
                 host.close();
             }

@@ -240,7 +240,7 @@ class PeerLinkTest {
                             0,
                             new Hello(ASKS, ANSWERS).frame().body())
                     .writeTo(newer.getOutputStream());
-            assertThat(new String(newer.getInputStream().readAllBytes())).contains("an agent of another version");
+            assertThat(new String(newer.getInputStream().readAllBytes())).contains("upgrade the older agent");
         }
     }
 

@@ -56,7 +56,7 @@ public final class NodeWatch implements Supplier<NodeView>, AutoCloseable {
                 try {
                     watch();
                 } catch (RuntimeException failure) {
-                    LOG.log(Level.DEBUG, "Nodes cannot be watched now: {0}", failure.getMessage());
+                    LOG.log(Level.DEBUG, "Cannot watch nodes: {0}", failure.getMessage());
                 }
                 Thread.sleep(CHECK_AGAIN);
             }

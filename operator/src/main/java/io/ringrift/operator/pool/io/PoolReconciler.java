@@ -251,7 +251,7 @@ final class PoolReconciler {
         if (!failure.equals(lastFailure)) {
             String name =
                     pool.getMetadata().getNamespace() + "/" + pool.getMetadata().getName();
-            LOG.log(Level.WARNING, "The pool " + name + " cannot be reconciled now: " + failure, defect);
+            LOG.log(Level.WARNING, "Cannot reconcile the pool " + name + ": " + failure, defect);
         }
         lastFailure = failure;
         recorder.recordFailure(
