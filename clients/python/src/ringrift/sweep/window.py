@@ -306,7 +306,9 @@ class Window:
 
     def _deleted(self, work_id: str) -> WorkItem:
         wanted = self._unfinished[work_id]
-        return WorkItem(work_id, wanted["work_type"], wanted.get("config"), "cancelled", error="The work item was deleted.")
+        return WorkItem(
+            work_id, wanted["work_type"], wanted.get("config"), "cancelled", error="The work item was deleted."
+        )
 
     async def _explain_wait(self) -> None:
         if self._is_caller_busy or not self._unfinished:
