@@ -32,7 +32,7 @@ class RelayRouteTest {
                             "to=demo-1&uri=/cluster/relay", "400 .*uri must be.*",
                             "to=demo-1&uri=/drain", "400 .*uri must be.*",
                             "uri=/health/live", "400 .*to is missing.*",
-                            "to=demo-9&uri=/health/live", "504 .*no living member demo-9.*")
+                            "to=demo-9&uri=/health/live", "504 .*demo-9: it is not a live member.*")
                     .forEach((query, expected) -> {
                         var answer = agent.change("POST", "/cluster/relay?timeout_ms=30000&" + query, "-");
                         assertThat(answer.statusCode() + " " + answer.body().strip())

@@ -108,7 +108,7 @@ class BoundedDiskTest {
 
         assertThat(catchThrowable(() -> startAgain(voter)))
                 .hasStackTraceContaining("is damaged")
-                .hasStackTraceContaining("not in the log any more");
+                .hasStackTraceContaining("the log no longer has its entries");
     }
 
     @Test

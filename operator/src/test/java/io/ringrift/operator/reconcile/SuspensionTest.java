@@ -119,7 +119,7 @@ class SuspensionTest {
         operator.steps(10);
 
         assertThat(operator.world.alive()).isEqualTo(VOTERS);
-        assertThat(operator.condition("Progressing").getMessage()).contains("keeps demo-1, demo-2");
+        assertThat(operator.condition("Progressing").getMessage()).contains("cannot remove demo-1, demo-2");
     }
 
     @Test

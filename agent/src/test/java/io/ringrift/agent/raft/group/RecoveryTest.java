@@ -61,7 +61,7 @@ class RecoveryTest {
         stopped(C, LogEnd.NONE);
         PeerDisk founded = new PeerDisk(A, 2, List.of(A), Optional.empty(), Optional.of(NEW));
         heard.put("a", status(founded, false));
-        assertThat(why(next(disk(B, OLD)))).contains("a is in the group of this recovery generation already");
+        assertThat(why(next(disk(B, OLD)))).contains("a has already joined the recovered group");
         heard.put("a", status(founded, true));
         assertThat(plan(next(disk(B, OLD))))
                 .isEqualTo(new PeerPlan(B, 2, List.of(A), PeerPlan.Way.JOIN, RaftProfile.DEFAULT, Optional.of(NEW)));
