@@ -85,10 +85,12 @@ class RaftStagesIT {
             assertThat(ring.epoch()).isGreaterThan(epoch);
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(ring.behind("raft-leader")).containsExactly(ring.leader()));
+            int done = worker.completed().size();
             ring.awaitReadyWith(PODS.size());
+            await().atMost(PATIENCE).until(() -> worker.completed().size() > done + 5);
             worker.end();
             assertThat(worker.errors()).isEmpty();
-            assertThat(worker.completed()).hasSizeGreaterThan(10).doesNotHaveDuplicates();
+            assertThat(worker.completed()).doesNotHaveDuplicates();
             assertThat(new HashSet<>(worker.completed())).isEqualTo(new HashSet<>(worker.added()));
         }
     }
