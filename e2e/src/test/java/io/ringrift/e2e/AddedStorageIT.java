@@ -29,7 +29,7 @@ class AddedStorageIT {
     }
 
     @Test
-    void theStateMovesOntoTheVolumesAndThenOutlivesAllPods(Kubernetes kubernetes) throws IOException {
+    void theStateMovesOntoTheVolumesAndThenOutlivesAllPods(Kubernetes kubernetes, Release release) throws IOException {
         ring = RingRift.of(kubernetes, "added-storage", "late", "{stage: 4, replicas: 3}");
         ring.awaitReadyWith(PODS);
         try (var worker = ring.worker("late-0")) {
