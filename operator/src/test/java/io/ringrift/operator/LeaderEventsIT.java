@@ -157,6 +157,7 @@ class LeaderEventsIT {
                 // The operator stores a new leader first, and the conditions in a later write.
                 cluster.awaitMessage("LeaderElected", "typo-2 leads");
             }
+            assertThat(cluster.condition("LeaderElected").getMessage()).startsWith("typo-2 leads");
             assertThat(cluster.condition("Degraded").getMessage()).contains("limits.memory is 256m");
             assertThat(cluster.workload().get().getSpec()).isEqualTo(workload);
             assertThat(cluster.status().rollout().generation()).isEqualTo(rollout.generation());
