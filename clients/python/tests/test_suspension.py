@@ -33,6 +33,17 @@ def cluster(tmp_path):
         yield running
 
 
+def start_waiting(client, programs, ids):
+    """A wait that begins during a suspension fails, so this returns once the command has printed a finished item."""
+    client.work.submit("finished", work_id="early")
+    client.request("POST", "/work/claim", body={"node_id": "test", "work_types": ["finished"]})
+    for step in ("start", "complete"):
+        client.request("POST", f"/work/early/{step}", body={"node_id": "test"})
+    command = programs.start(*RINGRIFT, "work", "wait", "--json", "early", *ids)
+    command.logged('"early"')
+    return command
+
+
 @pytest.mark.parametrize(
     ("off", "awaits_lease"), [(STAGE_0, False), pytest.param(SHADOW, True, marks=pytest.mark.long)]
 )
@@ -51,7 +62,7 @@ def test_a_suspension_costs_no_attempt_result_or_output(cluster, client, program
         client.work.submit(work_type, work_id=work_id, max_attempts=1, timeout_seconds=TIMEOUT_SECONDS)
     client.work.submit("endless", work_id="orphan", max_attempts=1, heartbeat_seconds=15)
     client.work.submit("nobody", work_id="waiting")
-    command = programs.start(*RINGRIFT, "work", "wait", *ids)
+    command = start_waiting(client, programs, ids)
     with futures.ThreadPoolExecutor() as pool:
         waiter = pool.submit(client.work.wait, "a", 300)
         until("running jobs", lambda: all(client.work.get(one).status == "running" for one in [*ids, "orphan"]))
@@ -72,7 +83,7 @@ def test_a_suspension_costs_no_attempt_result_or_output(cluster, client, program
 
         tokens.configure()
         assert waiter.result(120).status == "completed"
-    assert command.wait(60) == 0
+    assert command.wait(60) == 0, command.output()
     assert "consensus.mode" in command.output()
     for work_id in ids:
         item = client.work.get(work_id)
