@@ -138,6 +138,13 @@ async def make_worker(
     return await inside.make_worker(at_once, grace)
 
 
+def complete_next(client: ringrift.Client, work_type: str, node_id: str) -> None:
+    """Completes a waiting item of this type, if there is one, without a worker."""
+    for item in client.request("POST", "/work/claim", body={"node_id": node_id, "work_types": [work_type]})["items"]:
+        for step in ("start", "complete"):
+            client.request("POST", f"/work/{item['work_id']}/{step}", body={"node_id": node_id})
+
+
 def given_back(client: ringrift.Client, work_id: str) -> ringrift.WorkItem:
     """Asserts that an item was interrupted once, at no cost, and returns it."""
     item = client.work.get(work_id)

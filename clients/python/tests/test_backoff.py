@@ -8,7 +8,7 @@ import ringrift
 from ringrift.worker.backoff import Backoff
 
 from .agents import until
-from .programs import working
+from .programs import complete_next, working
 
 
 def failing() -> Backoff:
@@ -90,9 +90,7 @@ def test_a_broken_worker_rests_while_another_succeeds(client: ringrift.Client, w
 
     def others_succeed_until_it_rests() -> bool:
         submit()
-        for item in client.request("POST", "/work/claim", body={"node_id": "good", "work_types": [work_type]})["items"]:
-            for step in ("start", "complete"):
-                client.request("POST", f"/work/{item['work_id']}/{step}", body={"node_id": "good"})
+        complete_next(client, work_type, "good")
         return client.work.get(submit()).pending_reason == "resting"
 
     client.worker(work_type)(lambda work: 1 / 0)

@@ -11,7 +11,7 @@ import ringrift
 
 from .agents import TOKEN, Cluster, until
 from .limited_tokens import Tokens, send
-from .programs import RINGRIFT, given_back
+from .programs import RINGRIFT, complete_next, given_back
 
 STAGE_0 = {"RINGRIFT_MEMBERSHIP_MODE": "http", "RINGRIFT_CONSENSUS_MODE": "bully", "RINGRIFT_RAFT_ENABLED": "false"}
 SHADOW = {"RINGRIFT_CONSENSUS_MODE": "bully", "RINGRIFT_RAFT_ENABLED": "true"}
@@ -36,9 +36,7 @@ def cluster(tmp_path):
 def start_waiting(client, programs, ids):
     """A wait that begins during a suspension fails, so this returns once the command has printed a finished item."""
     client.work.submit("finished", work_id="early")
-    client.request("POST", "/work/claim", body={"node_id": "test", "work_types": ["finished"]})
-    for step in ("start", "complete"):
-        client.request("POST", f"/work/early/{step}", body={"node_id": "test"})
+    complete_next(client, "finished", "test")
     command = programs.start(*RINGRIFT, "work", "wait", "--json", "early", *ids)
     command.logged('"early"')
     return command
