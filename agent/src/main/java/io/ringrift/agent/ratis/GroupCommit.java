@@ -1,5 +1,6 @@
 package io.ringrift.agent.ratis;
 
+import io.ringrift.agent.raft.authority.LeaderGate;
 import io.ringrift.agent.ratis.settings.RaftSettings;
 import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.ReplicatedState;
@@ -41,6 +42,7 @@ final class GroupCommit {
     private static final Outcome UPGRADE_PENDING = new Outcome.Failed(
             Kind.UPGRADE_PENDING, "Not all Raft voters are known to run a version that supports this request.");
 
+    private final LeaderGate gate;
     private final LongSupplier millis;
     private final IntSupplier newestEntry;
     private final IntSupplier newestReadable;
@@ -58,7 +60,6 @@ final class GroupCommit {
     private volatile long entries;
     private volatile long commands;
     private Optional<CompletableFuture<Void>> pausing = Optional.empty();
-    private Optional<Long> epoch = Optional.empty();
 
     /** Commands that came together, and what became of them; the last one to be known tells whoever waits. */
     private static final class Group {
@@ -96,12 +97,14 @@ final class GroupCommit {
      * @param later does something after a while, precise to a fraction of a millisecond
      */
     GroupCommit(
+            LeaderGate gate,
             LongSupplier millis,
             IntSupplier newestEntry,
             IntSupplier newestReadable,
             IntSupplier preferredEntry,
             Function<byte[], CompletionStage<Applied>> propose,
             BiConsumer<Duration, Runnable> later) {
+        this.gate = gate;
         this.millis = millis;
         this.newestEntry = newestEntry;
         this.newestReadable = newestReadable;
@@ -110,16 +113,13 @@ final class GroupCommit {
         this.later = later;
     }
 
-    /** Takes commands under this epoch from now on; with none, what waits fails and was surely not applied. */
-    void act(Optional<Long> under) {
-        List<Command> refused = new ArrayList<>();
+    /** Fails the waiting commands, which were surely not applied. Call it after the gate has closed. */
+    void refuseWaiting() {
+        List<Command> refused;
         synchronized (this) {
-            epoch = under;
-            if (under.isEmpty()) {
-                refused.addAll(waiting);
-                waiting.clear();
-                waitingBytes = 0;
-            }
+            refused = List.copyOf(waiting);
+            waiting.clear();
+            waitingBytes = 0;
         }
         refused.forEach(command -> command.end(NOT_LEADER));
     }
@@ -192,7 +192,7 @@ final class GroupCommit {
                     "The request is " + command.length + " bytes when encoded, and the limit is "
                             + RaftSettings.MAX_COMMAND + ". It was not applied."));
         }
-        if (epoch.isEmpty()) {
+        if (gate.epoch().isEmpty()) {
             return Optional.of(NOT_LEADER);
         }
         int kind = StateRequest.kind(command);
@@ -248,10 +248,7 @@ final class GroupCommit {
         if (batch.isEmpty()) {
             return;
         }
-        Optional<Long> under;
-        synchronized (this) {
-            under = epoch;
-        }
+        Optional<Long> under = gate.epoch();
         if (under.isEmpty()) {
             finished(batch, all(NOT_LEADER));
             return;

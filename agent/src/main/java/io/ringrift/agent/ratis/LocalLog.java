@@ -2,6 +2,7 @@ package io.ringrift.agent.ratis;
 
 import io.ringrift.agent.raft.DiskUse;
 import io.ringrift.agent.raft.RaftReport;
+import io.ringrift.agent.raft.authority.LeaderGate;
 import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
@@ -29,12 +30,11 @@ public final class LocalLog implements StateLog {
     private final GroupCommit commands;
     private final HandOver handOver;
     private final FullDisk fullDisk;
+    final LeaderGate gate = new LeaderGate();
     final QueueMemory queueMemory = new QueueMemory();
     private final List<Runnable> entryListeners = new CopyOnWriteArrayList<>();
     private volatile Runnable handOverListener = () -> {};
     private volatile WorkObserver workObserver = WorkObserver.NONE;
-    private volatile Optional<Long> acting = Optional.empty();
-    private volatile boolean permitted = true;
     private volatile DiskUse.Room roomOfMajority = DiskUse.Room.ENOUGH;
 
     /**
@@ -47,6 +47,7 @@ public final class LocalLog implements StateLog {
         this.latest = latest;
         this.changed = changed;
         this.commands = new GroupCommit(
+                gate,
                 this::entryMillis,
                 this::newestEntry,
                 () -> newestReadable(EntryKinds.FIRST),
@@ -58,15 +59,10 @@ public final class LocalLog implements StateLog {
         this.fullDisk = new FullDisk(commands::submit, this::readLocal);
     }
 
-    /** This node acts as leader under that epoch from now on, or no longer. */
-    void act(Optional<Long> epoch) {
-        acting = epoch;
-        commands.act(epoch);
-    }
-
-    /** Without permission no request is admitted, whatever {@link #act} said last. Never blocks. */
-    void permit(boolean wanted) {
-        permitted = wanted;
+    /** Closes the gate, and fails the waiting commands as not applied. */
+    void revoke() {
+        gate.revoke();
+        commands.refuseWaiting();
     }
 
     /** What room a majority of the voters' disks has; it counts while this node leads. */
@@ -98,21 +94,17 @@ public final class LocalLog implements StateLog {
 
     @Override
     public boolean mayAct() {
-        return permitted
-                && acting.filter(this::hasLease).isPresent()
-                && peer.get().filter(Peer::isLoading).isEmpty();
-    }
-
-    /** A peer that leads again has applied the epochs in between, so the epoch is read after the lease. */
-    boolean hasLease(long epoch) {
-        return peer.get()
-                .filter(running -> running.leaseLeft().isPresent() && running.appliedEpoch() <= epoch)
-                .isPresent();
+        return status() == LeaderGate.Status.ACTING;
     }
 
     @Override
     public boolean isLeaseLapsed() {
-        return permitted && acting.isPresent() && !mayAct();
+        LeaderGate.Status status = status();
+        return status == LeaderGate.Status.LAPSED || status == LeaderGate.Status.LOADING;
+    }
+
+    private LeaderGate.Status status() {
+        return peer.get().map(gate::status).orElse(LeaderGate.Status.NOT_LEADER);
     }
 
     @Override

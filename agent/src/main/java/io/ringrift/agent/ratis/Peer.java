@@ -4,6 +4,7 @@ import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.raft.DiskUse;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.RaftReport;
+import io.ringrift.agent.raft.authority.LeaderGate;
 import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.ReplicatedState;
 import java.time.Duration;
@@ -14,12 +15,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** A running Raft peer, in words that need no Raft library: an agent without Raft loads none of its classes. Thread-safe. */
-public interface Peer {
+public interface Peer extends LeaderGate.Facts {
     /** What it says of itself now; {@code disk} is left empty. */
     RaftReport report();
 
     /** How much longer it may act as leader by what voters answered; empty where it does not lead or may not. */
     Optional<Duration> leaseLeft();
+
+    @Override
+    default boolean hasLease() {
+        return leaseLeft().isPresent();
+    }
 
     /** The highest kind of entry ({@link io.ringrift.agent.state.EntryKinds}) that every voter reads, as far as this peer knows; of use where it leads. */
     int newestEntry();
@@ -37,12 +43,6 @@ public interface Peer {
     CompletionStage<Applied> propose(byte[] entry);
 
     <T> T read(Function<ReplicatedState, T> how);
-
-    /** See {@link ReplicatedState#isLoading}. */
-    boolean isLoading();
-
-    /** {@link ReplicatedState#epoch}, without waiting for the state's lock. */
-    long appliedEpoch();
 
     /** The index of the last applied entry, also after {@link #close}; negative if there is none. */
     long appliedIndex();

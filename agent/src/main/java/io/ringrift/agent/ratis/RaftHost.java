@@ -15,6 +15,7 @@ import io.ringrift.agent.raft.RaftOrder;
 import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.RaftReport.State;
 import io.ringrift.agent.raft.RaftRole;
+import io.ringrift.agent.raft.authority.LeaderGate;
 import io.ringrift.agent.raft.authority.Supervision;
 import io.ringrift.agent.ratis.settings.RaftTls;
 import io.ringrift.agent.ratis.storage.DamagedStateException;
@@ -165,14 +166,14 @@ public final class RaftHost implements RaftPort {
 
     @Override
     public boolean hasLease(long epoch) {
-        return localLog.hasLease(epoch);
+        Peer running = peer;
+        return running != null && LeaderGate.holdsLease(epoch, running);
     }
 
     @Override
     public void carryOut(RaftOrder order) {
-        // The members may elect another leader at once, while this order still waits for a busy thread.
         if (order instanceof RaftOrder.Act(Optional<Long> epoch)) {
-            localLog.permit(epoch.isPresent());
+            localLog.gate.ordered(epoch);
         }
         run(() -> {
             switch (order) {
@@ -182,7 +183,7 @@ public final class RaftHost implements RaftPort {
                 case RaftOrder.Run(Optional<PeerPlan> wanted) -> change(wanted);
                 case RaftOrder.Addresses(Map<PeerId, Address> byPeer) -> move(byPeer);
                 case RaftOrder.Begin(long term, long epoch) -> begin(term, epoch);
-                case RaftOrder.Act(Optional<Long> epoch) -> act(epoch);
+                case RaftOrder.Act(Optional<Long> epoch) -> epoch.ifPresentOrElse(this::act, localLog::revoke);
                 case RaftOrder.Reconfigure reconfigure -> reconfigure(reconfigure);
                 case RaftOrder.Abstain(boolean wanted) -> abstain(wanted);
                 case RaftOrder.Room(DiskUse.Room ofMajority) -> localLog.room(ofMajority);
@@ -327,7 +328,7 @@ public final class RaftHost implements RaftPort {
     }
 
     private void stop() {
-        act(Optional.empty());
+        localLog.revoke();
         death.end();
         Peer running = peer;
         peer = null;
@@ -416,10 +417,9 @@ public final class RaftHost implements RaftPort {
         };
     }
 
-    private void act(Optional<Long> epoch) {
-        epoch.ifPresent(begun ->
-                log.log(Level.INFO, "[Raft] Became leader for term {0} (epoch {1})", text(latest.term()), text(begun)));
-        localLog.act(epoch);
+    private void act(long epoch) {
+        log.log(Level.INFO, "[Raft] Became leader for term {0} (epoch {1})", text(latest.term()), text(epoch));
+        localLog.gate.grant(epoch);
     }
 
     private void reconfigure(RaftOrder.Reconfigure order) {

@@ -2,6 +2,7 @@ package io.ringrift.agent.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringrift.agent.raft.authority.LeaderGate;
 import io.ringrift.agent.ratis.settings.RaftSettings;
 import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.forward.Outcome;
@@ -27,7 +28,9 @@ class GroupCommitTest {
     private int newestEntry = EntryKinds.FIRST;
     private int preferredEntry = EntryKinds.FIRST;
     private byte[] latest = new byte[0];
+    private final LeaderGate gate = new LeaderGate();
     private final GroupCommit commands = new GroupCommit(
+            gate,
             () -> 1,
             () -> newestEntry,
             () -> newestEntry,
@@ -39,6 +42,11 @@ class GroupCommitTest {
                 return applied;
             },
             (wait, what) -> delayed.add(what));
+
+    private void lead() {
+        gate.ordered(Optional.of(1L));
+        gate.grant(1);
+    }
 
     private void apply(int commandCount) {
         List<byte[]> results = new ArrayList<>();
@@ -74,7 +82,7 @@ class GroupCommitTest {
 
     @Test
     void whatArrivesWhileAnEntryIsUnderWaySharesTheNext() {
-        commands.act(Optional.of(1L));
+        lead();
         var first = submit(1);
         var second = submit(2);
         var third = submit(3);
@@ -94,18 +102,33 @@ class GroupCommitTest {
     @Test
     void whatWaitsIsSurelyNotAppliedWhenLeadershipEnds() {
         assertThat(kind(submit(1))).isEqualTo(Kind.NOT_LEADER);
-        commands.act(Optional.of(1L));
+        lead();
         var underWay = submit(1);
         var waits = submit(2);
-        commands.act(Optional.empty());
+        gate.revoke();
+        commands.refuseWaiting();
         assertThat(kind(waits)).isEqualTo(Kind.NOT_LEADER);
         proposed.remove().complete(new Applied(false, 2, Optional.of("n2"), List.of()));
         assertThat(kind(underWay)).isEqualTo(Kind.NOT_LEADER);
     }
 
     @Test
+    void nothingIsProposedOnceTheOrderToStopIsGiven() {
+        lead();
+        submit(1);
+        var waits = submit(2);
+        gate.ordered(Optional.empty());
+        assertThat(kind(submit(3))).isEqualTo(Kind.NOT_LEADER);
+
+        apply(1);
+        delayed.remove().run();
+        assertThat(kind(waits)).isEqualTo(Kind.NOT_LEADER);
+        assertThat(proposed).isEmpty();
+    }
+
+    @Test
     void aPauseWaitsForWhatIsUnderWayAndKeepsWhatComes() {
-        commands.act(Optional.of(1L));
+        lead();
         submit(1);
         var paused = commands.pause().toCompletableFuture();
         var later = submit(2);
@@ -125,7 +148,7 @@ class GroupCommitTest {
 
     @Test
     void whatSomeVoterWouldNotReadIsRefusedUntilAllDo() {
-        commands.act(Optional.of(1L));
+        lead();
         byte[] later =
                 StateRequest.of(new Command.DeleteKey("k", OptionalLong.of(1))).encode();
 
@@ -139,7 +162,7 @@ class GroupCommitTest {
 
     @Test
     void anEntryIsOfTheKindThatIsPreferredWhereEveryVoterReadsIt() {
-        commands.act(Optional.of(1L));
+        lead();
         preferredEntry = EntryKinds.NEWEST;
         commands.submit(List.of(new byte[] {1}));
         assertThat(EntryKinds.kind(latest)).isEqualTo(EntryKinds.FIRST);
@@ -153,7 +176,7 @@ class GroupCommitTest {
 
     @Test
     void moreThanMayWaitIsRefusedAtOnce() {
-        commands.act(Optional.of(1L));
+        lead();
         commands.submit(List.of(new byte[1 << 20]));
         Optional<Kind> refused = Optional.empty();
         for (int i = 0; i < 40 && refused.isEmpty(); i++) {
@@ -165,7 +188,7 @@ class GroupCommitTest {
 
     @Test
     void whatComesTogetherSharesAnEntryAndIsToldTogether() {
-        commands.act(Optional.of(1L));
+        lead();
         var together = submit(1, 2, 3);
         assertThat(proposed).hasSize(1);
         assertThat(together.toCompletableFuture()).isNotDone();
@@ -178,7 +201,7 @@ class GroupCommitTest {
 
     @Test
     void whatDoesNotFitOneEntryGoesOnInTheNextAndOneThatFitsNowhereFailsAlone() {
-        commands.act(Optional.of(1L));
+        lead();
         byte[] half = new byte[RaftSettings.MAX_COMMAND / 2 + 1];
         var together = commands.submit(List.of(half, half, new byte[RaftSettings.MAX_COMMAND + 1], half));
         apply(1);
@@ -195,7 +218,7 @@ class GroupCommitTest {
 
     @Test
     void whoeverIsAnsweredJoinsThoseWhoWait() {
-        commands.act(Optional.of(1L));
+        lead();
         submit(1, 2);
         var waited = submit(3);
         apply(2);

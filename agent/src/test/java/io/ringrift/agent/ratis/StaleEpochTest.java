@@ -20,7 +20,8 @@ class StaleEpochTest {
             Peer peer = group.peers.get(leader);
             LocalLog log = new LocalLog(leader.nodeId(), () -> Optional.of(peer), peer::report, () -> {});
             begin(peer, 2, leader.nodeId());
-            log.act(Optional.of(2L));
+            log.gate.ordered(Optional.of(2L));
+            log.gate.grant(2);
             await().until(log::mayAct);
 
             begin(peer, 4, "another");
@@ -29,7 +30,8 @@ class StaleEpochTest {
             assertThat(log.mayAct()).isFalse();
 
             begin(peer, 6, leader.nodeId());
-            log.act(Optional.of(6L));
+            log.gate.ordered(Optional.of(6L));
+            log.gate.grant(6);
             await().until(log::mayAct);
         }
     }

@@ -4,6 +4,7 @@ import io.ringrift.agent.election.Epochs;
 import io.ringrift.agent.raft.LogEnd;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.RaftRole;
+import io.ringrift.agent.raft.authority.LeaderGate;
 import io.ringrift.agent.raft.authority.RaftAuthority;
 import io.ringrift.agent.raft.failover.FormerLeases;
 import java.util.HashMap;
@@ -34,8 +35,7 @@ final class SimPeer {
     long leaderSince;
     long heardLeader;
     FormerLeases leases = new FormerLeases(0);
-    Optional<Long> acting = Optional.empty();
-    boolean permitted;
+    final LeaderGate gate = new LeaderGate();
     boolean abstains;
     long latestTerm;
     boolean reporting;
@@ -70,7 +70,7 @@ final class SimPeer {
         ready = false;
         commit = 0;
         leader = Optional.empty();
-        acting = Optional.empty();
+        gate.revoke();
         abstains = false;
     }
 
@@ -103,6 +103,6 @@ final class SimPeer {
     @Override
     public String toString() {
         return "%s: %s, runs %s, group %d %s, %s term %d, log %d, committed %d, acts %s"
-                .formatted(self, node.runs(), runs, incarnation, group(), role, term, log.size(), commit, acting);
+                .formatted(self, node.runs(), runs, incarnation, group(), role, term, log.size(), commit, gate.epoch());
     }
 }

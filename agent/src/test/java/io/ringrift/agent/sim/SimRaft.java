@@ -8,6 +8,7 @@ import io.ringrift.agent.raft.RaftOrder;
 import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.RaftReport.State;
 import io.ringrift.agent.raft.RaftRole;
+import io.ringrift.agent.raft.authority.LeaderGate;
 import io.ringrift.agent.raft.failover.FormerLeases;
 import java.time.Duration;
 import java.util.HashMap;
@@ -96,11 +97,28 @@ final class SimRaft {
     /** The epoch under which a node takes commands at this moment; 0 for none. */
     long acts(Simulation.Node node) {
         SimPeer host = host(node);
-        return host.acting
-                .filter(epoch -> host.permitted)
-                .filter(epoch ->
-                        rounds.hasLease(host) && host.log.applied(host.commit).epoch() <= epoch)
-                .orElse(0L);
+        return host.gate.status(facts(host)) == LeaderGate.Status.ACTING
+                ? host.gate.epoch().orElseThrow()
+                : 0;
+    }
+
+    private LeaderGate.Facts facts(SimPeer host) {
+        return new LeaderGate.Facts() {
+            @Override
+            public boolean hasLease() {
+                return rounds.hasLease(host);
+            }
+
+            @Override
+            public long appliedEpoch() {
+                return host.log.applied(host.commit).epoch();
+            }
+
+            @Override
+            public boolean isLoading() {
+                return false;
+            }
+        };
     }
 
     /** A voter stands at once, whatever it hears: as after a lost connection, or a hand-over. */
@@ -127,7 +145,7 @@ final class SimRaft {
     void carryOut(Simulation.Node node, RaftOrder order) {
         SimPeer host = host(node);
         if (order instanceof RaftOrder.Act(Optional<Long> epoch)) {
-            host.permitted = epoch.isPresent();
+            host.gate.ordered(epoch);
         }
         host.ordersOrdered = inTurn(host.ordersOrdered);
         simulation.input(node, Duration.ofNanos(host.ordersOrdered - simulation.nanos()), () -> obey(host, order));
@@ -160,7 +178,7 @@ final class SimRaft {
                     host.log = host.log.with(new RaftLog.Begin(term, epoch, host.node.id));
                 }
             }
-            case RaftOrder.Act(Optional<Long> epoch) -> host.acting = epoch;
+            case RaftOrder.Act(Optional<Long> epoch) -> epoch.ifPresentOrElse(host.gate::grant, host.gate::revoke);
             case RaftOrder.Reconfigure change -> reconfigure(host, change);
             case RaftOrder.Abstain(boolean wanted) -> host.abstains = wanted;
             case RaftOrder.Room _ -> {}
