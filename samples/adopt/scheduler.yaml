@@ -24,7 +24,7 @@ spec:
     spec:
       containers:
         - name: scheduler
-          image: ringrift/worker:0.5.0  # any image with Python; the service uses only the standard library
+          image: ringrift/worker:0.6.0  # any image with Python; the service uses only the standard library
           command: [python, /app/scheduler.py]
           env:
             - {name: ELECTION, value: own}
