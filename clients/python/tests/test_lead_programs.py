@@ -10,12 +10,13 @@ import sys
 import textwrap
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
 
 import ringrift
+from ringrift.lead_call import LeadCall, StopState
 
 from .agents import Cluster, until
 from .manual import blocks
@@ -128,6 +129,21 @@ def test_a_function_gets_its_epoch_and_is_woken(client: ringrift.Client, program
     program.terminate()
 
     assert program.wait(30) == 0
+
+
+async def exit_in_a_task(status: object) -> None:
+    sys.exit(status)
+
+
+@pytest.mark.parametrize("status", [0, None, 1, "usage"])
+@pytest.mark.parametrize("start", [sys.exit, exit_in_a_task, lambda status: asyncio.to_thread(sys.exit, status)])
+def test_an_exit_with_status_0_is_a_return(start: Callable[[object], object], status: object) -> None:
+    async def is_restarted() -> bool:
+        call = LeadCall(start, status, StopState())
+        await asyncio.wait([call._running.result])
+        return call.failed.done()
+
+    assert asyncio.run(is_restarted()) == bool(status)
 
 
 def lose_leadership(program: Program) -> None:

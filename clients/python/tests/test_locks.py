@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import ctypes
 import multiprocessing
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -14,7 +15,7 @@ from ringrift.locks import AsyncLock
 from ringrift.running import Interruptible
 
 from .manual import blocks
-from .programs import MARK, Programs, all_end
+from .programs import MARK, RINGRIFT, Programs, all_end
 from .test_client import take_away
 from .test_guard import is_free
 
@@ -138,3 +139,50 @@ def test_an_interruption_that_arrives_with_the_lock_releases_it(
         pass
 
     assert is_free(client, "interrupted")
+
+
+@pytest.mark.parametrize("then", ["leaves", "awaits", "checks"])
+def test_a_lock_that_expires_while_the_loop_is_blocked_is_reported(
+    environment: dict[str, str], caplog: pytest.LogCaptureFixture, then: str
+) -> None:
+    async def main() -> None:
+        async with ringrift.AsyncClient() as client, client.lock(then, ttl=1) as lock:
+            time.sleep(1)  # noqa: ASYNC251 (as a blocking driver does)
+            if then == "awaits":
+                await asyncio.sleep(60)
+            assert then != "checks" or lock.lost
+
+    with pytest.raises(ringrift.LockLost):
+        asyncio.run(main())
+    assert caplog.text.count("blocked the event loop") == 1
+
+
+def test_a_lock_that_expires_while_the_gil_is_held_is_reported(client: ringrift.Client) -> None:
+    with pytest.raises(ringrift.LockLost), client.lock("gil", ttl=1):
+        ctypes.PyDLL(None).sleep(1)
+
+
+def test_a_loss_that_only_the_release_reveals_is_reported(client: ringrift.Client, programs: Programs) -> None:
+    with pytest.raises(ringrift.LockLost), client.lock("taken", ttl=600):
+        take_away(client, "taken")
+
+    script = MARK + "mark held; while [ -e held ]; do sleep 0.1; done"
+    command = programs.start(*RINGRIFT, "lock", "taken", "--ttl=600", "--", "sh", "-c", script)
+    programs.marked("held")
+    take_away(client, "taken")
+    (programs.directory / "held").unlink()
+
+    assert command.wait(30) != 0
+    assert "was lost while in use" in command.output()
+
+
+def test_a_loss_does_not_swallow_a_cancellation(client: ringrift.Client, caplog: pytest.LogCaptureFixture) -> None:
+    async def main() -> None:
+        async with ringrift.AsyncClient() as own, own.lock("cancelled", ttl=600):
+            take_away(client, "cancelled")
+            asyncio.current_task().cancel()
+            await asyncio.sleep(60)
+
+    with pytest.raises(asyncio.CancelledError):
+        asyncio.run(main())
+    assert "Lost the lock cancelled" in caplog.text

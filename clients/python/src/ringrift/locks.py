@@ -26,6 +26,10 @@ from .transport import Transport, segment
 log = logging.getLogger("ringrift")
 
 _LONGEST_WAIT = 20
+_STALLED = (
+    "It was not renewed in time, because the process was paused, or a call blocked the event loop or held the GIL. "
+    "Increase ttl, or in async code run blocking calls with asyncio.to_thread."
+)
 # The locks that are held inside a `with`, by process, thread or task, cluster and name.
 _entered: dict[tuple[object, ...], AsyncLock] = {}
 
@@ -35,8 +39,7 @@ class AsyncLock:
 
     :ivar name: of the lock
     :ivar token: the fencing token, higher than that of every lock before; to be sent to whatever the lock protects
-    :ivar lost: it is held no more, though nobody has released it
-    :ivar on_lost: is told of that on the event loop; None: the task that entered the lock is cancelled
+    :ivar on_lost: is told of its loss on the event loop; None: the task that entered the lock is cancelled
     """
 
     def __init__(
@@ -57,7 +60,6 @@ class AsyncLock:
             raise ValueError(f"ttl={ttl}: must be 1 to 86400 seconds")
         self.name = name
         self.token = 0
-        self.lost = False
         self.on_lost: Callable[[], None] | None = None
         self._transport = transport
         self._path = f"/locks/{segment(name)}"
@@ -66,7 +68,9 @@ class AsyncLock:
         self._margin = ttl / 10 if margin is None else to_seconds("margin", margin)
         # Another one for every lock that is taken: nobody shares it, not even within this process.
         self._owner = ""
+        self._clock: Callable[[], float] = time.monotonic
         self._since = 0.0
+        self._lost = self._cancelled_holder = False
         self._keeper: asyncio.Task[None] | None = None
         self._holder: asyncio.Task[Any] | None = None
         self._thread: threading.Thread | None = None
@@ -75,12 +79,20 @@ class AsyncLock:
         self._turn = asyncio.Lock()
         self._acquired = False
 
+    @property
+    def lost(self) -> bool:
+        """Whether the lock has expired or was taken away. This is also right while the event loop is blocked."""
+        if self._keeper is not None and self._left() <= 0:
+            self._lost = True
+        return self._lost
+
     async def acquire(self) -> None:
         """Takes the lock and keeps it until it is released.
 
         :raises Locked: somebody else held it for as long as was waited
         """
-        began = asyncio.get_running_loop().time()
+        self._clock = asyncio.get_running_loop().time
+        began = self._clock()
         if self.lost and not self._entry:
             await self.release()  # Outside a `with`, a lost lock may be acquired again without a release.
         await self._take_turn()
@@ -107,9 +119,9 @@ class AsyncLock:
             )
 
     async def _acquire(self, began: float) -> None:
-        self.lost = False
+        self._lost = self._cancelled_holder = False
         self._owner = f"{self._transport.settings.node_id or host_name()}/{os.getpid()}-{secrets.token_hex(4)}"
-        clock = asyncio.get_running_loop().time
+        clock = self._clock
         try:
             while True:
                 left = _LONGEST_WAIT if self._wait is None else int(self._wait - (clock() - began))
@@ -136,20 +148,23 @@ class AsyncLock:
         if _entered.get(self._entry) is self:
             del _entered[self._entry]
         self._entry = ()
-        if self._keeper is not None:
-            self._keeper.cancel()
-            self._keeper = None
+        lost, keeper, self._keeper = self.lost, self._keeper, None
+        is_unreported = keeper is not None and keeper.cancel()
         try:
-            if not self.lost:
+            if not lost:
                 await asyncio.shield(self._release(self._owner, self.token))
+            elif is_unreported:
+                self._report_loss(_STALLED)
         finally:
             self._turn.release()
 
     async def _release(self, owner: str, token: int) -> None:
         try:
-            await self._ask("release", {"owner": owner, "token": token}, timeout=5.0)
-        except (NotOwner, NotFound):
-            pass
+            # Its idempotency key keeps a repeated release from looking like a loss.
+            await self._ask("release", {"owner": owner, "token": token}, key=None, timeout=5.0)
+        except (NotOwner, NotFound) as refusal:
+            if owner == self._owner and self._left() > 0:  # Otherwise it may have expired after its use.
+                self._report_loss(refusal)
         except RingRiftError as error:
             log.warning("Cannot release the lock %s; it expires within %d s: %s", self.name, self._ttl, error)
 
@@ -179,9 +194,9 @@ class AsyncLock:
         await self.release()
         if not self.lost or self.on_lost is not None:
             return
-        if holder is not None and hasattr(holder, "uncancel") and holder.uncancel() > 0:
+        if self._cancelled_holder and holder is not None and hasattr(holder, "uncancel") and holder.uncancel() > 0:
             return  # Somebody else has cancelled it as well.
-        if error is None or isinstance(error, asyncio.CancelledError):
+        if error is None or (self._cancelled_holder and isinstance(error, asyncio.CancelledError)):
             raise self.loss() from None
 
     def loss(self) -> LockLost:
@@ -209,36 +224,45 @@ class AsyncLock:
                 await self._ask("release", {"owner": owner, "token": held["token"]}, timeout=2.0)
 
     async def _keep(self, began: float, earlier: Container[object]) -> None:
-        clock = asyncio.get_running_loop().time
-        while clock() < self._end():
-            await asyncio.sleep(max(0.0, min(self._since + self._ttl / 3, self._end()) - clock()))
-            try:
-                await self._renew(within=self._end() - clock())
-            except (NotOwner, NotFound) as over:
-                log.warning("Lost the lock %s: %s", self.name, over)
-                break
-            except RingRiftError as error:
-                log.warning("The lock %s could not be renewed: %s", self.name, error)
-                await asyncio.sleep(max(0.0, min(1.0, self._end() - clock())))
-        self.lost = True
+        reason = await self._renew_until_lost()
         task = self._holder if self.on_lost is None else None
         processes = Processes(processes_with_delegates(self._thread, task, began, earlier))
-        if self.on_lost is not None:
-            self.on_lost()
-        elif task is not None:
-            task.cancel()
+        self._report_loss(reason)
+        self._cancelled_holder = task is not None and task.cancel()
         processes.send(signal.SIGTERM)
         asyncio.get_running_loop().call_later(self._margin / 2, processes.kill)
 
+    async def _renew_until_lost(self) -> str | RingRiftError:
+        reason: str | RingRiftError = _STALLED
+        while True:
+            await asyncio.sleep(min(self._since + self._ttl / 3 - self._clock(), self._left() / 2))
+            if self.lost:
+                return reason
+            try:
+                await self._renew(within=self._left())
+                reason = _STALLED
+            except (NotOwner, NotFound) as refusal:
+                return refusal
+            except RingRiftError as error:
+                log.warning("The lock %s could not be renewed: %s", self.name, error)
+                reason = error
+                await asyncio.sleep(min(1.0, self._left()))
+
+    def _report_loss(self, reason: str | RingRiftError) -> None:
+        self._lost = True
+        log.warning("Lost the lock %s: %s", self.name, reason)
+        if self.on_lost is not None:
+            self.on_lost()
+
     async def _renew(self, within: float) -> None:
-        sent = asyncio.get_running_loop().time()
+        sent = self._clock()
         left = max(0.1, within)
         await self._ask("renew", {"owner": self._owner, "token": self.token}, timeout=left, answer_within=left / 3)
         self._since = sent
 
-    def _end(self) -> float:
-        """When it may be over at the earliest, less the margin."""
-        return self._since + self._ttl - self._margin
+    def _left(self) -> float:
+        """Seconds until it may be over at the earliest, less the margin."""
+        return self._since + self._ttl - self._margin - self._clock()
 
-    async def _ask(self, what: str, body: dict[str, Any], **how: Any) -> Any:
-        return await self._transport.request("POST", f"{self._path}/{what}", body=body, key="", **how)
+    async def _ask(self, what: str, body: dict[str, Any], key: str | None = "", **how: Any) -> Any:
+        return await self._transport.request("POST", f"{self._path}/{what}", body=body, key=key, **how)

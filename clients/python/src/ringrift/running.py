@@ -47,11 +47,18 @@ class Interruptible:
                 _raise_in(self._thread, kind)
 
 
+def is_clean_exit(error: BaseException) -> bool:
+    """Whether this is `sys.exit(0)`, which counts as a return: the `main` of a command often ends so."""
+    return isinstance(error, SystemExit) and error.code in (None, 0)
+
+
 async def _contained(function: Callable[..., Any], arguments: tuple[Any, ...]) -> Any:
     """An exit that is raised in a task would end the event loop."""
     try:
         return await function(*arguments)
     except (SystemExit, KeyboardInterrupt) as leaving:
+        if is_clean_exit(leaving):
+            return None
         raise RuntimeError(f"the function raised {leaving!r}") from leaving
 
 
@@ -136,7 +143,7 @@ class Running:
             self.task.add_done_callback(self._end_task)
             if self._interrupted:
                 self._loop.call_soon(self.task.cancel)
-        elif error is None:
+        elif error is None or is_clean_exit(error):
             self.result.set_result(value)
         elif isinstance(error, StopIteration):
             self.result.set_exception(RuntimeError(f"the function raised {error!r}"))

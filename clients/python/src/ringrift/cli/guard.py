@@ -32,7 +32,7 @@ async def under_lock(
 
     :param grace: seconds from SIGTERM to SIGKILL when the lock is being lost; both come before it expires
     :raises Locked: somebody else holds it
-    :raises LockLost: the command was stopped
+    :raises LockLost: the command was stopped, or has run without the lock
     """
     margin = grace + ttl / 10
     if margin > ttl / 2:
@@ -45,8 +45,10 @@ async def under_lock(
         status = await _guard(command, {"RINGRIFT_LOCK_TOKEN": str(lock.token)}, lost.wait, grace)
     finally:
         await lock.release()
-    if status is None or lost.is_set():
+    if status is None:
         raise LockLost(f"The lock {name} (token {lock.token}) was lost; the command was stopped.")
+    if lock.lost:
+        raise lock.loss()
     return status
 
 

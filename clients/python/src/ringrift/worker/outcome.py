@@ -11,6 +11,7 @@ from datetime import datetime, timedelta, timezone
 from typing import Any, Literal
 
 from ..errors import GiveUp, Interrupted, Postpone, Retry
+from ..running import is_clean_exit
 from ..values import cut, describe, encode, plain
 from .stacks import is_ours
 
@@ -57,7 +58,7 @@ class Outcome:
     @staticmethod
     def of_error(error: BaseException, stopping: bool) -> Outcome:
         """:param stopping: the worker is shutting down, so an exit with status 0 does not show that the work is done"""
-        if isinstance(error, SystemExit) and error.code in (None, 0):
+        if is_clean_exit(error):
             return INTERRUPTED if stopping else Outcome("completed")
         if isinstance(error, Retry):
             message = _message(error) or "it raised Retry"

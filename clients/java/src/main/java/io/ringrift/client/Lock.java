@@ -145,10 +145,9 @@ public final class Lock implements AutoCloseable {
         }
         Interrupts.deferred(() -> {
             stopKeeping();
-            if (!lost.isDone() && !isOver()) {
-                release(api, lease);
-            } else {
-                lost.complete(null);
+            // A refusal that comes late proves nothing: the lock may have expired after its use.
+            if (!lost.isDone() && (isOver() || (!release(api, lease) && !isOver()))) {
+                reportLoss();
             }
         });
         if (lost.isDone()) {
@@ -170,16 +169,24 @@ public final class Lock implements AutoCloseable {
         }
     }
 
-    private static void release(Api api, Lease held) {
+    private void reportLoss() {
+        LOG.log(Level.WARNING, "Lost the lock " + name() + ".");
+        lost.complete(null);
+    }
+
+    /** Returns false if the agent says that the lock was no longer held. */
+    private static boolean release(Api api, Lease held) {
         try {
             new Locks(api.with(Patience.of(LAST_WORDS))).release(held);
         } catch (RingRiftException | CancellationException failure) {
-            if (!(failure instanceof ApiException refused && refused.is(GONE))) {
-                LOG.log(
-                        Level.WARNING,
-                        "The lock " + held.name() + " could not be released, and will expire: " + failure.getMessage());
+            if (failure instanceof ApiException refused && refused.is(GONE)) {
+                return false;
             }
+            LOG.log(
+                    Level.WARNING,
+                    "The lock " + held.name() + " could not be released, and will expire: " + failure.getMessage());
         }
+        return true;
     }
 
     private void keep() {
@@ -197,8 +204,7 @@ public final class Lock implements AutoCloseable {
                     Thread.sleep(Math.max(0, Patience.shorter(PAUSE, left()).toMillis()));
                 }
             }
-            LOG.log(Level.WARNING, "Lost the lock " + name() + ".");
-            lost.complete(null);
+            reportLoss();
         } catch (InterruptedException | CancellationException closed) {
             LOG.log(Level.DEBUG, "Stopped renewing the lock " + name() + ".");
         } finally {

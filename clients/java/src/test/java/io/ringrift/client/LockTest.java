@@ -54,6 +54,17 @@ class LockTest {
     }
 
     @Test
+    void aLossThatOnlyTheReleaseRevealsIsReported() throws IOException {
+        try (StubAgent agent = new StubAgent(question ->
+                question.target().endsWith("/release") ? Answer.refused(409, "NOT_OWNER") : heldBy("n-0"))) {
+            Lock lock = client(agent).lock("shard");
+
+            assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::close);
+            assertThat(lock.isLost()).isTrue();
+        }
+    }
+
+    @Test
     void anOutageAfterASlowGrantDoesNotEndAnUnlimitedWait() throws Exception {
         AtomicInteger grants = new AtomicInteger();
         try (StubAgent agent = new StubAgent(question -> {
