@@ -121,7 +121,8 @@ func objects(ctx context.Context, server *kube.Server, r *cluster.Resource, file
 	for i := range events {
 		event := &events[i]
 		fmt.Fprintf(&lines, "%s %s %s %s/%s: %s\n", kube.EventTime(event).UTC().Format(time.RFC3339), event.Type, event.Reason,
-			event.InvolvedObject.Kind, event.InvolvedObject.Name, text.Visible(event.Message))
+			event.InvolvedObject.Kind, event.InvolvedObject.Name,
+			text.Visible(support.EventMessage(event.Reason, event.InvolvedObject.FieldPath, event.Message)))
 	}
 	files.Text("events.txt", lines.String())
 }

@@ -32,13 +32,16 @@ func outline(value any) any {
 		for key, inner := range value {
 			switch key {
 			case "managedFields":
+			case "secretData", "hooks":
+				// The first is the whole spec. A hook's URL is often its own credential.
+				result[key] = removed
 			case "annotations":
 				result[key] = annotations(inner)
 			case "containers", "initContainers", "ephemeralContainers":
 				result[key] = each(inner, container)
 			case "volumes":
 				result[key] = each(inner, volume)
-			case "terminated":
+			case "terminated", "waiting":
 				result[key] = termination(inner)
 			default:
 				result[key] = outline(inner)
@@ -135,7 +138,7 @@ func volume(value any) any {
 	return result
 }
 
-// termination is without the message, which may be the last lines of a container's log.
+// termination is without the message, which may quote a container's command or the last lines of its log.
 func termination(value any) any {
 	all, _ := value.(map[string]any)
 	result := map[string]any{}

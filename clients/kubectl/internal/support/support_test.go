@@ -48,6 +48,11 @@ func TestNoSecretIsInAReport(t *testing.T) {
 	files.Object("pod.yaml", object)
 	files.Object("pods.yaml", map[string]any{"kind": "PodList", "items": []any{object}})
 	files.Text("logs/demo-0.log", log)
+	files.Object("rrc.yaml", map[string]any{
+		"hooks": map[string]any{"events": "https://chat.example.com/S3CR3T30"}, "waiting": map[string]any{"message": "S3CR3T31"},
+	})
+	files.Text("events.txt", EventMessage("Unhealthy", "spec.containers{db}", "mysql -pS3CR3T32 timed out")+
+		EventMessage("FailedCreate", "", "S3CR3T33")+EventMessage("Unhealthy", "spec.initContainers{ringrift-agent}", "503"))
 	files.Missing("nodes", io.ErrUnexpectedEOF)
 	var packed bytes.Buffer
 	if err := files.Write(&packed, "report", time.Unix(0, 0)); err != nil {
@@ -62,6 +67,7 @@ func TestNoSecretIsInAReport(t *testing.T) {
 	}
 	for path, wanted := range map[string][]string{
 		"report/pod.yaml":          {"busybox", "RINGRIFT_NODE_ID", "secretName: demo-tls", "exitCode: 1", "ringrift.io/template: digest"},
+		"report/events.txt":        {"503"},
 		"report/pods.yaml":         {"busybox"},
 		"report/logs/demo-0.log":   {"Listening on 0.0.0.0:8770 (TLS)", "the end", "user"},
 		"report/missing/nodes.txt": {"unexpected EOF"},

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.ringrift.operator.kube.AnswerCache;
+import io.ringrift.operator.kube.Redaction;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.QuotaAdvice;
 import io.ringrift.operator.observation.ClusterObservation;
@@ -79,6 +80,8 @@ public final class PodFailures {
         Map<String, String> missing = new HashMap<>();
         if (!without.isEmpty()) {
             events(namespace, "StatefulSet", name, Set.of("FailedCreate"))
+                    .map(words -> workload.map(set -> Redaction.withoutTemplate(words, set))
+                            .orElse(words))
                     .map(words -> "has no pod: " + QuotaAdvice.addTo(words))
                     .ifPresentOrElse(
                             words -> without.forEach(member -> missing.put(member, words)),

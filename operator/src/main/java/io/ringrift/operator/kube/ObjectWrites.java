@@ -52,8 +52,8 @@ public final class ObjectWrites {
             if (!Refusals.isRefusal(e)) {
                 throw e;
             }
-            refusals.remember(wanted, Refusals.words(e), clock.instant().plus(tryAgain));
-            return Optional.of(Obstacle.refused(wanted, Refusals.words(e)));
+            refusals.remember(wanted, Refusals.words(e, wanted), clock.instant().plus(tryAgain));
+            return Optional.of(Obstacle.refused(wanted, Refusals.words(e, wanted)));
         }
     }
 
@@ -102,7 +102,7 @@ public final class ObjectWrites {
             if (Refusals.isRefusal(failed.answer)) {
                 // Its words stand until the next request has an answer: a Secret that is yet to be made is never the
                 // same twice.
-                refusals.remember(failed.wanted, Refusals.words(failed.answer), clock.instant());
+                refusals.remember(failed.wanted, Refusals.words(failed.answer, failed.wanted), clock.instant());
             }
             return call(wanted, request);
         }

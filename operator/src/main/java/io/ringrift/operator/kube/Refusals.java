@@ -40,7 +40,12 @@ public final class Refusals {
     /** What a person needs of the answer: the API server's own words, without the request's address. */
     public static String words(KubernetesClientException answer) {
         String said = answer.getStatus() == null ? null : answer.getStatus().getMessage();
-        return said == null ? reason(answer) : said;
+        return Redaction.withoutStructures(said == null ? reason(answer) : said);
+    }
+
+    /** Use this one if the request had a user's containers, whose values an admission policy may quote. */
+    public static String words(KubernetesClientException answer, HasMetadata sent) {
+        return Redaction.withoutTemplate(words(answer), sent);
     }
 
     /** Where no server answered, the first failure that says anything: some have no message. */

@@ -50,7 +50,7 @@ public record ClusterList(List<Brief> clusters, int total) {
     }
 
     /**
-     * One cluster with all that its resource's status says, and what its agents said last.
+     * One cluster with the public part of its status, and what its agents said last.
      *
      * @param stage the wanted one; null where this operator cannot read the spec
      * @param members nobody before each agent was asked once
@@ -77,7 +77,7 @@ public record ClusterList(List<Brief> clusters, int total) {
                     cluster.getMetadata().getNamespace(),
                     cluster.getMetadata().getName(),
                     cluster.getSpec() == null ? null : cluster.getSpec().stage(),
-                    cluster.knownStatus(),
+                    PublicStatus.of(cluster.knownStatus()),
                     MemberBrief.of(replies),
                     AgentFigures.newest(figures).map(State::work).orElse(null),
                     PoolBrief.of(cluster, pools),

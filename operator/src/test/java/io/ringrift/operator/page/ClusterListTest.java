@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ringrift.operator.api.AcceptedSpecStatus;
 import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftCluster;
@@ -45,6 +46,15 @@ class ClusterListTest {
                 {"namespace": "games", "name": "demo", "phase": null, "stage": null, "alive": null, "leader": null, "epoch": null}"""));
         assertThat(json(Detail.of(unseen, Map.of(), List.of(), List.of()))).isEqualTo(JSON.readTree("""
                 {"namespace": "games", "name": "demo", "stage": null, "status": {}, "members": [], "work": null}"""));
+    }
+
+    @Test
+    void theRecordedSpecIsNotServed() throws IOException {
+        var status = RingRiftClusterStatus.UNKNOWN.withStage(2).withAcceptedSpec(new AcceptedSpecStatus(3, "H4sI"));
+
+        assertThat(json(Detail.of(cluster(status), Map.of(), List.of(), List.of()))
+                        .get("status"))
+                .isEqualTo(JSON.readTree("{\"stage\": 2, \"acceptedSpec\": {\"stage\": 3}}"));
     }
 
     @Test

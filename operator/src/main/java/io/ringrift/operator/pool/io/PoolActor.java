@@ -174,7 +174,7 @@ final class PoolActor {
                 if (e.getCode() > 0 && e.getCode() != HttpURLConnection.HTTP_GATEWAY_TIMEOUT) {
                     store.unexpect(pool, name);
                 }
-                String words = Refusals.words(e).replace(name, pool.getName() + "-...");
+                String words = Refusals.words(e, pod).replace(name, pool.getName() + "-...");
                 creating.refused("PodsRefused", "A pod cannot be created: " + QuotaAdvice.addTo(words));
             }
         }
