@@ -16,7 +16,6 @@ import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.RaftOrder;
 import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.RaftRole;
-import io.ringrift.agent.raft.RaftTimes;
 import io.ringrift.agent.raft.Streak;
 import io.ringrift.agent.raft.VoterStatus;
 import io.ringrift.agent.raft.authority.RaftAuthority;
@@ -91,15 +90,13 @@ final class RaftSide {
         this.outbox = outbox;
         this.choice = new PeerChoice(self, boot, directory, outbox);
         this.retirement = new Retirement(self);
-        this.authority =
-                new RaftAuthority(self, bully, RaftTimes.of(config.raft().profile()));
+        this.authority = new RaftAuthority(self, bully);
         // The first polls go out before anything is settled. If they told of no group, others could found a second one.
         this.status = describe();
     }
 
     void configure(AgentConfig changed) {
         config = changed;
-        authority.configure(RaftTimes.of(changed.raft().profile()));
         nextAsk = Duration.ZERO;
         nextChange = Duration.ZERO;
     }

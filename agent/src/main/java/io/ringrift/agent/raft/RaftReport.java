@@ -16,7 +16,7 @@ import java.util.OptionalLong;
  * @param trouble why it does not run or {@link #stalled stores nothing}, in a sentence; empty while it works
  * @param leader the node that leads in this term as far as the peer knows
  * @param ready the peer leads and has applied everything before its term
- * @param formerLeaseAge how long ago, at least, a former leader's lease was renewed ({@link FormerLeases}); negative while an extension runs, zero where it does not lead
+ * @param formerLeaseAge how long ago the last lease of a former leader expired ({@link FormerLeases}); negative while one may run, zero where it does not lead
  * @param epoch the epoch that the last applied BEGIN entry assigned; 0 for none
  * @param holder the node that entry assigned it to
  * @param holdsState the replicated state, as applied here, holds anything

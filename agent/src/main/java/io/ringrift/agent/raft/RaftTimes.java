@@ -15,6 +15,8 @@ import java.time.Duration;
  * @param longestBorne how long a silence is borne at most where voters are known to hear each other late ({@link AdaptiveElectionTimeout}); zero: the timeouts are fixed
  */
 public record RaftTimes(Duration min, Duration max, Duration lease, Duration alwaysTolerated, Duration longestBorne) {
+    /** Voters assume this of a lease that they do not know, so no later version may exceed it. */
+    public static final Duration LONGEST_LEASE = Duration.ofMillis(400);
 
     /** What a profile stands for. */
     public static RaftTimes of(RaftProfile profile) {
@@ -35,13 +37,5 @@ public record RaftTimes(Duration min, Duration max, Duration lease, Duration alw
                 Duration.ofMillis(lease),
                 Duration.ofMillis(alwaysTolerated),
                 Duration.ofMillis(longestBorne));
-    }
-
-    /**
-     * How long a new leader waits, from its voters' last contact with a leader, before it acts: a former leader's lease has run out by then even where a forced
-     * election did not wait for the voters' patience, and where clocks differ by 10 % in speed.
-     */
-    public Duration patience() {
-        return lease().multipliedBy(11).dividedBy(10);
     }
 }

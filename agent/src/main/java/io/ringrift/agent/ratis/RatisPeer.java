@@ -86,7 +86,7 @@ final class RatisPeer implements Peer {
     private volatile Map<String, Address> addresses;
     private volatile RemovedVoters removed = RemovedVoters.NONE;
     private final Followers followers = new Followers();
-    private final FormerLeases leases = FormerLeases.afterUnknownRun(System.nanoTime());
+    private final FormerLeases leases;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final PeerStateMachine machine;
@@ -109,6 +109,7 @@ final class RatisPeer implements Peer {
             throws IOException {
         RaftTimes times = RaftTimes.of(plan.profile());
         lease = times.lease();
+        leases = new FormerLeases(times, System.nanoTime());
         self = id(plan.self());
         UUID groupId = place.directory.groupId(plan.incarnation());
         group = RaftGroupId.valueOf(groupId);
@@ -241,8 +242,8 @@ final class RatisPeer implements Peer {
     }
 
     private Duration formerLeaseAge(long term) {
-        long renewed = leases.lastRenewal(term, machine.leaderSinceNanos());
-        return Duration.ofNanos(System.nanoTime() - renewed);
+        long expiry = leases.expiry(term, machine.leaderSinceNanos());
+        return Duration.ofNanos(System.nanoTime() - expiry);
     }
 
     private Map<PeerId, RaftReport.Progress> progress(RaftServer.Division division, Collection<RaftPeer> voters) {

@@ -7,6 +7,7 @@ import io.ringrift.agent.config.AgentConfig.RaftProfile;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.process.TcpProxy;
 import io.ringrift.agent.raft.PeerId;
+import io.ringrift.agent.raft.PeerPlan;
 import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.RaftTimes;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What real voters tell a candidate of their former leader. */
 class LeaseSuccessionTest {
     private static final RaftTimes TIMES = RaftTimes.of(RaftProfile.THROTTLED);
+    private static final Duration WAIT = TIMES.lease().multipliedBy(11).dividedBy(10);
 
     @TempDir
     Path root;
@@ -31,14 +33,14 @@ class LeaseSuccessionTest {
     void theLeaseOfASilentLeaderAgesBeforeTheElectionButNeverTooFast() throws Exception {
         try (RealPeers group = new RealPeers(root, voter -> System::currentTimeMillis)) {
             Peer former = group.peers.remove(group.awaitLeader());
+            await().until(() -> former.report().formerLeaseAge().isPositive());
             long renewed = lastRenewal(former);
             former.close();
-            long closed = System.nanoTime();
 
             Peer next = group.peers.get(group.awaitLeader());
-            Duration atLeast = since(closed).minus(TIMES.min().dividedBy(2));
 
-            assertThat(next.report().formerLeaseAge()).isBetween(atLeast, since(renewed));
+            assertThat(next.report().formerLeaseAge())
+                    .isBetween(Duration.ZERO, since(renewed).minus(WAIT));
         }
     }
 
@@ -55,7 +57,38 @@ class LeaseSuccessionTest {
             next.stand(former);
 
             RaftReport elected = await().atMost(RealPeers.PATIENCE).until(next::report, RaftReport::leads);
-            assertThat(elected.formerLeaseAge()).isLessThanOrEqualTo(since(renewed));
+            assertThat(elected.formerLeaseAge())
+                    .isLessThanOrEqualTo(since(renewed).minus(WAIT));
+        }
+    }
+
+    @Test
+    void aSuccessorWaitsForTheLongerLeaseOfAnotherProfile() throws Exception {
+        try (RealPeers group = new RealPeers(root, voter -> System::currentTimeMillis)) {
+            PeerId former = group.awaitLeader();
+            Peer leader = group.peers.get(former);
+            PeerId successor = RealPeers.VOTERS.get(former.equals(RealPeers.VOTERS.get(0)) ? 1 : 0);
+            group.peers.get(successor).close();
+            Peer next =
+                    group.start(new PeerPlan(successor, 1, RealPeers.VOTERS, PeerPlan.Way.RESUME, RaftProfile.STEADY));
+            group.peers.put(successor, next);
+            // By then the lease that a starting peer assumes is over.
+            await().pollDelay(Duration.ofSeconds(1))
+                    .atMost(RealPeers.PATIENCE)
+                    .until(() ->
+                            next.report().commitIndex().equals(leader.report().commitIndex()));
+            long renewed = lastRenewal(leader);
+
+            RaftReport elected = await().atMost(RealPeers.PATIENCE)
+                    .until(
+                            () -> {
+                                next.stand(former);
+                                return next.report();
+                            },
+                            RaftReport::leads);
+
+            assertThat(elected.formerLeaseAge())
+                    .isLessThanOrEqualTo(since(renewed).minus(WAIT));
         }
     }
 
@@ -88,8 +121,7 @@ class LeaseSuccessionTest {
             next.stand(former);
 
             RaftReport elected = await().atMost(RealPeers.PATIENCE).until(next::report, RaftReport::leads);
-            long acts = System.nanoTime()
-                    + TIMES.patience().minus(elected.formerLeaseAge()).toNanos();
+            long acts = System.nanoTime() - elected.formerLeaseAge().toNanos();
             assertThat(acts - leaseEnd).isPositive();
             leader.close();
         } finally {

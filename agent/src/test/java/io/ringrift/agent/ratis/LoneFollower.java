@@ -83,7 +83,7 @@ final class LoneFollower implements AutoCloseable {
                 new AdaptiveElectionTimeout(RaftTimes.of(RaftProfile.DEFAULT)),
                 new ElectionBackoff(RaftTimes.of(RaftProfile.DEFAULT), Slowdown.NONE),
                 new PreVoteTieBreak(RaftTimes.of(RaftProfile.DEFAULT)),
-                new FormerLeases(System.nanoTime()),
+                new FormerLeases(RaftTimes.of(RaftProfile.DEFAULT), System.nanoTime()),
                 new HealthMonitor(
                         PeerId.parse(self).orElseThrow(),
                         RaftTimes.of(RaftProfile.DEFAULT),

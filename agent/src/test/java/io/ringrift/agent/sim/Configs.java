@@ -87,14 +87,16 @@ public record Configs(
 
     /** What is known of the replicated state apart from the disks. */
     public Configs known(KnownState state) {
+        return with(raft.profile(), state);
+    }
+
+    public Configs profile(RaftProfile profile) {
+        return with(profile, raft.known());
+    }
+
+    private Configs with(RaftProfile profile, KnownState state) {
         Raft other = new Raft(
-                raft.enabled(),
-                raft.voters(),
-                raft.profile(),
-                raft.recoveryGeneration(),
-                state,
-                false,
-                Optional.empty());
+                raft.enabled(), raft.voters(), profile, raft.recoveryGeneration(), state, false, Optional.empty());
         return new Configs(nodeId, host, port, peers, http, membership, consensus, bully, other, generation);
     }
 

@@ -1,9 +1,9 @@
 package io.ringrift.agent.sim;
 
-import io.ringrift.agent.config.AgentConfig.RaftProfile;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.RaftRole;
 import io.ringrift.agent.raft.RaftTimes;
+import io.ringrift.agent.raft.failover.FormerLeases;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,10 +15,7 @@ import java.util.function.Consumer;
 
 /** What the peers of {@link SimRaft} do with each other: rounds of votes and of replication, each in one moment. */
 final class RaftRounds {
-    private static final RaftTimes TIMES = RaftTimes.of(RaftProfile.DEFAULT);
-    private static final Duration STEP_DOWN = TIMES.max().multipliedBy(2);
     private static final long MILLI = 1_000_000;
-    private static final long LEASE = TIMES.lease().toNanos();
     private static final long NEVER = Long.MIN_VALUE / 2;
 
     private final Simulation simulation;
@@ -38,7 +35,8 @@ final class RaftRounds {
     boolean hasLease(SimPeer leader) {
         return leader.leads()
                 && leader.ready
-                && simulation.nanos() - majorityContact(leader) < LEASE / leader.node.clockSpeed;
+                && simulation.nanos() - majorityContact(leader)
+                        < leader.times.lease().toNanos() / leader.node.clockSpeed;
     }
 
     /** Notes who hears whom up to this moment; call it before anything changes. */
@@ -59,7 +57,7 @@ final class RaftRounds {
         leader.contact.put(peer, now);
         follower.heardLeader = now;
         leader.leases.contact(now);
-        follower.leases.contact(now);
+        follower.leases.support(leader.leases.ownMillis(), 0, now);
     }
 
     // ---- the protocol
@@ -70,16 +68,16 @@ final class RaftRounds {
         }
         if (host.leads()) {
             replicate(host);
-        } else if (host.isVoter() && !host.abstains && simulation.nanos() - host.heardLeader > timeout()) {
+        } else if (host.isVoter() && !host.abstains && simulation.nanos() - host.heardLeader > timeout(host.times)) {
             elect(host, false);
         }
         Duration pause = host.leads() ? millis(5, 60) : millis(40, 160);
         simulation.input(host.node, pause, () -> step(host, run));
     }
 
-    private long timeout() {
-        return TIMES.min().toNanos()
-                + random.nextLong(TIMES.max().minus(TIMES.min()).toNanos());
+    private long timeout(RaftTimes times) {
+        return times.min().toNanos()
+                + random.nextLong(times.max().minus(times.min()).toNanos());
     }
 
     private void replicate(SimPeer leader) {
@@ -110,7 +108,8 @@ final class RaftRounds {
         }
         if (group.isQuorum(holders)) {
             commit(leader, group);
-        } else if (simulation.nanos() - Math.max(leader.leaderSince, majorityContact(leader)) > STEP_DOWN.toNanos()) {
+        } else if (simulation.nanos() - Math.max(leader.leaderSince, majorityContact(leader))
+                > 2 * leader.times.max().toNanos()) {
             follow(leader, leader.term, Optional.empty());
         }
     }
@@ -146,7 +145,7 @@ final class RaftRounds {
                     .filter(voter -> voter.term < term && candidate.log.isAsNewAs(voter.log))
                     .filter(voter -> forced
                             || simulation.nanos() - voter.heardLeader
-                                    > TIMES.min().toNanos())
+                                    > voter.times.min().toNanos())
                     .ifPresent(voter -> {
                         votes.add(peer);
                         voters.add(voter);
@@ -159,12 +158,17 @@ final class RaftRounds {
         follow(candidate, term, Optional.empty());
         voters.forEach(voter -> follow(voter, term, Optional.empty()));
         long now = simulation.nanos();
-        voters.forEach(voter -> candidate.leases.granted(term, voter.leases.silence(now), now));
+        long held = 0;
+        for (SimPeer voter : voters) {
+            FormerLeases.Vote vote = voter.leases.vote(candidate.leases.ownMillis(), now);
+            candidate.leases.granted(term, vote.silence(), vote.leaseLeft(), now + vote.hold());
+            held = Math.max(held, vote.hold());
+        }
         candidate.role = RaftRole.CANDIDATE;
         candidate.heardLeader = simulation.nanos();
         if (wins) {
             long run = candidate.run;
-            simulation.input(candidate.node, millis(1, 20), () -> {
+            simulation.input(candidate.node, millis(1, 20).plusNanos(held), () -> {
                 if (candidate.run == run && candidate.term == term && candidate.role == RaftRole.CANDIDATE) {
                     begin(candidate);
                 }

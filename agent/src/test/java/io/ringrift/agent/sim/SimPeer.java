@@ -1,9 +1,11 @@
 package io.ringrift.agent.sim;
 
+import io.ringrift.agent.config.AgentConfig.RaftProfile;
 import io.ringrift.agent.election.Epochs;
 import io.ringrift.agent.raft.LogEnd;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.RaftRole;
+import io.ringrift.agent.raft.RaftTimes;
 import io.ringrift.agent.raft.authority.LeaderGate;
 import io.ringrift.agent.raft.authority.RaftAuthority;
 import io.ringrift.agent.raft.failover.FormerLeases;
@@ -34,7 +36,8 @@ final class SimPeer {
     Optional<String> leader = Optional.empty();
     long leaderSince;
     long heardLeader;
-    FormerLeases leases = new FormerLeases(0);
+    RaftTimes times = RaftTimes.of(RaftProfile.DEFAULT);
+    FormerLeases leases = new FormerLeases(times, 0);
     final LeaderGate gate = new LeaderGate();
     boolean abstains;
     long latestTerm;

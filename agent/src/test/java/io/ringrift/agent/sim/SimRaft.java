@@ -8,6 +8,7 @@ import io.ringrift.agent.raft.RaftOrder;
 import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.RaftReport.State;
 import io.ringrift.agent.raft.RaftRole;
+import io.ringrift.agent.raft.RaftTimes;
 import io.ringrift.agent.raft.authority.LeaderGate;
 import io.ringrift.agent.raft.failover.FormerLeases;
 import java.time.Duration;
@@ -204,7 +205,7 @@ final class SimRaft {
         host.wanted = plan.isPresent();
         plan.ifPresent(wanted -> {
             host.end = Optional.empty();
-            if (wanted.way() != PeerPlan.Way.RESUME) {
+            if (wanted.way() != PeerPlan.Way.RESUME && wanted.incarnation() != host.incarnation) {
                 RaftLog left = host.log;
                 host.found(wanted.incarnation(), wanted.founders());
                 host.origin = wanted.origin();
@@ -216,7 +217,8 @@ final class SimRaft {
             simulation.input(host.node, millis(20, 500), () -> {
                 if (host.run == run) {
                     host.runs = true;
-                    host.leases = new FormerLeases(simulation.nanos());
+                    host.times = RaftTimes.of(wanted.profile());
+                    host.leases = new FormerLeases(host.times, simulation.nanos());
                     host.role = RaftRole.FOLLOWER;
                     host.heardLeader = simulation.nanos();
                     tellSoon(host);
@@ -303,7 +305,7 @@ final class SimRaft {
                 host.leads() && host.ready,
                 host.leads()
                         ? Duration.ofNanos(
-                                (long) ((simulation.nanos() - host.leases.lastRenewal(host.term, host.leaderSince))
+                                (long) ((simulation.nanos() - host.leases.expiry(host.term, host.leaderSince))
                                         * host.node.clockSpeed))
                         : Duration.ZERO,
                 applied.epoch(),

@@ -6,7 +6,6 @@ import io.ringrift.agent.election.bully.Bully;
 import io.ringrift.agent.election.bully.BullyEffect;
 import io.ringrift.agent.raft.RaftOrder;
 import io.ringrift.agent.raft.RaftReport;
-import io.ringrift.agent.raft.RaftTimes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +31,6 @@ public final class RaftAuthority {
 
     private final String self;
     private final Bully bully;
-    private RaftTimes times;
     private Optional<Reign> reign = Optional.empty();
     private Optional<Duration> readySince = Optional.empty();
     private Optional<Long> acting = Optional.empty();
@@ -42,15 +40,9 @@ public final class RaftAuthority {
     /** What is wanted of Raft's peer and of the other members. */
     public record Wanted(List<RaftOrder> orders, List<BullyEffect> messages) {}
 
-    public RaftAuthority(String self, Bully bully, RaftTimes times) {
+    public RaftAuthority(String self, Bully bully) {
         this.self = self;
         this.bully = bully;
-        this.times = times;
-    }
-
-    /** Takes another latency profile. */
-    public void configure(RaftTimes changed) {
-        times = changed;
     }
 
     /**
@@ -85,7 +77,7 @@ public final class RaftAuthority {
         if (!report.leads() || acting.isPresent()) {
             return Optional.empty();
         }
-        Duration patience = now.plus(times.patience()).minus(report.formerLeaseAge());
+        Duration patience = now.minus(report.formerLeaseAge());
         if (patience.compareTo(now) > 0) {
             return Optional.of(patience);
         }
@@ -136,7 +128,7 @@ public final class RaftAuthority {
 
     private List<BullyEffect> lead(boolean alone, RaftReport report, Duration now) {
         boolean mayBegin = reign.filter(r -> isApplied(r, report)).isPresent()
-                && report.formerLeaseAge().compareTo(times.patience()) >= 0;
+                && !report.formerLeaseAge().isNegative();
         return mayBegin ? bully.leadForRaft(alone, now) : List.of();
     }
 

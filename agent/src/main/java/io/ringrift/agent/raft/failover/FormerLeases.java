@@ -1,80 +1,124 @@
 package io.ringrift.agent.raft.failover;
 
+import io.ringrift.agent.raft.RaftTimes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When a former leader's lease can have been renewed last. A lease counts from a message that a majority has answered, and one of that majority is among
- * those who elect the next leader. So each voter says with its vote how long ago it had to do with a leader, and the lease runs out during the election
- * instead of after it.
+ * When the leases of all former leaders have expired. A lease counts from a message that a majority has answered, and
+ * one of that majority is among those who elect the next leader. So a leader announces the length of its lease, and
+ * each vote says how much of it is left. The lease runs out during the election, and the voters' profiles may differ.
  *
- * <p>A voter that grants a {@link LeaseExtension} acts as if that contact happened so much later: until then it sends no
- * vote, and does not act as leader.
+ * <p>An unknown lease counts as the longest: that of an older version, and one that this peer supported before it started.
  *
- * <p>Moments are nanoseconds of one clock that never goes back. Thread-safe.
+ * <p>Moments are nanoseconds of a monotonic clock. Thread-safe.
  */
 public final class FormerLeases {
+    /** What versions before 0.6.0 send for the length of a lease, and for what is left of it. */
+    public static final long UNKNOWN = 0;
+
+    private static final long LONGEST_MILLIS = RaftTimes.LONGEST_LEASE.toMillis();
+
+    private final long ownMillis;
+    private final List<Received> votes = new ArrayList<>();
     private long contact;
     private long extendedUntil;
+    private long supportedUntil;
+    /** The end of the last announced lease that was longer than this peer's own. */
+    private long longerLeaseUntil;
+
     private long term = -1;
-    private long renewed;
-    private long extendedAtElection;
+    private long ownSupportAtElection;
 
-    /** Of a peer that starts now: its former run may have answered a leader just before. */
-    public FormerLeases(long now) {
+    /**
+     * What a voter sends with its vote, in nanoseconds.
+     *
+     * @param hold for how long the vote must be held back
+     * @param silence for how long the voter has not supported a leader; older candidates add their own lease to that
+     * @param leaseLeft for how long after the hold a lease may still run
+     */
+    public record Vote(long hold, long silence, long leaseLeft) {}
+
+    private record Received(long at, long leaseEnd) {}
+
+    /** For a peer that starts now. Its former run may just have supported any lease, with any extension. */
+    public FormerLeases(RaftTimes times, long now) {
+        ownMillis = times.lease().toMillis();
         contact = now;
-        extendedUntil = now;
+        longerLeaseUntil = now;
+        extendedUntil = now + withDrift(LeaseExtension.MOST_MILLIS);
+        supportedUntil = extendedUntil + withDrift(LONGEST_MILLIS);
     }
 
-    /** The same for a peer whose former run may also have granted the longest extension. */
-    public static FormerLeases afterUnknownRun(long now) {
-        FormerLeases leases = new FormerLeases(now);
-        leases.extend(LeaseExtension.MOST_MILLIS, now);
-        return leases;
+    /** The length of the lease that this peer announces as candidate and leader. */
+    public long ownMillis() {
+        return ownMillis;
     }
 
-    /** Grants an extension before this peer answers a leader, and returns the milliseconds granted. */
-    public synchronized long extend(long wantedMillis, long now) {
-        long millis = Math.clamp(wantedMillis, 0, LeaseExtension.MOST_MILLIS);
-        if (millis > 0) {
-            // A tenth more covers clocks of different speed.
-            extendedUntil = later(extendedUntil, now + TimeUnit.MILLISECONDS.toNanos(millis) * 11 / 10);
+    /** This peer is about to renew a leader's lease by its answer. Returns the granted {@link LeaseExtension} in milliseconds. */
+    public synchronized long support(long leaseMillis, long wantedExtensionMillis, long now) {
+        long extension = Math.clamp(wantedExtensionMillis, 0, LeaseExtension.MOST_MILLIS);
+        long lease = leaseMillis > UNKNOWN ? Math.min(leaseMillis, LONGEST_MILLIS) : LONGEST_MILLIS;
+        long end = now + withDrift(extension + lease);
+        extendedUntil = later(extendedUntil, now + withDrift(extension));
+        supportedUntil = later(supportedUntil, end);
+        if (leaseMillis > ownMillis) {
+            longerLeaseUntil = later(longerLeaseUntil, end);
         }
-        return millis;
+        return extension;
     }
 
-    /** For how many nanoseconds a vote that is cast now must be held back. */
-    public synchronized long extensionLeft(long now) {
-        return Math.max(0, extendedUntil - now);
-    }
-
-    /** This peer is about to answer a leader, or to send as one. */
+    /** This peer has heard a leader, or is about to send as one. */
     public synchronized void contact(long now) {
         contact = later(contact, now);
     }
 
-    /** What to say with a vote, in nanoseconds. Ask once the vote is cast: from then on no former leader is followed. */
-    public synchronized long silence(long now) {
-        return Math.max(0, now - later(contact, extendedUntil));
+    /**
+     * Ask once the vote is cast: from then on no former leader is followed. An older candidate waits only for a lease
+     * like its own, so the vote is held back during an extension, and while the profiles are known to differ.
+     */
+    public synchronized Vote vote(long candidateLeaseMillis, long now) {
+        long heldUntil = candidateLeaseMillis == UNKNOWN ? later(extendedUntil, longerLeaseUntil) : extendedUntil;
+        long sent = later(now, heldUntil);
+        return new Vote(
+                sent - now,
+                Math.max(0, now - later(contact, extendedUntil)),
+                Math.max(UNKNOWN + 1, ownSupport() - sent));
     }
 
-    /** Takes a vote for this peer before it counts. The silence of a voter that names none is 0. */
-    public synchronized void granted(long forTerm, long silence, long now) {
+    /** Takes a {@link Vote} for this peer before it counts. */
+    public synchronized void granted(long forTerm, long silence, long leaseLeft, long now) {
         if (forTerm > term) {
             term = forTerm;
-            renewed = contact;
-            extendedAtElection = extendedUntil;
+            ownSupportAtElection = ownSupport();
+            votes.clear();
         }
         if (forTerm == term) {
-            renewed = later(renewed, now - Math.max(0, silence));
+            long longest = withDrift(LONGEST_MILLIS);
+            long left = leaseLeft > UNKNOWN ? Math.min(leaseLeft, longest) : longest - Math.max(0, silence);
+            votes.add(new Received(now, now + left));
         }
     }
 
-    /** The last moment from which a former leader's lease can count, if this peer was elected for that term at that moment. */
-    public synchronized long lastRenewal(long ownTerm, long elected) {
+    /** From when this peer may act, if it was elected for that term at that moment. Later votes were not needed. */
+    public synchronized long expiry(long ownTerm, long elected) {
         if (ownTerm != term) {
-            return later(extendedUntil, elected);
+            return later(supportedUntil, elected + withDrift(ownMillis));
         }
-        return later(extendedAtElection, renewed - elected < 0 ? renewed : elected);
+        return votes.stream()
+                .filter(vote -> vote.at - elected <= 0)
+                .mapToLong(Received::leaseEnd)
+                .reduce(ownSupportAtElection, FormerLeases::later);
+    }
+
+    private long ownSupport() {
+        return later(supportedUntil, contact + withDrift(ownMillis));
+    }
+
+    /** A tenth more covers clocks of different speed. */
+    private static long withDrift(long millis) {
+        return TimeUnit.MILLISECONDS.toNanos(millis) * 11 / 10;
     }
 
     private static long later(long one, long other) {

@@ -16,7 +16,13 @@ enum ExtraField {
     PROBE_LINKS(1_002),
 
     /** In their answers: the follower's {@link io.ringrift.agent.raft.health.VoterHealth}. */
-    HEALTH(1_003);
+    HEALTH(1_003),
+
+    /** In entries, heartbeats and requests for a vote: the length of the sender's lease in milliseconds. */
+    LEASE(1_004),
+
+    /** In a vote: for how many nanoseconds a lease that the voter has supported may still run; at least 1. */
+    LEASE_LEFT(1_005);
 
     private final int number;
 

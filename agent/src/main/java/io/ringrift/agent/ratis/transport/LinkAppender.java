@@ -367,8 +367,9 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     }
 
     private AppendEntriesRequestProto withExtraFields(AppendEntriesRequestProto request) {
+        AppendEntriesRequestProto withLease = ExtraField.LEASE.add(request, rpc.leaseMillis());
         return ExtraField.PROBE_LINKS.add(
-                ExtraField.LEASE_EXTENSION.add(request, extension.millis(System.nanoTime())),
+                ExtraField.LEASE_EXTENSION.add(withLease, extension.millis(System.nanoTime())),
                 rpc.health().wantsProbes() ? 1 : 0);
     }
 

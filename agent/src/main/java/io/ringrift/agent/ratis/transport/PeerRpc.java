@@ -158,6 +158,10 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
         return settings.backoff().heartbeatInterval();
     }
 
+    long leaseMillis() {
+        return settings.leases().ownMillis();
+    }
+
     HealthMonitor health() {
         return settings.health();
     }
@@ -304,7 +308,8 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
 
     private CompletableFuture<AppendEntriesReplyProto> follow(AppendEntriesRequestProto request) throws IOException {
         heard(request.getServerRequest(), request.getLeaderTerm());
-        long extension = settings.leases().extend(ExtraField.LEASE_EXTENSION.of(request), System.nanoTime());
+        long extension = settings.leases()
+                .support(ExtraField.LEASE.of(request), ExtraField.LEASE_EXTENSION.of(request), System.nanoTime());
         if (ExtraField.PROBE_LINKS.of(request) > 0) {
             health().probeLinks(this);
         }

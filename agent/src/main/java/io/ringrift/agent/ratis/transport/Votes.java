@@ -70,9 +70,13 @@ final class Votes {
     private CompletableFuture<RequestVoteReplyProto> askForVote(RequestVoteRequestProto request) {
         leader.entered(request.getCandidateTerm());
         backoff.election(request.getCandidateTerm(), System.nanoTime());
-        return send(request).thenApply(reply -> {
+        return send(ExtraField.LEASE.add(request, leases.ownMillis())).thenApply(reply -> {
             if (isGranted(reply)) {
-                leases.granted(request.getCandidateTerm(), ExtraField.VOTE_SILENCE.of(reply), System.nanoTime());
+                leases.granted(
+                        request.getCandidateTerm(),
+                        ExtraField.VOTE_SILENCE.of(reply),
+                        ExtraField.LEASE_LEFT.of(reply),
+                        System.nanoTime());
             }
             return reply;
         });
@@ -110,15 +114,16 @@ final class Votes {
         return reply;
     }
 
-    /** The vote is held back until every lease extension is over, because an older candidate would not wait for it. */
     private CompletableFuture<RequestVoteReplyProto> vote(RequestVoteRequestProto request) throws IOException {
         abandon(own -> own.getCandidateTerm() < request.getCandidateTerm());
         RequestVoteReplyProto reply = server.requestVote(request);
         leader.entered(reply.getTerm());
         long now = System.nanoTime();
         backoff.election(reply.getTerm(), now);
-        RequestVoteReplyProto complete = ExtraField.VOTE_SILENCE.add(reply, leases.silence(now));
-        long hold = isGranted(reply) ? leases.extensionLeft(now) : 0;
+        FormerLeases.Vote vote = leases.vote(ExtraField.LEASE.of(request), now);
+        RequestVoteReplyProto complete =
+                ExtraField.LEASE_LEFT.add(ExtraField.VOTE_SILENCE.add(reply, vote.silence()), vote.leaseLeft());
+        long hold = isGranted(reply) ? vote.hold() : 0;
         return hold == 0
                 ? CompletableFuture.completedFuture(complete)
                 : new CompletableFuture<RequestVoteReplyProto>()

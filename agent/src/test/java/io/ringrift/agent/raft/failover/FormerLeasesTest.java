@@ -1,92 +1,122 @@
 package io.ringrift.agent.raft.failover;
 
+import static io.ringrift.agent.raft.failover.FormerLeases.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
 import io.ringrift.agent.raft.RaftTimes;
+import io.ringrift.agent.raft.failover.FormerLeases.Vote;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class FormerLeasesTest {
-    private final FormerLeases leases = new FormerLeases(100);
+    private static final long LONG_AGO = millis(-10_000);
 
-    @Test
-    void theLatestContactOfAnyElectorCounts() {
-        leases.contact(200);
-        leases.granted(7, 150, 300);
-        assertThat(leases.lastRenewal(7, 400)).as("its own").isEqualTo(200);
-        leases.granted(7, 60, 310);
-        assertThat(leases.lastRenewal(7, 400)).isEqualTo(250);
+    private final FormerLeases leases = peer(RaftProfile.DEFAULT, LONG_AGO);
+
+    @ParameterizedTest
+    @EnumSource
+    void votersOfOneProfileWaitOnlyForItsLease(RaftProfile profile) {
+        FormerLeases voter = peer(profile, LONG_AGO);
+        FormerLeases candidate = peer(profile, LONG_AGO);
+        long lease = voter.ownMillis();
+        voter.support(lease, 0, 0);
+
+        Vote vote = voter.vote(lease, millis(10));
+        candidate.granted(7, vote.silence(), vote.leaseLeft(), millis(10));
+
+        assertThat(vote.hold()).isZero();
+        assertThat(voter.vote(UNKNOWN, millis(10))).as("for an older candidate").isEqualTo(vote);
+        assertThat(candidate.expiry(7, millis(20))).isEqualTo(millis(lease) * 11 / 10);
+        assertThat(lease).isLessThanOrEqualTo(RaftTimes.LONGEST_LEASE.toMillis());
     }
 
     @Test
-    void aStartCountsAsAContact() {
-        assertThat(leases.silence(130)).isEqualTo(30);
+    void anExpiredLeaseIsNotTakenForAnUnknownOne() {
+        assertThat(leases.vote(60, 0).leaseLeft()).isOne();
     }
 
     @Test
-    void neitherItsOwnLeadNorALateVoteCountsPastTheElection() {
-        leases.granted(7, 50, 300);
+    void theLatestLeaseOfAnyElectorCounts() {
+        leases.contact(0);
+        leases.granted(7, 0, millis(5), millis(10));
+        assertThat(leases.expiry(7, millis(30))).as("its own").isEqualTo(millis(66));
+        leases.granted(7, 0, millis(60), millis(20));
+        assertThat(leases.expiry(7, millis(30))).isEqualTo(millis(80));
+    }
+
+    @Test
+    void neitherItsOwnLeadNorADeposedLeaderNorALateVoteDelaysASuccessor() {
+        leases.granted(7, 0, 50, 300);
         leases.contact(410);
-        assertThat(leases.lastRenewal(7, 400)).isEqualTo(250);
-        leases.granted(7, 0, 420);
-        assertThat(leases.lastRenewal(7, 400)).isEqualTo(400);
+        leases.support(400, 100, 420);
+        leases.granted(7, 0, UNKNOWN, 430);
+        assertThat(leases.expiry(7, 400)).isEqualTo(350);
     }
 
     @Test
     void anExtensionIsLimitedAndHoldsVotesBack() {
-        assertThat(leases.extend(60_000, 100)).isEqualTo(LeaseExtension.MOST_MILLIS);
-        assertThat(leases.extend(-1, 100)).isZero();
-        assertThat(leases.extensionLeft(100)).isEqualTo(millis(275));
-        assertThat(leases.silence(100 + millis(300))).isEqualTo(millis(25));
-        assertThat(FormerLeases.afterUnknownRun(0).extensionLeft(0)).isEqualTo(millis(275));
+        assertThat(leases.support(60, 60_000, 0)).isEqualTo(LeaseExtension.MOST_MILLIS);
+        assertThat(leases.support(60, -1, 0)).isZero();
+        assertThat(leases.vote(60, 0)).isEqualTo(new Vote(millis(275), 0, millis(66)));
+        assertThat(leases.vote(60, millis(300))).isEqualTo(new Vote(0, millis(25), millis(41)));
     }
 
     @Test
-    void aDeposedLeaderThatKeepsSendingDoesNotDelayItsSuccessor() {
-        leases.granted(7, 150, 300);
-        leases.extend(100, 500);
-        assertThat(leases.lastRenewal(7, 400)).isEqualTo(150);
-    }
-
-    /** The follower that supported the lease either runs itself, or votes for a candidate that may be of any version. */
-    @Test
-    void noSuccessorActsDuringAnExtendedLease() {
-        RaftTimes times = RaftTimes.of(RaftProfile.DEFAULT);
-        for (int seed = 0; seed < 2_000; seed++) {
-            Random random = new Random(seed);
-            long sent = millis(1_000);
-            long received = sent + random.nextLong(millis(100));
-            FormerLeases follower = new FormerLeases(0);
-            follower.contact(received);
-            long granted = follower.extend(random.nextLong(400), received);
-            long leaseEnd = sent + millis(granted) + times.lease().toNanos();
-
-            long cast = received + random.nextLong(millis(400));
-            long arrived = cast + follower.extensionLeft(cast) + random.nextLong(millis(5));
-            FormerLeases candidate = new FormerLeases(0);
-            candidate.granted(2, random.nextBoolean() ? follower.silence(cast) : 0, arrived);
-            follower.granted(2, cast, cast);
-
-            long wait = times.patience().toNanos();
-            assertThat(candidate.lastRenewal(2, arrived) + wait)
-                    .as("seed %d", seed)
-                    .isGreaterThan(leaseEnd);
-            assertThat(follower.lastRenewal(2, cast) + wait).as("seed %d", seed).isGreaterThan(leaseEnd);
-        }
-    }
-
-    private static long millis(long millis) {
-        return TimeUnit.MILLISECONDS.toNanos(millis);
+    void anOlderCandidateGetsNoVoteDuringALongerLease() {
+        leases.support(400, 0, 0);
+        assertThat(leases.vote(UNKNOWN, 0).hold()).isEqualTo(millis(440));
+        assertThat(leases.vote(60, 0).hold()).isZero();
     }
 
     @Test
     void votesOfAnotherTermSayNothing() {
-        leases.granted(7, 150, 300);
-        assertThat(leases.lastRenewal(8, 400)).isEqualTo(400);
-        leases.granted(8, 10, 350);
-        leases.granted(7, 200, 360);
-        assertThat(leases.lastRenewal(8, 400)).isEqualTo(340);
+        leases.granted(7, 0, 900, 300);
+        assertThat(leases.expiry(8, 400)).isEqualTo(400 + millis(66));
+        leases.granted(8, 0, 10, 350);
+        leases.granted(7, 0, 900, 360);
+        assertThat(leases.expiry(8, 400)).isEqualTo(360);
+    }
+
+    /** The follower that supported the lease may restart, and then runs itself or votes. It and the leader may be of an older version. */
+    @Test
+    void noSuccessorActsDuringALeaseOfAnyProfile() {
+        Random random = new Random(1);
+        for (int round = 0; round < 5_000; round++) {
+            long lease = RaftTimes.of(anyProfile(random)).lease().toMillis();
+            long received = random.nextLong(millis(100));
+            FormerLeases follower = peer(anyProfile(random), LONG_AGO);
+            long extension = follower.support(random.nextBoolean() ? lease : UNKNOWN, random.nextLong(400), received);
+            if (random.nextBoolean()) {
+                follower = peer(anyProfile(random), received);
+            }
+
+            long cast = received + random.nextLong(millis(400));
+            FormerLeases candidate = peer(anyProfile(random), LONG_AGO);
+            Vote vote = follower.vote(candidate.ownMillis(), cast);
+            long arrived = cast + vote.hold() + random.nextLong(millis(5));
+            candidate.granted(2, vote.silence(), random.nextBoolean() ? vote.leaseLeft() : UNKNOWN, arrived);
+            long asOnlyVoter = follower.expiry(2, cast);
+            follower.granted(2, 0, 1, cast);
+
+            for (long acts : new long[] {candidate.expiry(2, arrived), follower.expiry(2, cast), asOnlyVoter}) {
+                assertThat(acts).as("round %d", round).isGreaterThan(millis(extension + lease));
+            }
+        }
+    }
+
+    private static RaftProfile anyProfile(Random random) {
+        return RaftProfile.values()[random.nextInt(RaftProfile.values().length)];
+    }
+
+    private static FormerLeases peer(RaftProfile profile, long started) {
+        return new FormerLeases(RaftTimes.of(profile), started);
+    }
+
+    private static long millis(long millis) {
+        return TimeUnit.MILLISECONDS.toNanos(millis);
     }
 }
