@@ -148,13 +148,14 @@ final class LeaderRoutes {
                 .orElseThrow(() -> new ApiException(
                         ErrorCode.LIMIT_EXCEEDED,
                         "This agent already has " + Succession.TASK_LIMIT + " lead tasks. Use GET /leader?lead=true."))
-                .map(held -> Reply.ok(new JsonObject()
-                        .put("leader", held.answer().leader().orElse(null))
-                        .put("epoch", held.answer().epoch())
-                        .put("is_self", held.answer().leads())
-                        .put("may_start", held.answer().mayStart())
-                        .put("duplicates", held.duplicates())
-                        .put("held_ms", held.held().toMillis())));
+                .map(held -> Reply.ok(
+                        Documents.putSinceEpoch(new JsonObject(), held.answer().sinceEpoch())
+                                .put("leader", held.answer().leader().orElse(null))
+                                .put("epoch", held.answer().epoch())
+                                .put("is_self", held.answer().leads())
+                                .put("may_start", held.answer().mayStart())
+                                .put("duplicates", held.duplicates())
+                                .put("held_ms", held.held().toMillis())));
     }
 
     private Future<Reply> release(Request request) {

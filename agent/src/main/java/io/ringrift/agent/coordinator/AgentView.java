@@ -30,6 +30,7 @@ import java.util.OptionalLong;
  * @param seeksLeader this agent is new, and has yet to hear from a leader that its cluster seems to have
  * @param leaderless why nobody leads, in a sentence; empty while somebody does
  * @param mayAct this node leads, and its lease is in force
+ * @param sinceEpoch the first epoch of this node's unbroken leadership; 0 unless it names itself as the leader
  * @param draining it hands leadership over and stands no more
  * @param voterPorts where the configured voters listen for Raft, by node id, as they said themselves; without this node and those that were not heard yet
  */
@@ -47,6 +48,7 @@ public record AgentView(
         Leadership leadership,
         Optional<String> leaderless,
         boolean mayAct,
+        long sinceEpoch,
         boolean draining,
         SwimView swim,
         RaftView raft,
@@ -97,6 +99,7 @@ public record AgentView(
                 .leadership(Leadership.none(leadership.epoch()))
                 .leaderless(Optional.of("The leader's lease expired."))
                 .mayAct(false)
+                .sinceEpoch(0)
                 .build();
     }
 

@@ -271,6 +271,7 @@ public final class HybridCoordinator {
                 leadership.current(now),
                 leadership.leaderless(config.consensusMode(), now),
                 leadership.leaseEnd(now).isPresent(),
+                sinceEpoch(now),
                 leadership.bully().status().retired(),
                 swimView(),
                 raft.view(leadership.current(now)),
@@ -284,6 +285,11 @@ public final class HybridCoordinator {
         return leadership.current(now);
     }
 
+    /** See {@link AgentView#sinceEpoch}. */
+    public long sinceEpoch(Duration now) {
+        return leadership.bully().sinceEpoch(now);
+    }
+
     /** The end of this node's own lease as leader, in time since this process started; empty where it does not lead now. */
     public Optional<Duration> leaseEnd(Duration now) {
         return leadership.leaseEnd(now);
@@ -295,7 +301,7 @@ public final class HybridCoordinator {
 
     private void apply(Duration now) {
         http.configure(config.peers(), config.http(), config.network().httpPort(), now);
-        leadership.configure(config);
+        leadership.configure(config, now);
     }
 
     /** Brings everything in line after an input, and does what is due. */

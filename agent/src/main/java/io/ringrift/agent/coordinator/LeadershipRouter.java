@@ -10,6 +10,7 @@ import io.ringrift.agent.election.bully.Bully;
 import io.ringrift.agent.election.bully.BullyEffect;
 import io.ringrift.agent.election.bully.Conduct;
 import io.ringrift.agent.election.bully.Electorate;
+import io.ringrift.agent.election.bully.Priorities;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.membership.MembershipTable;
@@ -27,6 +28,8 @@ import java.util.stream.Collectors;
 final class LeadershipRouter {
     /** How long Raft may have no leader before Bully elects one in its place. */
     static final Duration FALLBACK_DELAY = Duration.ofSeconds(10);
+
+    private static final String BY_MODE = "Bully decides leadership (consensus mode bully)";
 
     private final String self;
     private final Bully bully;
@@ -75,13 +78,13 @@ final class LeadershipRouter {
         return fallback.state();
     }
 
-    void configure(AgentConfig config) {
+    void configure(AgentConfig config, Duration now) {
         peers = config.peers();
         bully.configure(
-                config.bully().priority(),
+                new Priorities(config.bully().priority(), config.raft().voters()),
                 config.bully().quorum(),
                 config.generation().orElse(0));
-        raft.configure(config);
+        raft.configure(config, now);
         poller.ifPresent(leader -> leader.configure(config));
     }
 
@@ -90,7 +93,7 @@ final class LeadershipRouter {
         awaitsRaft = mode == ConsensusMode.HYBRID;
         if (mode == ConsensusMode.BULLY) {
             raftSeen = Optional.empty();
-            return fallback.byMode("Bully decides leadership (consensus mode bully)", now);
+            return fallback.byMode(BY_MODE, now);
         }
         Optional<Leadership.Source> source = current(now).source();
         if (mode == ConsensusMode.RAFT || source.equals(Optional.of(Leadership.Source.RAFT))) {
@@ -100,8 +103,22 @@ final class LeadershipRouter {
         raftSeen = raftSeen.or(() -> Optional.of(now));
         boolean bullyLeads = source.isPresent();
         boolean overdue = now.minus(raftSeen.get()).compareTo(FALLBACK_DELAY) >= 0;
+        if (!overdue && (isPlanned() || hasLeaderReturnedToBully(now))) {
+            return fallback.byMode(BY_MODE, now);
+        }
         return (bullyLeads || overdue || fallback.isActive())
                 && fallback.observe(Optional.of("Raft has no active leader; Bully decides leadership"), now);
+    }
+
+    /** While the stage changes, Bully's leader is no sign of trouble until Raft is overdue. */
+    private boolean isPlanned() {
+        return fallback.state().byMode();
+    }
+
+    /** A lower stage has reached the leader before this node. */
+    private boolean hasLeaderReturnedToBully(Duration now) {
+        return last.source().equals(Optional.of(Leadership.Source.RAFT))
+                && last.leader().equals(current(now).leader());
     }
 
     private Conduct conduct(ConsensusMode mode) {
@@ -115,7 +132,7 @@ final class LeadershipRouter {
     /** When {@link #observe} and {@link #settle} are wanted next. */
     Duration nextDeadline() {
         Duration next = min(poller.map(LeaderPoller::nextDeadline).orElseGet(bully::nextDeadline), raft.nextDeadline());
-        boolean waits = awaitsRaft && !fallback.isActive();
+        boolean waits = awaitsRaft && (!fallback.isActive() || isPlanned());
         return waits ? min(next, raftSeen.orElse(next).plus(FALLBACK_DELAY)) : next;
     }
 
@@ -125,7 +142,7 @@ final class LeadershipRouter {
         if (poller.isPresent()) {
             poller.get().settle(table, now);
             List<BullyEffect> out = new ArrayList<>(bully.participate(false, now));
-            out.addAll(raft.settle(false, now));
+            out.addAll(raft.settle(false, false, now));
             return out;
         }
         Basis current = new Basis(peers, table.members(), http.unknownPeers(), http.discoveryComplete());
@@ -136,7 +153,7 @@ final class LeadershipRouter {
         List<BullyEffect> out = new ArrayList<>(bully.participate(participating, now));
         out.addAll(bully.conduct(conduct(mode), now));
         // First: a leader by Raft whose peer was not heard for a while sends no heartbeat more.
-        out.addAll(raft.settle(participating, now));
+        out.addAll(raft.settle(participating, isPlanned(), now));
         if (bully.nextDeadline().compareTo(now) <= 0) {
             out.addAll(bully.tick(now));
         }

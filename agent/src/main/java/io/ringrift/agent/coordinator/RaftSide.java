@@ -18,6 +18,8 @@ import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.RaftRole;
 import io.ringrift.agent.raft.Streak;
 import io.ringrift.agent.raft.VoterStatus;
+import io.ringrift.agent.raft.authority.ProtocolSwitch;
+import io.ringrift.agent.raft.authority.ProtocolSwitch.Duty;
 import io.ringrift.agent.raft.authority.RaftAuthority;
 import io.ringrift.agent.raft.authority.RaftOnly;
 import io.ringrift.agent.raft.authority.Retirement;
@@ -62,6 +64,7 @@ final class RaftSide {
     private final Outbox outbox;
     private final RaftOnly raftOnly;
     private final Retirement retirement;
+    private final ProtocolSwitch protocolSwitch;
     private final PeerChoice choice;
     private final Map<String, VoterStatus> heard = new HashMap<>();
     private final Greetings greetings = new Greetings();
@@ -85,6 +88,7 @@ final class RaftSide {
         this.self = config.nodeId();
         this.raftOnly = new RaftOnly(boot.raftOnly());
         this.config = config;
+        this.protocolSwitch = new ProtocolSwitch(config);
         this.bully = bully;
         this.directory = directory;
         this.outbox = outbox;
@@ -95,8 +99,9 @@ final class RaftSide {
         this.status = describe();
     }
 
-    void configure(AgentConfig changed) {
+    void configure(AgentConfig changed, Duration now) {
         config = changed;
+        protocolSwitch.configure(changed, now);
         nextAsk = Duration.ZERO;
         nextChange = Duration.ZERO;
     }
@@ -118,7 +123,7 @@ final class RaftSide {
             said.peer().ifPresent(peer -> ending.put(peer, now.plus(GONE)));
         }
         greetings.heard(nodeId);
-        if (heard.put(nodeId, said) == null && config.raft().voters().contains(nodeId)) {
+        if (heard.put(nodeId, said) == null && peerConfig().voters().contains(nodeId)) {
             nextAsk = Duration.ZERO;
         }
     }
@@ -128,21 +133,33 @@ final class RaftSide {
         return status;
     }
 
+    private AgentConfig.Raft peerConfig() {
+        return protocolSwitch.peerConfig();
+    }
+
+    private boolean concedes(String nodeId) {
+        return directory
+                .sighting(nodeId)
+                .filter(seen -> seen.modes().consensus() != ConsensusMode.BULLY)
+                .isPresent();
+    }
+
     boolean isEnabled() {
-        return config.raft().enabled();
+        return peerConfig().enabled();
     }
 
     /** Brings the peer and its leadership in line with configuration, reports and what was heard. */
-    List<BullyEffect> settle(boolean takesPart, Duration now) {
+    List<BullyEffect> settle(boolean takesPart, boolean planned, Duration now) {
+        protocolSwitch.observe(bully.leadership(now), planned, this::concedes, now);
         heard.keySet().retainAll(directory.nodeIds());
-        choice.settle(config.raft(), report, heard, now);
+        choice.settle(peerConfig(), report, heard, now);
         tell(describe());
         tellAddresses();
         tellRoom();
-        boolean decides = takesPart && config.consensusMode() != ConsensusMode.BULLY && isFresh(now);
+        Duty duty = takesPart && isFresh(now) ? protocolSwitch.duty() : Duty.NONE;
         RaftReport aged = report.later(now.minus(reportedAt));
         learnModes(now);
-        RaftAuthority.Wanted wanted = authority.settle(decides, raftOnly.holds(), aged, now);
+        RaftAuthority.Wanted wanted = authority.settle(duty, raftOnly.holds(), aged, now);
         wanted.orders().forEach(outbox::raft);
         retirement.orders(report, bully::couldTakeOver, now).forEach(outbox::raft);
         if (report.leads() && takesPart) {
@@ -192,7 +209,7 @@ final class RaftSide {
 
     /** Whether a voter says that it has a leader, or a member tells of a group whose voters were not heard yet. */
     boolean isLeaderLikely() {
-        boolean votersHeard = config.raft().voters().stream().anyMatch(heard::containsKey);
+        boolean votersHeard = peerConfig().voters().stream().anyMatch(heard::containsKey);
         return isEnabled()
                 && heard.values().stream().anyMatch(said -> said.led() || (!votersHeard && said.incarnation() > 0));
     }
@@ -204,7 +221,7 @@ final class RaftSide {
 
     /** When {@link #settle} is wanted next, if nothing comes in before. */
     Duration nextDeadline() {
-        return deadline;
+        return min(deadline, protocolSwitch.nextDeadline().orElse(deadline));
     }
 
     Optional<Long> acting() {
@@ -212,7 +229,7 @@ final class RaftSide {
     }
 
     AgentView.RaftView view(Leadership leadership) {
-        if (!isEnabled()) {
+        if (!config.raft().enabled()) {
             return new AgentView.RaftView(
                     false, false, false, Optional.of("Raft is off"), Optional.empty(), Optional.empty());
         }
@@ -222,7 +239,7 @@ final class RaftSide {
         Optional<String> trouble =
                 leader.isPresent() && report.trouble().isEmpty() ? leader.flatMap(this::cutOffFrom) : trouble();
         List<String> voters = report.voters().isEmpty()
-                ? config.raft().voters()
+                ? peerConfig().voters()
                 : report.voters().stream().map(PeerId::nodeId).toList();
         return new AgentView.RaftView(
                 true,
@@ -242,7 +259,7 @@ final class RaftSide {
                         report.disk().flatMap(AgentView.Recovered::of),
                         report.diskUse(),
                         report.reach())),
-                choice.lostState(config.raft(), report));
+                choice.lostState(peerConfig(), report));
     }
 
     private Optional<String> cutOffFrom(String leader) {
@@ -278,7 +295,7 @@ final class RaftSide {
         List<PeerId> founders = incarnation == known
                 ? onDisk.map(PeerDisk::founders).orElse(List.of())
                 : furthest.incarnation() == known ? furthest.founders() : status.founders();
-        boolean runs = config.raft().enabled() && report.state() == RaftReport.State.RUNNING;
+        boolean runs = peerConfig().enabled() && report.state() == RaftReport.State.RUNNING;
         boolean newest = known > 0 && incarnation == known;
         return new VoterStatus(
                 onDisk.filter(disk -> isEnabled()).map(PeerDisk::self),
@@ -289,7 +306,7 @@ final class RaftSide {
                 onDisk.filter(disk -> isEnabled() && (incarnation == 0 || incarnation == known))
                         .map(disk -> diskEnds ? VoterStatus.Disk.ENDING : choice.disk(report, disk))
                         .orElse(VoterStatus.Disk.UNKNOWN),
-                isEnabled() ? choice.own(config.raft(), report) : Optional.empty(),
+                isEnabled() ? choice.own(peerConfig(), report) : Optional.empty(),
                 report.diskUse().map(DiskUse::room).orElse(DiskUse.Room.ENOUGH),
                 newest && !report.logEmpty(),
                 newest && runs && report.leader().isPresent());
@@ -324,6 +341,10 @@ final class RaftSide {
                         && !room(nodeId).refuses());
     }
 
+    private Optional<String> preferredLeader() {
+        return protocolSwitch.preferredLeader().flatMap(leader -> Retirement.successor(report, leader::equals));
+    }
+
     private void tellAddresses() {
         if (choice.plan().isEmpty()) {
             return;
@@ -347,7 +368,7 @@ final class RaftSide {
     /** Where the configured voters but this node listen for Raft, whether it runs or not; those that were heard. */
     Map<String, Address> voterPorts() {
         Map<String, Address> ports = new TreeMap<>();
-        for (String voter : config.raft().voters()) {
+        for (String voter : peerConfig().voters()) {
             if (!voter.equals(self)) {
                 port(voter).ifPresent(address -> ports.put(voter, address));
             }
@@ -362,7 +383,7 @@ final class RaftSide {
         }
         boolean settled = report.leader().isPresent() && report.state() == RaftReport.State.RUNNING;
         nextAsk = now.plus(settled ? ASK : ASK_SOON);
-        greetings.owe(choice.others(config.raft().voters()));
+        greetings.owe(choice.others(peerConfig().voters()));
         if (!settled && now.compareTo(nextAskOfAll) >= 0) {
             nextAskOfAll = now.plus(ASK_SOON);
             greetings.owe(choice.others(directory.nodeIds()));
@@ -370,7 +391,7 @@ final class RaftSide {
     }
 
     private boolean asks() {
-        return choice.asks(config.raft());
+        return choice.asks(peerConfig());
     }
 
     // ---- as Raft's leader
@@ -426,9 +447,10 @@ final class RaftSide {
                 .filter(peer -> said.disk() != VoterStatus.Disk.ENDING && !ending.containsKey(peer))
                 .filter(peer -> !isOfAnotherGroup(said))
                 .ifPresent(peer -> present.put(nodeId, peer)));
-        Optional<RaftOrder> step = VoterChange.next(own, report, config.raft().voters(), present)
+        Optional<RaftOrder> step = VoterChange.next(own, report, peerConfig().voters(), present)
                 .<RaftOrder>map(next -> next)
-                .or(() -> VoterChange.successor(own, report, config.raft().voters())
+                .or(() -> VoterChange.successor(own, report, peerConfig().voters())
+                        .or(this::preferredLeader)
                         .or(this::healthier)
                         .map(RaftOrder.Transfer::new));
         step.ifPresent(order -> {

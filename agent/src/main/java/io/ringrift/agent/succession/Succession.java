@@ -26,6 +26,7 @@ public final class Succession {
 
     private final LeadTasks tasks = new LeadTasks();
     private Leadership leadership = Leadership.none(0);
+    private long sinceEpoch;
     private boolean mayAct;
     private Optional<Term> current = Optional.empty();
 
@@ -35,10 +36,11 @@ public final class Succession {
     /**
      * What a task is told.
      *
+     * @param sinceEpoch the first epoch of this agent's unbroken leadership, or 0
      * @param leads this agent leads, its lease is valid, and no other task holds this task's name
      * @param mayStart every function of an earlier leader has ended
      */
-    public record Answer(Optional<String> leader, long epoch, boolean leads, boolean mayStart) {}
+    public record Answer(Optional<String> leader, long epoch, long sinceEpoch, boolean leads, boolean mayStart) {}
 
     /**
      * What a former leader tells its successor.
@@ -49,13 +51,15 @@ public final class Succession {
     public record Notice(String successor, long epoch, Duration quietFor) {}
 
     private static final class Term {
-        final long epoch;
+        final long firstEpoch;
+        long epoch;
         final Duration began;
         Duration lastLed;
         Optional<Duration> inherited = Optional.empty();
         Optional<Duration> announced = Optional.empty();
 
         Term(long epoch, Duration now) {
+            firstEpoch = epoch;
             this.epoch = epoch;
             began = now;
             lastLed = now;
@@ -69,10 +73,12 @@ public final class Succession {
     private record Former(Term term, String successor, long epoch) {}
 
     /** Takes the agent's present view, and returns whether it differs from the last. Call it before any other method. */
-    public boolean observe(Leadership seen, boolean leads, Duration now) {
+    public boolean observe(Leadership seen, long since, boolean leads, Duration now) {
         boolean changed = !seen.equals(leadership) || leads != mayAct;
         leadership = seen;
+        sinceEpoch = since;
         mayAct = leads;
+        current.filter(term -> since > 0 && since <= term.epoch).ifPresent(term -> term.epoch = seen.epoch());
         current.filter(term -> seen.leader().isPresent() && seen.epoch() != term.epoch)
                 .ifPresent(term -> end(term, now));
         if (leads) {
@@ -132,7 +138,7 @@ public final class Succession {
     public Answer answer(String id, Duration now) {
         Optional<LeadTasks.Task> found = tasks.find(id);
         if (found.isEmpty()) {
-            return new Answer(leadership.leader(), leadership.epoch(), false, false);
+            return new Answer(leadership.leader(), leadership.epoch(), 0, false, false);
         }
         LeadTasks.Task task = found.get();
         Answer answer = answerFor(task, now);
@@ -154,13 +160,13 @@ public final class Succession {
                 && current.map(term -> quietSince(term, grant -> grant.at().compareTo(task.firstHeard) < 0))
                         .filter(since -> now.minus(since).compareTo(SETTLE.plus(task.grace)) >= 0)
                         .isPresent();
-        return new Answer(leadership.leader(), leadership.epoch(), leads, mayStart);
+        return new Answer(leadership.leader(), leadership.epoch(), sinceEpoch, leads, mayStart);
     }
 
     /** Takes a former leader's notice. Returns false if this agent has not led under that epoch, or not yet. */
     public boolean inherit(long epoch, Duration quietFor, Duration now) {
         Optional<Term> named = Stream.concat(current.stream(), former.map(Former::term).stream())
-                .filter(term -> term.epoch == epoch)
+                .filter(term -> term.firstEpoch <= epoch && epoch <= term.epoch)
                 .findFirst();
         Duration since = now.minus(quietFor);
         named.ifPresent(term -> term.inherited = Optional.of(min(since, term.inherited.orElse(since))));

@@ -35,7 +35,7 @@ public final class LogLines {
 
     private static Line leader(Leadership leadership, String self) {
         if (leadership.leader().isEmpty()) {
-            return new Line(Level.WARNING, "[Leader] No leader (highest epoch " + leadership.epoch() + ")");
+            return new Line(Level.INFO, "[Leader] No leader (highest epoch " + leadership.epoch() + ")");
         }
         String leader = leadership.leader().get();
         if (!leader.equals(self)) {

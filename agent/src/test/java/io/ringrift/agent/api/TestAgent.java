@@ -257,6 +257,7 @@ final class TestAgent implements AutoCloseable {
                 new Leadership(Optional.of("demo-1"), 31, Optional.of(Leadership.Source.BULLY)),
                 Optional.empty(),
                 false,
+                0,
                 false,
                 new AgentView.SwimView(false, false, Optional.empty(), List.of()),
                 new AgentView.RaftView(false, false, false, Optional.empty(), Optional.empty(), Optional.empty()),

@@ -61,7 +61,8 @@ class HybridCoordinatorTest {
                 .satisfies(state -> assertThat(state.activations()).isZero());
 
         config = config.modes(MembershipMode.HTTP, ConsensusMode.HYBRID);
-        List<AgentEvent.FallbackChanged> told = fallbacks(core.configure(config.build(), STATUS, at(1)));
+        assertThat(fallbacks(core.configure(config.build(), STATUS, at(1)))).isEmpty();
+        List<AgentEvent.FallbackChanged> told = fallbacks(core.tick(at(11)));
 
         assertThat(told).singleElement().satisfies(event -> {
             assertThat(event.state().byMode()).isFalse();

@@ -11,6 +11,7 @@ import io.ringrift.agent.election.bully.BullyEffect;
 import io.ringrift.agent.election.bully.BullyMessage;
 import io.ringrift.agent.election.bully.BullyStatus;
 import io.ringrift.agent.election.bully.Electorate;
+import io.ringrift.agent.election.bully.Priorities;
 import io.ringrift.agent.election.bully.Remembered;
 import io.ringrift.agent.membership.Identity;
 import io.ringrift.agent.membership.pacing.ConnectionPacer;
@@ -93,7 +94,7 @@ final class LargeElection {
             this.id = "node-%04d".formatted(index);
             bully = new Bully(
                     new Identity(id, index, 1), new Remembered(FORMER_EPOCH, true), clock.random.split(), clock.now());
-            bully.configure(0, BullyQuorum.MAJORITY, 0);
+            bully.configure(Priorities.DEFAULT, BullyQuorum.MAJORITY, 0);
         }
 
         private void apply(List<BullyEffect> effects) {

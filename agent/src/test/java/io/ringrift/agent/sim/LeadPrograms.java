@@ -28,6 +28,7 @@ final class LeadPrograms {
     private final Optional<String> name;
 
     private int earlyStarts;
+    private int stops;
 
     /** How a client reports the end of its function. */
     private enum Kind {
@@ -70,6 +71,10 @@ final class LeadPrograms {
         return earlyStarts;
     }
 
+    int stops() {
+        return stops;
+    }
+
     private Kind anyKind() {
         if (random.nextInt(3) > 0) {
             return Kind.RELEASES;
@@ -82,7 +87,7 @@ final class LeadPrograms {
     }
 
     private Duration latency() {
-        return upTo(Duration.ofMillis(random.nextInt(20) == 0 ? 1_500 : 5));
+        return upTo(Duration.ofMillis(random.nextInt(20) == 0 && simulation.slowOneIn < Integer.MAX_VALUE ? 1_500 : 5));
     }
 
     /** One start of a function. */
@@ -114,13 +119,9 @@ final class LeadPrograms {
                 succession = new Succession();
             }
             var seen = node.leadership();
-            succession.observe(seen, actsUnder(seen.epoch()), node.clock());
+            succession.observe(seen, node.sinceEpoch(), node.isSelf(), node.clock());
             succession.takeNotice(node.clock()).ifPresent(this::send);
             return true;
-        }
-
-        private boolean actsUnder(long epoch) {
-            return epoch > 0 && node.acts() == epoch;
         }
 
         private void send(Notice notice) {
@@ -161,7 +162,9 @@ final class LeadPrograms {
                 asking.awaitsAnswer = false;
                 asking.tenure.heard(answer, made, clock());
                 asking.withoutNotices.heard(
-                        new Answer(answer.leader(), answer.epoch(), answer.leads(), false), made, clock());
+                        new Answer(answer.leader(), answer.epoch(), answer.sinceEpoch(), answer.leads(), false),
+                        made,
+                        clock());
                 act();
             });
         }
@@ -170,7 +173,7 @@ final class LeadPrograms {
             if (task.kind == Kind.UNTRACKED) {
                 agent.succession.heardUntracked(node.clock());
                 var seen = node.leadership();
-                return new Answer(seen.leader(), seen.epoch(), agent.actsUnder(seen.epoch()), false);
+                return new Answer(seen.leader(), seen.epoch(), node.sinceEpoch(), node.isSelf(), false);
             }
             agent.succession.renew(task.id, name, grace, node.clock());
             return agent.succession.answer(task.id, node.clock());
@@ -184,6 +187,7 @@ final class LeadPrograms {
                 end();
             } else if (task.state == State.RUNNING && !mayRun) {
                 task.state = State.STOPPING;
+                stops++;
                 simulation.after(random.nextBoolean() ? grace : upTo(grace), this::end);
             }
         }

@@ -1,9 +1,12 @@
 package io.ringrift.agent.sim;
 
+import io.ringrift.agent.election.Epochs;
 import io.ringrift.agent.election.Leadership;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /** What holds at every moment, whatever fails. */
 final class Safety {
@@ -13,6 +16,7 @@ final class Safety {
     private final Simulation simulation;
     private final boolean leavesBehind;
     private final Map<Long, String> leaderOfEpoch = new HashMap<>();
+    private final NavigableMap<Long, Long> actorOfEpoch = new TreeMap<>();
     private final Map<String, Long> acceptedBy = new HashMap<>();
     private final Map<String, Map<String, Duration>> lastContacts = new HashMap<>();
     /** In which anybody acted. */
@@ -68,10 +72,23 @@ final class Safety {
                 epoch >= highestEpoch || leavesBehind,
                 () -> actor.id + " acts in epoch " + epoch + " after " + highestEpoch);
         highestEpoch = epoch;
-        boolean byRaft = simulation.raft.acts(actor) > 0;
+        checkUnbroken(actor, epoch);
+        boolean byRaft = Epochs.isOfRaft(epoch);
         require(
                 byRaft || reachedMajority(actor),
                 () -> actor.id + " leads without a majority; its last contacts are " + lastContacts.get(actor.id));
+    }
+
+    /** No other run has acted under an epoch that the actor's unbroken leadership spans. */
+    private void checkUnbroken(Simulation.Node actor, long epoch) {
+        actorOfEpoch.put(epoch, actor.instance);
+        long since = actor.sinceEpoch();
+        require(
+                since == 0
+                        || since >= epoch
+                        || leavesBehind
+                        || actorOfEpoch.subMap(since, epoch).values().stream().allMatch(run -> run == actor.instance),
+                () -> describe(actor) + " has not led without a break since epoch " + since);
     }
 
     /** Each member grants its own lease, so they need not be reachable at the same time. */

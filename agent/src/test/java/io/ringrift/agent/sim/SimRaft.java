@@ -103,6 +103,10 @@ final class SimRaft {
                 : 0;
     }
 
+    boolean holdsLease(Simulation.Node node, long epoch) {
+        return LeaderGate.holdsLease(epoch, facts(host(node)));
+    }
+
     private LeaderGate.Facts facts(SimPeer host) {
         return new LeaderGate.Facts() {
             @Override

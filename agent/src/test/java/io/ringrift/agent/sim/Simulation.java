@@ -3,6 +3,7 @@ package io.ringrift.agent.sim;
 import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.config.AgentConfig.Peer;
 import io.ringrift.agent.config.ConfigStatus;
+import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.coordinator.Boot;
 import io.ringrift.agent.coordinator.Effect;
 import io.ringrift.agent.coordinator.HybridCoordinator;
@@ -54,6 +55,8 @@ public final class Simulation {
     public BiFunction<Node, Configs, Configs> settings = (node, config) -> config;
     /** Called after every event with the node it happened at. */
     public Consumer<Node> check = node -> {};
+
+    Consumer<AgentEvent> listener = event -> {};
 
     /** Makes a node's SWIM when it starts. */
     Function<Node, FailureDetector> swim = node -> new SwimOff();
@@ -113,9 +116,18 @@ public final class Simulation {
         /** The epoch under which it may act at this very moment: by its lease among the members, or among Raft's voters; 0 for none. */
         long acts() {
             long byRaft = raft.acts(this);
-            return byRaft == 0 && leads() > 0 && leadership().source().equals(Optional.of(Leadership.Source.BULLY))
-                    ? leads()
-                    : byRaft;
+            return byRaft == 0 && isSelf() ? leads() : byRaft;
+        }
+
+        /** What {@code GET /leader} would say. */
+        boolean isSelf() {
+            return leads() > 0
+                    && (leadership().source().equals(Optional.of(Leadership.Source.BULLY))
+                            || raft.holdsLease(this, leads()));
+        }
+
+        long sinceEpoch() {
+            return core.sinceEpoch(clock());
         }
 
         public Leadership leadership() {
@@ -327,7 +339,10 @@ public final class Simulation {
             case Effect.PersistRaftOnly(boolean raftOnly) -> persist(node, raftOnly);
             case Effect.Resolve(String host) -> resolve(node, host);
             case Effect.Raft(RaftOrder order) -> raft.carryOut(node, order);
-            case Effect.Emit emit -> note(node, emit.event().toString());
+            case Effect.Emit emit -> {
+                note(node, emit.event().toString());
+                listener.accept(emit.event());
+            }
             case Effect.Complain(String sentence) -> note(node, sentence);
         }
     }

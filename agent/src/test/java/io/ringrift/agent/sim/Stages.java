@@ -90,10 +90,12 @@ final class Stages {
     }
 
     private Configs settings(Configs config, int stage) {
+        return at(stage, config).generation(generation);
+    }
+
+    static Configs at(int stage, Configs config) {
         ConsensusMode mode = stage <= 2 ? ConsensusMode.BULLY : stage == 3 ? ConsensusMode.HYBRID : ConsensusMode.RAFT;
-        return config.modes(MembershipMode.HTTP, mode)
-                .raft(stage != 2, VOTERS, 0)
-                .generation(generation);
+        return config.modes(MembershipMode.HTTP, mode).raft(stage != 2, VOTERS, 0);
     }
 
     /** One stage up or down, to every agent in a few seconds. */

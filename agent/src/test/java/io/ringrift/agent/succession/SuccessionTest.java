@@ -239,7 +239,7 @@ class SuccessionTest {
             Leadership seen = knows
                     ? new Leadership(Optional.of(leader), epoch, Optional.of(Leadership.Source.RAFT))
                     : Leadership.none(0);
-            agent.observe(seen, knows && name.equals(leader), now);
+            agent.observe(seen, 0, knows && name.equals(leader), now);
         });
         tasks.forEach((task, name) -> {
             agents.get(name).renew(task, Optional.ofNullable(names.get(task)), GRACE, now);

@@ -83,7 +83,13 @@ public record Documents(WallClock times, String version) {
         JsonObject document = leadership(view.leadership(), "leader")
                 .put("address", leader.flatMap(id -> address(view, id)).orElse(null))
                 .put("is_self", view.mayAct());
+        putSinceEpoch(document, view.sinceEpoch());
         return message(document, view.leaderless());
+    }
+
+    /** Only an agent that names itself as the leader has this field. */
+    public static JsonObject putSinceEpoch(JsonObject document, long sinceEpoch) {
+        return sinceEpoch > 0 ? document.put("since_epoch", sinceEpoch) : document;
     }
 
     public JsonObject swimStatus(AgentView view) {

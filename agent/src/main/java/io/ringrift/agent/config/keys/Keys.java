@@ -173,7 +173,7 @@ public final class Keys {
             "RINGRIFT_BULLY_PRIORITY",
             Values.ANY_WHOLE_NUMBER,
             "0",
-            "The higher priority wins an election, then the higher node id.");
+            "The higher priority wins an election, then the higher node id. At priority 0, RAFT_VOTERS come first.");
     public static final Key<BullyQuorum> BULLY_QUORUM = Key.live(
             "RINGRIFT_BULLY_QUORUM",
             Values.oneOf(BullyQuorum.class),

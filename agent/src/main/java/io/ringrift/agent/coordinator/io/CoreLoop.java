@@ -20,6 +20,7 @@ import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.peers.PeerTroubles;
 import io.ringrift.agent.raft.DiskStall;
 import io.ringrift.agent.raft.RaftOrder;
+import io.ringrift.agent.time.Durations;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -297,6 +298,7 @@ public final class CoreLoop {
             snapshot = snapshot();
             effects.forEach(this::carryOut);
             log.members(snapshot.view.members());
+            log.tick(snapshot.view.now());
             viewListener.accept(snapshot.view);
         } catch (RuntimeException defect) {
             log.defect(defect);
@@ -422,6 +424,7 @@ public final class CoreLoop {
 
     private void schedule() {
         Duration next = core.nextDeadline();
+        next = Durations.min(next, log.nextDeadline().orElse(next));
         if (timer >= 0 && next.equals(timerAt)) {
             return;
         }

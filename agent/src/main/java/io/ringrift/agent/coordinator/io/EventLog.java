@@ -3,15 +3,21 @@ package io.ringrift.agent.coordinator.io;
 import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.telemetry.LogLines;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Writes the lines that people search for in logs. On the loop's thread only. */
 public final class EventLog implements Consumer<AgentEvent> {
+    /** A handover leaves the members without a leader for a moment, which is no reason to warn. */
+    private static final Duration WARN_AFTER = Duration.ofSeconds(1);
+
     private final String self;
     private final System.Logger log;
     private final SwimConfirmations confirmations = new SwimConfirmations();
     private boolean leaderKnown;
+    private Optional<AgentEvent.LeaderChanged> unreportedLoss = Optional.empty();
 
     /** @param self this node's id */
     public EventLog(String self, System.Logger log) {
@@ -26,7 +32,23 @@ public final class EventLog implements Consumer<AgentEvent> {
         }
         if (isNews(event)) {
             write(LogLines.of(event, self));
+            if (event instanceof AgentEvent.LeaderChanged change) {
+                unreportedLoss = leaderKnown ? Optional.empty() : Optional.of(change);
+            }
         }
+    }
+
+    /** Warns once if the lost leader has no successor in time. */
+    void tick(Duration now) {
+        if (nextDeadline().filter(due -> now.compareTo(due) >= 0).isPresent()) {
+            String loss = LogLines.of(unreportedLoss.orElseThrow(), self).text();
+            log.log(System.Logger.Level.WARNING, loss + " for " + WARN_AFTER.toSeconds() + " s");
+            unreportedLoss = Optional.empty();
+        }
+    }
+
+    Optional<Duration> nextDeadline() {
+        return unreportedLoss.map(loss -> loss.at().plus(WARN_AFTER));
     }
 
     /** Takes the members as they are after the events so far. */

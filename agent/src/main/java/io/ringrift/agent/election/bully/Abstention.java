@@ -37,7 +37,12 @@ final class Abstention {
 
     /** Whether a leader of Bully's may hold a lease that this node granted. */
     boolean isBound(Duration now) {
-        return holds(Source.RAFT) || voter.leaseOfAnother(situation.self, Source.RAFT, now);
+        return isBound(situation.self, now);
+    }
+
+    /** A lease of that leader does not count: it speaks for Raft only after it has stopped acting for Bully. */
+    boolean isBound(Holder raftLeader, Duration now) {
+        return holds(Source.RAFT) || voter.leaseOfAnother(raftLeader, Source.RAFT, now);
     }
 
     /** Ends where nothing stands against it any more; a leader that was heard of is taken to hold a lease from now on. */

@@ -78,12 +78,15 @@ public final class Bully {
     }
 
     /** Takes settings; a changed one counts from the next decision on. {@code generation} is 0 where nobody numbers them. */
-    public void configure(long priority, BullyQuorum rule, long generation) {
-        situation.configure(priority, rule, generation);
+    public void configure(Priorities priorities, BullyQuorum rule, long generation) {
+        situation.configure(priorities, rule, generation);
     }
 
     /** Takes who has a say; a leader that more members now have to support loses its lease at once if they do not. */
     public void electorate(Electorate changed, Duration now) {
+        if (changed.living().size() > situation.electorate().living().size()) {
+            candidacy.forgetFailure();
+        }
         situation.electorate(changed);
         deadline = now;
     }
@@ -133,13 +136,14 @@ public final class Bully {
 
     /** Raft elected this node: asks the members to promise it {@code epoch}, which is above every one known. */
     public List<BullyEffect> claimForRaft(long epoch, Duration now) {
-        if (leader.leads(Source.BULLY)) {
+        // The epoch right after its own needs no promises, because every later leader chooses a higher one anyway.
+        boolean continues = leader.leads(Source.BULLY) && epoch == leader.epoch() + 1;
+        if ((leader.leads(Source.BULLY) && !continues) || candidacy.isClaiming()) {
             parts.resign(Optional.empty());
         }
-        candidacy.withdraw();
         candidacy.calm();
         raftOvertaken = false;
-        raftClaim.claim(epoch, now);
+        raftClaim.claim(epoch, !continues, now);
         return settled(now);
     }
 
@@ -172,7 +176,11 @@ public final class Bully {
     public List<BullyEffect> leadForRaft(boolean noneElects, Duration now) {
         boolean alone = noneElects && !abstention.holds();
         leader.alone(alone);
-        if (raftClaim.isWon(alone, now)) {
+        if (leader.leads(Source.BULLY)) {
+            if (leader.acts(now) && raftClaim.isWon(true, now)) {
+                raftClaim.take().ifPresent(won -> leader.continueByRaft(won.epoch, now));
+            }
+        } else if (raftClaim.isWon(alone, now)) {
             raftClaim.take().ifPresent(won -> {
                 follower.clear();
                 candidacy.calm();
@@ -181,6 +189,24 @@ public final class Bully {
             });
         }
         return settled(now);
+    }
+
+    /** Raft's leader claims Bully's next epoch, and leads on until it has won. If it cannot stand, it resigns at once. */
+    public List<BullyEffect> continueByBully(Duration now) {
+        if (leader.leads(Source.RAFT) && candidacy.isClaiming()) {
+            return settled(now);
+        }
+        // A higher epoch means a rival, or that the disk has refused this claim once already.
+        if (raftLeads() == 0 || highestKnown() != raftLeads() || !mayClaim(now)) {
+            return endRaft(now);
+        }
+        candidacy.claimAsRaftLeader(now);
+        return settled(now);
+    }
+
+    /** The first epoch of this node's unbroken leadership; 0 if it does not lead. */
+    public long sinceEpoch(Duration now) {
+        return leader.sinceEpoch(now);
     }
 
     /** The epoch under which this node leads because Raft elected it; 0 while it does not. */
@@ -391,7 +417,10 @@ public final class Bully {
                 }
                 case RECLAIM -> {
                     raftOvertaken |= leader.leads(Source.RAFT);
-                    if (leader.leads(Source.BULLY) && !candidacy.isUnderWay() && !voter.isStoring()) {
+                    if (leader.leads(Source.BULLY)
+                            && !candidacy.isUnderWay()
+                            && !raftClaim.isUnderWay()
+                            && !voter.isStoring()) {
                         candidacy.claim(0, now);
                     }
                 }
@@ -420,12 +449,15 @@ public final class Bully {
     }
 
     private boolean mayStand(Duration now) {
+        return !leader.leads() && mayClaim(now);
+    }
+
+    private boolean mayClaim(Duration now) {
         return part.participates()
                 && part.stands()
                 && !raftClaim.isUnderWay()
                 && !abstention.holds()
                 && situation.electorate().complete()
-                && !leader.leads()
                 && !candidacy.isUnderWay()
                 && follower.current(now).isEmpty()
                 && !voter.isStoring()

@@ -104,6 +104,11 @@ final class Candidacy {
         standAt = Optional.of(byRank(now.plus(Bully.HEARTBEAT).plus(situation.jitter(Bully.HEARTBEAT))));
     }
 
+    /** More members are alive than at its last attempt, so that failure says nothing about the next. */
+    void forgetFailure() {
+        failedAt = Optional.empty();
+    }
+
     /** Another was promised this node's vote. */
     void pause() {
         round = Optional.empty();
@@ -272,6 +277,12 @@ final class Candidacy {
         situation.persist(next.epoch, false);
     }
 
+    /** Raft's leader needs no round of asking: the members' leases are its own. */
+    void claimAsRaftLeader(Duration now) {
+        claim(0, now);
+        claim.orElseThrow().abstainers = Optional.of(new Abstainers());
+    }
+
     /** The disk took this node's own promise, or did not: now the others are asked for theirs. */
     void onOwnPromise(long epoch, boolean durable, Duration now) {
         if (claim.filter(c -> c.epoch == epoch).isEmpty()) {
@@ -306,6 +317,10 @@ final class Candidacy {
             }
             return;
         }
+        if (outcome == Outcome.ABSTAIN && own.abstainers.isPresent()) {
+            own.abstainers.get().add(from, now);
+            return;
+        }
         own.refused.add(from);
         own.epochRefused |= outcome == Outcome.EPOCH;
         if (!leading && own.hopeless(situation.electorate(), situation.quorum())) {
@@ -330,6 +345,8 @@ final class Candidacy {
 
     /** Ends what has taken too long. */
     void expire(boolean leading, Duration now) {
+        claim.ifPresent(c -> c.abstainers.ifPresent(
+                again -> situation.send(again.takeDue(now), new Coordinator(c.epoch, c.released, Source.BULLY))));
         round.filter(r -> now.compareTo(r.deadline) >= 0).ifPresent(r -> conclude(r, now));
         claim.filter(c -> now.compareTo(c.deadline) >= 0).ifPresent(c -> {
             if (!leading) {
@@ -352,7 +369,9 @@ final class Candidacy {
     }
 
     Optional<Duration> deadline() {
-        return claim.map(c -> c.deadline).or(() -> round.map(r -> r.deadline));
+        return claim.map(c -> Durations.min(
+                        c.deadline, c.abstainers.flatMap(Abstainers::deadline).orElse(c.deadline)))
+                .or(() -> round.map(r -> r.deadline));
     }
 
     /** When it wants to stand; empty: as soon as it may. */

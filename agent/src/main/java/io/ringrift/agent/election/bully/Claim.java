@@ -2,6 +2,7 @@ package io.ringrift.agent.election.bully;
 
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 
 /** A claim under one epoch, from its own promise on. */
@@ -15,6 +16,8 @@ final class Claim {
 
     Duration deadline;
     boolean epochRefused;
+    /** Present if Raft's leader makes this claim because the stage was lowered. */
+    Optional<Abstainers> abstainers = Optional.empty();
 
     Claim(long epoch, long released, Duration deadline) {
         this.epoch = epoch;

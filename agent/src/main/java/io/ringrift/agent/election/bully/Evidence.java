@@ -39,9 +39,9 @@ final class Evidence {
         direct.keySet().retainAll(nodeIds);
     }
 
-    long priority(String nodeId) {
+    long priority(String nodeId, Priorities assumed) {
         BullyStatus status = statuses.get(nodeId);
-        return status == null ? 0 : status.priority();
+        return status == null ? assumed.byDefault(nodeId) : status.priority();
     }
 
     boolean isRetired(String nodeId) {

@@ -16,6 +16,8 @@ final class Leader {
     /** Raft's leader needs nobody's promise where no member takes part in Bully's elections. */
     private boolean alone;
 
+    private long sinceEpoch;
+
     private record Term(long epoch, Source source, LeaderLease lease, Duration nextHeartbeat, Duration nextReclaim) {}
 
     /** What an answer calls for. */
@@ -34,6 +36,11 @@ final class Leader {
     /** The epoch it leads under; 0 for none. */
     long epoch() {
         return term.map(Term::epoch).orElse(0L);
+    }
+
+    /** The first epoch of its unbroken leadership; 0 if it does not act. */
+    long sinceEpoch(Duration now) {
+        return acts(now) ? sinceEpoch : 0;
     }
 
     boolean leads() {
@@ -66,7 +73,19 @@ final class Leader {
     /** A quorum accepted the claim; everybody is told at once. */
     void begin(Claim won, Source source, Duration now) {
         LeaderLease lease = new LeaderLease(situation.self.nodeId(), won.sentAt, won.accepted);
-        term = Optional.of(new Term(won.epoch, source, lease, now, now));
+        begin(won.epoch, source, lease, now);
+    }
+
+    /** Bully's leader becomes Raft's, and keeps the lease that the members have granted it. */
+    void continueByRaft(long epoch, Duration now) {
+        begin(epoch, Source.RAFT, term.orElseThrow().lease, now);
+    }
+
+    private void begin(long epoch, Source source, LeaderLease lease, Duration now) {
+        // Nobody else has led if no epoch lies in between, or if a majority's lease has excluded it.
+        boolean unbroken = acts(now) && (epoch == epoch() + 1 || (leads(Source.BULLY) && situation.needsMajority()));
+        sinceEpoch = unbroken ? sinceEpoch : epoch;
+        term = Optional.of(new Term(epoch, source, lease, now, now));
         heartbeatIfDue(now);
     }
 

@@ -24,6 +24,7 @@ final class RaftClaim {
     private Optional<Claim> claim = Optional.empty();
     private boolean storing;
     private boolean refused;
+    private boolean asksMembers;
 
     /** @param bound whether a leader of Bully's may hold a lease of this node's at that time */
     RaftClaim(Situation situation, Voter voter, Predicate<Duration> bound) {
@@ -46,8 +47,13 @@ final class RaftClaim {
         return claim.isPresent() && refused;
     }
 
-    /** Claims an epoch that is above every one known; ends a former claim. */
-    void claim(long epoch, Duration now) {
+    /**
+     * Claims an epoch that is above every one known; ends a former claim.
+     *
+     * @param ask false while this node acts under Bully's lease, which a member's promise to Raft would replace
+     */
+    void claim(long epoch, boolean ask, Duration now) {
+        asksMembers = ask;
         claim = Optional.of(new Claim(epoch, 0, now));
         storing = false;
         refused = false;
@@ -63,7 +69,9 @@ final class RaftClaim {
         own.deadline = now.plus(AGAIN);
         if (own.isSent()) {
             renew(own, now);
-            situation.sendAll(new Coordinator(own.epoch, 0, Source.RAFT));
+            if (asksMembers) {
+                situation.sendAll(new Coordinator(own.epoch, 0, Source.RAFT));
+            }
         } else if (!storing && !voter.isStoring()) {
             if (own.epoch <= voter.highest()) {
                 refused = true;

@@ -136,7 +136,8 @@ final class Requests {
 
     private void store(Voter.Pending promise, Duration now) {
         voter.store(promise);
-        situation.persist(promise.epoch(), promise.source() == Source.RAFT && !abstention.isBound(now));
+        situation.persist(
+                promise.epoch(), promise.source() == Source.RAFT && !abstention.isBound(promise.holder(), now));
     }
 
     /** So that not even after a restart it follows anybody under a lower epoch; promised is nothing. */

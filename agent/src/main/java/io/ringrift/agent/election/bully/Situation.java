@@ -22,7 +22,7 @@ final class Situation {
     private final RandomGenerator random;
     private Electorate electorate;
     private BullyQuorum rule = BullyQuorum.MAJORITY;
-    private long priority;
+    private Priorities priorities = Priorities.DEFAULT;
     private long generation;
     private List<BullyEffect> effects = new ArrayList<>();
 
@@ -32,8 +32,8 @@ final class Situation {
         this.electorate = new Electorate(Set.of(self.nodeId()), 0, false, Set.of(), Set.of());
     }
 
-    void configure(long newPriority, BullyQuorum newRule, long newGeneration) {
-        priority = newPriority;
+    void configure(Priorities newPriorities, BullyQuorum newRule, long newGeneration) {
+        priorities = newPriorities;
         rule = newRule;
         generation = newGeneration;
     }
@@ -87,7 +87,7 @@ final class Situation {
     }
 
     long priority() {
-        return priority;
+        return priorities.announcedBy(self.nodeId());
     }
 
     /** What a run without memory takes for its highest promise. */
@@ -179,7 +179,7 @@ final class Situation {
 
     private Comparator<String> ranking() {
         return Comparator.<String>comparingLong(
-                        nodeId -> nodeId.equals(self.nodeId()) ? priority : evidence.priority(nodeId))
+                        nodeId -> nodeId.equals(self.nodeId()) ? priority() : evidence.priority(nodeId, priorities))
                 .thenComparing(Comparator.naturalOrder());
     }
 }

@@ -6,6 +6,7 @@ import io.ringrift.agent.election.bully.Bully;
 import io.ringrift.agent.election.bully.BullyEffect;
 import io.ringrift.agent.raft.RaftOrder;
 import io.ringrift.agent.raft.RaftReport;
+import io.ringrift.agent.raft.authority.ProtocolSwitch.Duty;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,19 +49,22 @@ public final class RaftAuthority {
     /**
      * Brings everything in line with what the peer reports.
      *
-     * @param wanted Raft is to decide here: the mode says so, and this node takes part
      * @param alone no member takes part in Bully's elections, so no promises of members are needed
      */
-    public Wanted settle(boolean wanted, boolean alone, RaftReport report, Duration now) {
+    public Wanted settle(Duty duty, boolean alone, RaftReport report, Duration now) {
         List<RaftOrder> orders = new ArrayList<>();
         List<BullyEffect> messages = new ArrayList<>();
-        boolean leads = wanted && report.leads();
+        boolean leads = duty != Duty.NONE && report.leads();
         readySince = leads ? readySince.or(() -> Optional.of(now)) : Optional.empty();
         if (!leads || reign.filter(r -> r.term != report.term()).isPresent()) {
             end(messages, now);
         }
         if (leads) {
-            begin(report, orders, messages, now);
+            if (duty == Duty.RETURN_TO_BULLY) {
+                messages.addAll(bully.continueByBully(now));
+            } else {
+                begin(duty, report, orders, messages, now);
+            }
             messages.addAll(lead(alone, report, now));
         }
         act(orders);
@@ -87,14 +91,14 @@ public final class RaftAuthority {
     }
 
     /** Assigns itself a new epoch where it has none, or where that one cannot be had. */
-    private void begin(RaftReport report, List<RaftOrder> orders, List<BullyEffect> messages, Duration now) {
+    private void begin(Duty duty, RaftReport report, List<RaftOrder> orders, List<BullyEffect> messages, Duration now) {
         boolean overtaken = reign.filter(r -> report.epoch() >= r.epoch && !isApplied(r, report))
                 .isPresent();
         boolean lost = reign.filter(r -> isApplied(r, report)).isPresent()
                 && bully.raftLeads() == 0
                 && !bully.raftClaimUnderWay();
         if (reign.isEmpty()
-                ? mayTakeOver(now)
+                ? duty == Duty.TAKE_OVER || (duty == Duty.LEAD && mayTakeOver(now))
                 : overtaken || lost || bully.raftClaimRefused() || bully.raftOvertaken()) {
             long known = Math.max(Math.max(report.epoch(), bully.highestKnown()), bully.fresh() ? bully.floor() : 0);
             long epoch = Epochs.nextOfRaft(known + (followsOnALostGroup(report) ? Epochs.UNNOTICED : 0));

@@ -121,7 +121,7 @@ public final class SuccessionService {
     /** The view is read under the lock, so the times that the core sees never go back. */
     private Duration refresh() {
         AgentView seen = view.get();
-        if (succession.observe(seen.leadership(), seen.mayAct(), seen.now())) {
+        if (succession.observe(seen.leadership(), seen.sinceEpoch(), seen.mayAct(), seen.now())) {
             tell(seen.now());
         }
         succession.takeNotice(seen.now()).ifPresent(notice -> {
@@ -131,7 +131,7 @@ public final class SuccessionService {
         return seen.now();
     }
 
-    /** A node succeeds itself when it takes a new epoch, as from stage 2 to 3. */
+    /** A node succeeds itself when it is elected again after a break. */
     private void deliver(Notice notice, int attempts) {
         Future<Boolean> delivered = notice.successor().equals(view.get().nodeId())
                 ? Future.succeededFuture(inherit(notice.epoch(), notice.quietFor()))

@@ -23,12 +23,25 @@ class EventLogTest {
         leader(Leadership.none(1));
         leader(Leadership.none(2));
         leader(Leadership.none(3));
+        events.tick(Duration.ofSeconds(1));
+        events.tick(Duration.ofSeconds(2));
         leader(led("a", 3));
         assertThat(log.lines())
                 .containsExactly(
                         "INFO [Leader] b leads, epoch 1",
-                        "WARNING [Leader] No leader (highest epoch 1)",
+                        "INFO [Leader] No leader (highest epoch 1)",
+                        "WARNING [Leader] No leader (highest epoch 1) for 1 s",
                         "INFO [Bully] Became leader for epoch 3");
+    }
+
+    @Test
+    void aHandoverIsNoWarning() {
+        leader(led("b", 1));
+        leader(Leadership.none(1));
+        events.tick(Duration.ofMillis(999));
+        leader(led("c", 2));
+        events.tick(Duration.ofSeconds(2));
+        assertThat(log.lines()).hasSize(3).allMatch(line -> line.startsWith("INFO "));
     }
 
     @Test
