@@ -93,6 +93,13 @@ spec:
                     - "IfNotPresent"
                     - "Never"
                     type: "string"
+                  logFormat:
+                    description: "The format of the agents' logs: text or json. Default:\
+                      \ text. A change needs no restart."
+                    enum:
+                    - "json"
+                    - "text"
+                    type: "string"
                   logLevel:
                     default: "INFO"
                     description: "The lowest level that agents log: TRACE, DEBUG,\
@@ -4477,6 +4484,15 @@ spec:
                     maxLength: 63
                     minLength: 1
                     type: "string"
+                  stateVolume:
+                    description: "A persistent volume of the workload for the replicated\
+                      \ state: the name of one of its volumeClaimTemplates, or of\
+                      \ a volume with a persistentVolumeClaim. The agent mounts only\
+                      \ its own directory, below .ringrift. If unset, the state is\
+                      \ in emptyDirs. It can be added at any time."
+                    maxLength: 63
+                    minLength: 1
+                    type: "string"
                 required:
                 - "name"
                 type: "object"
@@ -4501,8 +4517,8 @@ spec:
                 \ != 'ReadyWorkload'"
             - message: "set template or workloadRef, not both"
               rule: "!(has(self.template) && has(self.workloadRef))"
-            - message: "set storage or workloadRef, not both: the claims of an existing\
-                \ StatefulSet cannot be changed"
+            - message: "set storage or workloadRef, not both: to use a volume of that\
+                \ StatefulSet, set workloadRef.stateVolume"
               rule: "!(has(self.storage) && has(self.workloadRef))"
             - message: "set work.finishWithin or workloadRef, not both: the owner\
                 \ of that workload replaces and removes its pods"
@@ -5273,9 +5289,18 @@ spec:
             \ status.correctable lists its name because no workload got the agent:\
             \ create another cluster"
           rule: "has(self.spec.workloadRef) == has(oldSelf.spec.workloadRef) && (!has(self.spec.workloadRef)\
-            \ || self.spec.workloadRef == oldSelf.spec.workloadRef || 'workloadRef.name'\
+            \ || self.spec.workloadRef.name == oldSelf.spec.workloadRef.name || 'workloadRef.name'\
             \ in (has(oldSelf.status) && has(oldSelf.status.correctable) ? oldSelf.status.correctable\
             \ : []))"
+        - fieldPath: ".spec.workloadRef"
+          message: "stateVolume can neither be changed nor removed once it holds the\
+            \ replicated state: keep it, or restore a backup into another cluster"
+          rule: "!has(oldSelf.spec.workloadRef) || !has(self.spec.workloadRef) ||\
+            \ !has(oldSelf.spec.workloadRef.stateVolume) || (has(self.spec.workloadRef.stateVolume)\
+            \ && self.spec.workloadRef.stateVolume == oldSelf.spec.workloadRef.stateVolume)\
+            \ || !has(oldSelf.status) || !has(oldSelf.status.replicatedState) || 'workloadRef.stateVolume'\
+            \ in (has(oldSelf.status) && has(oldSelf.status.correctable) ? oldSelf.status.correctable\
+            \ : [])"
         - fieldPath: ".spec.ports"
           message: "ports cannot be changed, unless status.correctable lists them\
             \ because no pod is ready: agents on other ports would not find each other;\

@@ -32,6 +32,7 @@ import io.ringrift.agent.peers.KnownPeers;
 import io.ringrift.agent.peers.MessageDropped;
 import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.ratis.RaftHost;
+import io.ringrift.agent.ratis.storage.DataDirectory;
 import io.ringrift.agent.ratis.storage.PodVolume;
 import io.ringrift.agent.relay.io.RelayRoute;
 import io.ringrift.agent.relay.io.RelayRouter;
@@ -73,6 +74,7 @@ final class Agent {
     private final CpuWatch cpu = new CpuWatch();
     private final Credential credential;
     private final ConfigControl configuration;
+    private final DataDirectory dataDirectory;
 
     private CoreLoop loop;
     private SwimLoop swim;
@@ -87,7 +89,8 @@ final class Agent {
     private Optional<TlsWatch> tls = Optional.empty();
 
     /** @param configState valid; this agent owns it from now on */
-    Agent(ConfigState configState, Logs logs) {
+    Agent(ConfigState configState, Logs logs, DataDirectory dataDirectory) {
+        this.dataDirectory = dataDirectory;
         AgentConfig config = configState.config();
         advertised = AdvertisedHost.of(config);
         credential = new Credential(config.security().authToken());
@@ -273,7 +276,8 @@ final class Agent {
                         faults::current,
                         startRelay(loops, faults),
                         cpu::use,
-                        metrics));
+                        metrics,
+                        dataDirectory.token()));
         loop.subscribe(server::publish);
         loop.subscribe(metrics::record);
         loop.subscribe(state::note);

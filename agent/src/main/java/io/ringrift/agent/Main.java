@@ -1,9 +1,13 @@
 package io.ringrift.agent;
 
 import io.ringrift.agent.config.io.ConfigLoader;
+import io.ringrift.agent.config.keys.Keys;
 import io.ringrift.agent.config.parser.ConfigStart;
+import io.ringrift.agent.ratis.storage.DataDirectory;
 import io.ringrift.agent.telemetry.Logs;
 import io.ringrift.agent.telemetry.OutOfMemoryExit;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -22,22 +26,40 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        ConfigStart loaded = ConfigLoader.load(System.getenv());
+        var environment = new HashMap<>(System.getenv());
+        ConfigStart loaded = ConfigLoader.load(environment);
+        DataDirectory data = DataDirectory.WRITABLE;
+        if (loaded instanceof ConfigStart.Started started) {
+            Path directory = started.state().config().dataDir();
+            data = DataDirectory.check(directory);
+            if (data == DataDirectory.FALLBACK) {
+                environment.put(
+                        Keys.DATA_DIR.name(),
+                        DataDirectory.fallbackFor(directory).toString());
+                loaded = ConfigLoader.load(environment);
+            }
+        }
         switch (loaded) {
             case ConfigStart.Invalid invalid -> {
                 System.err.print(invalid.text());
                 System.exit(ConfigLoader.EXIT_STATUS);
             }
-            case ConfigStart.Started started -> run(started);
+            case ConfigStart.Started started -> run(started, data);
         }
     }
 
-    private static void run(ConfigStart.Started started) {
+    private static void run(ConfigStart.Started started, DataDirectory data) {
         OutOfMemoryExit.install();
         Logs logs = Logs.configure(started.state().config().logging(), System.out);
         System.Logger log = System.getLogger(Main.class.getName());
         started.warnings().forEach(warning -> log.log(System.Logger.Level.WARNING, "[Config] {0}", warning));
-        Agent agent = new Agent(started.state(), logs);
+        if (data == DataDirectory.FALLBACK) {
+            log.log(
+                    System.Logger.Level.WARNING,
+                    "[Agent] RINGRIFT_DATA_DIR was not writable: using {0} instead",
+                    started.state().config().dataDir());
+        }
+        Agent agent = new Agent(started.state(), logs, data);
         try {
             agent.start().toCompletionStage().toCompletableFuture().join();
         } catch (CompletionException e) {

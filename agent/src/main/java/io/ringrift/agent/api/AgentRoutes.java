@@ -56,6 +56,7 @@ final class AgentRoutes {
     private final Supplier<List<Fault>> faults;
     private final Route relay;
     private final Supplier<Optional<CpuUse>> cpu;
+    private final String dataDirectory;
 
     AgentRoutes(RestServer.Dependencies dependencies, Documents documents, EventStreams events) {
         this.view = dependencies.view();
@@ -73,6 +74,7 @@ final class AgentRoutes {
         this.faults = dependencies.faults();
         this.relay = dependencies.relay().route();
         this.cpu = dependencies.cpu();
+        this.dataDirectory = dependencies.dataDirectory();
     }
 
     List<Route> table() {
@@ -144,6 +146,7 @@ final class AgentRoutes {
                 .put("incidents", Documents.incidents(incidents.get(), clock.get()))
                 .put("faults", Documents.faults(faults.get()))
                 .put("cpu", cpu.get().map(Documents::cpu).orElse(null))
+                .put("data_dir", dataDirectory)
                 .put("protect_reads", seen.config().security().protectReads())
                 .put(
                         "token_ring",

@@ -67,7 +67,8 @@ public final class RestServer {
             Supplier<List<Fault>> faults,
             RelayRoute relay,
             Supplier<Optional<CpuUse>> cpu,
-            Metrics metrics) {}
+            Metrics metrics,
+            String dataDirectory) {}
 
     private final Context context;
     private final ServerVerticle verticle;

@@ -52,6 +52,7 @@ class ReadRoutesTest {
                    "swim": {"enabled": false, "available": false, "members": 0, "alive": 0, "suspected": 0, "failed": 0},
                    "raft": {"enabled": false, "available": false},
                    "hybrid_status": {"swim_fallback_active": false, "raft_fallback_active": true}},
+                 "data_dir": "writable",
                  "replicated_state": null, "certificate_not_after": null, "protect_reads": false, "token_ring": null,
                  "limited_tokens_digest": "e3b0c44298fc1c14", "incidents": {"count": 0, "latest": []}, "faults": [], "cpu": null,
                  "peers": [{"node_id": "demo-1", "state": "SUSPECTED", "membership_mode": "http", "consensus_mode": "bully",

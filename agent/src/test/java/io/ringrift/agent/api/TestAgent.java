@@ -143,7 +143,8 @@ final class TestAgent implements AutoCloseable {
                 List::of,
                 new RelayRoute(view::get, now::get, peers()),
                 Optional::empty,
-                metrics);
+                metrics,
+                "writable");
         server = new RestServer(loop, dependencies);
         orClose(server.start());
     }

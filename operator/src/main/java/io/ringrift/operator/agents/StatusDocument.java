@@ -9,6 +9,7 @@ import io.ringrift.operator.observation.AgentReport.RaftPeer;
 import io.ringrift.operator.observation.AgentReport.Refusal;
 import io.ringrift.operator.observation.AgentSecurity;
 import io.ringrift.operator.observation.CpuShortage;
+import io.ringrift.operator.observation.DataDirectory;
 import io.ringrift.operator.observation.Fault;
 import io.ringrift.operator.observation.RaftLinks;
 import io.ringrift.operator.observation.RaftStanding;
@@ -132,7 +133,8 @@ final class StatusDocument {
                         Optional.ofNullable(status.getBoolean("protect_reads")),
                         Optional.ofNullable(status.getJsonObject("token_ring")).map(StatusDocument::ring),
                         poolMembers > 0),
-                faults(status));
+                faults(status),
+                DataDirectory.of(status.getString("data_dir", ""), String.valueOf(raft.getString("message"))));
     }
 
     private static List<Fault> faults(JsonObject status) {

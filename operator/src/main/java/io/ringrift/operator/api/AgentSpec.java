@@ -1,6 +1,7 @@
 package io.ringrift.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Size;
@@ -41,11 +42,16 @@ public record AgentSpec(
                 "Security context of the agent's container. Each field set here replaces the operator's."
                         + " Default: the restricted pod security standard, a read-only root file system, and the user"
                         + " ids of the pod template, or else 10001. On OpenShift the namespace assigns the ids.")
-        SecurityContext securityContext) {
+        SecurityContext securityContext,
+
+        @JsonPropertyDescription(
+                "The format of the agents' logs: text or json. Default: text. A change needs no restart.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        LogFormat logFormat) {
     public AgentSpec {
         logLevel = logLevel == null ? LogLevel.INFO : logLevel;
     }
 
     /** The defaults. */
-    static final AgentSpec UNSET = new AgentSpec(null, null, null, null, null);
+    static final AgentSpec UNSET = new AgentSpec(null, null, null, null, null, null);
 }

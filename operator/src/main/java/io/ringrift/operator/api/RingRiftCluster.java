@@ -29,6 +29,10 @@ import java.util.stream.IntStream;
         value = Rules.WORKLOAD_UNCHANGED,
         message = Rules.WORKLOAD_UNCHANGED_MESSAGE,
         fieldPath = ".spec.workloadRef")
+@ValidationRule(
+        value = Rules.STATE_VOLUME_UNCHANGED,
+        message = Rules.STATE_VOLUME_UNCHANGED_MESSAGE,
+        fieldPath = ".spec.workloadRef")
 @ValidationRule(value = Rules.PORTS_UNCHANGED, message = Rules.PORTS_UNCHANGED_MESSAGE, fieldPath = ".spec.ports")
 public class RingRiftCluster extends CustomResource<RingRiftClusterSpec, RingRiftClusterStatus> implements Namespaced {
     /** The API group, and the prefix of every label and annotation of ours. */

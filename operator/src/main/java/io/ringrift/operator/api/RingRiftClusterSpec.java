@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.model.annotation.SpecReplicas;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What the user wants. What the user left out is filled with its default here, so that the rest of the operator never
@@ -175,6 +176,16 @@ public record RingRiftClusterSpec(
     /** Whether the members have volume claims, for the agent or for the workload. */
     public boolean hasClaims() {
         return storage != null || !knownClaimTemplates().isEmpty();
+    }
+
+    /** The adopted workload's volume for the replicated state. */
+    public Optional<String> stateVolume() {
+        return Optional.ofNullable(workloadRef).map(WorkloadRef::stateVolume);
+    }
+
+    /** Whether Raft's log is meant to be on persistent volumes, the operator's or the owner's. */
+    public boolean persistsState() {
+        return storage != null || stateVolume().isPresent();
     }
 
     /** The settings for work items, with defaults if the resource has none. */

@@ -102,7 +102,7 @@ final class Rules {
 
     static final String REFERENCE_WITHOUT_STORAGE = "!(has(self.storage) && has(self.workloadRef))";
     static final String REFERENCE_WITHOUT_STORAGE_MESSAGE =
-            "set storage or workloadRef, not both: the claims of an existing StatefulSet cannot be changed";
+            "set storage or workloadRef, not both: to use a volume of that StatefulSet, set workloadRef.stateVolume";
 
     static final String REFERENCE_WITHOUT_FINISH =
             "!(has(self.workloadRef) && has(self.work) && has(self.work.finishWithin))";
@@ -124,11 +124,20 @@ final class Rules {
             + " unless status.correctable lists it: keep it, or restore a backup into another cluster";
 
     static final String WORKLOAD_UNCHANGED = "has(self.spec.workloadRef) == has(oldSelf.spec.workloadRef)"
-            + " && (!has(self.spec.workloadRef) || self.spec.workloadRef == oldSelf.spec.workloadRef"
+            + " && (!has(self.spec.workloadRef) || self.spec.workloadRef.name == oldSelf.spec.workloadRef.name"
             + " || 'workloadRef.name'" + IS_CORRECTABLE + ")";
     static final String WORKLOAD_UNCHANGED_MESSAGE =
             "workloadRef can neither be added nor changed nor removed, unless status.correctable lists its"
                     + " name because no workload got the agent: create another cluster";
+
+    static final String STATE_VOLUME_UNCHANGED = "!has(oldSelf.spec.workloadRef) || !has(self.spec.workloadRef)"
+            + " || !has(oldSelf.spec.workloadRef.stateVolume)"
+            + " || (has(self.spec.workloadRef.stateVolume)"
+            + " && self.spec.workloadRef.stateVolume == oldSelf.spec.workloadRef.stateVolume)"
+            + " || !has(oldSelf.status) || !has(oldSelf.status.replicatedState)"
+            + " || 'workloadRef.stateVolume'" + IS_CORRECTABLE;
+    static final String STATE_VOLUME_UNCHANGED_MESSAGE = "stateVolume can neither be changed nor removed once it holds"
+            + " the replicated state: keep it, or restore a backup into another cluster";
 
     static final String PORTS_UNCHANGED = "self.spec.ports == oldSelf.spec.ports || 'ports'" + IS_CORRECTABLE;
     static final String PORTS_UNCHANGED_MESSAGE =

@@ -1,6 +1,7 @@
 package io.ringrift.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Required;
@@ -12,6 +13,7 @@ import io.fabric8.generator.annotation.ValidationRule;
  *
  * @param kind {@code StatefulSet}
  * @param name its name
+ * @param stateVolume null if the state is in emptyDirs
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record WorkloadRef(
@@ -24,7 +26,13 @@ public record WorkloadRef(
 
         @JsonPropertyDescription("Name of the workload, in the resource's own namespace.")
         @Required
-        @Size(min = 1, max = 63) String name) {
+        @Size(min = 1, max = 63) String name,
+
+        @JsonPropertyDescription("A persistent volume of the workload for the replicated state: the name of one of its"
+                + " volumeClaimTemplates, or of a volume with a persistentVolumeClaim. The agent mounts only its own"
+                + " directory, below .ringrift. If unset, the state is in emptyDirs. It can be added at any time.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Size(min = 1, max = 63) String stateVolume) {
     public WorkloadRef {
         kind = kind == null ? "StatefulSet" : kind;
     }

@@ -137,8 +137,7 @@ public final class ForeignWorkload {
                 .addToAnnotations(Labels.TEMPLATE, TemplateDigest.of(model))
                 .endMetadata()
                 .withNewSpec()
-                .withInitContainers(new ContainerBuilder(
-                                AgentContainer.of(model, template.getSpec().getSecurityContext()))
+                .withInitContainers(new ContainerBuilder(AgentContainer.of(model, template.getSpec()))
                         .withRestartPolicy("Always")
                         .build())
                 .withImagePullSecrets(model.platform().imagePullSecrets().stream()

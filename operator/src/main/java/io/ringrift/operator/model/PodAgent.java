@@ -3,6 +3,7 @@ package io.ringrift.operator.model;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.VolumeMount;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -14,6 +15,7 @@ public final class PodAgent {
     /** The volume with Raft's log. */
     public static final String DATA_VOLUME = "ringrift-data";
 
+    public static final String DATA_PATH = "/var/lib/ringrift";
     public static final String CLUSTER_NAME = "RINGRIFT_CLUSTER_NAME";
     public static final String DISKS_OF = "RINGRIFT_RAFT_DISKS_OF";
 
@@ -29,8 +31,17 @@ public final class PodAgent {
     /** Whether Raft's log is lost with that pod. */
     public static boolean hasDataInEmptyDir(PodSpec pod) {
         return pod != null
+                && stateMount(pod).isEmpty()
                 && pod.getVolumes().stream()
                         .anyMatch(volume -> DATA_VOLUME.equals(volume.getName()) && volume.getEmptyDir() != null);
+    }
+
+    /** The agent's mount of an adopted workload's volume; empty if it uses a volume of its own. */
+    public static Optional<VolumeMount> stateMount(PodSpec pod) {
+        return in(pod).stream()
+                .flatMap(agent -> agent.getVolumeMounts().stream())
+                .filter(mount -> DATA_PATH.equals(mount.getMountPath()) && mount.getSubPathExpr() != null)
+                .findFirst();
     }
 
     /** The value of one of the agent's variables. @param pod may be null */

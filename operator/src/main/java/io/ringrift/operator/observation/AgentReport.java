@@ -51,7 +51,8 @@ public record AgentReport(
         Optional<AgentIncidents> incidents,
         Optional<CpuShortage> cpuShortage,
         AgentSecurity security,
-        List<Fault> faults)
+        List<Fault> faults,
+        DataDirectory dataDirectory)
         implements AgentReportBuilder.With {
     private static final Pattern FOREIGN_DISK = Pattern.compile("holds the state of cluster ([A-Za-z0-9._/-]+),");
 

@@ -240,7 +240,7 @@ public record ClusterObservation(
 
     /** Whether Raft's log outlives every pod. While storage is being added, it does not yet. */
     public boolean isDurable(RingRiftClusterSpec spec) {
-        return spec.storage() != null && withDataInEmptyDir().isEmpty();
+        return spec.persistsState() && withDataInEmptyDir().isEmpty();
     }
 
     /** Which of the voters that answer have no part in Raft though it has a leader, and why, by node id. */

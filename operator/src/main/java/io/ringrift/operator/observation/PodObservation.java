@@ -115,6 +115,13 @@ public record PodObservation(
         PodObservation seen = of(pod);
         boolean suffices = !spec.awaitReadiness() && seen.startedSince().isPresent();
         seen = seen.withEverReady((seen.everReady() || suffices) && !hasOtherPorts(pod, spec.ports()));
+        // The next pod would not find a log that is on a volume which the spec no longer names.
+        if (Optional.ofNullable(pod.getSpec())
+                .flatMap(PodAgent::stateMount)
+                .filter(mount -> !spec.stateVolume().equals(Optional.of(mount.getName())))
+                .isPresent()) {
+            seen = seen.withDataInEmptyDir(true);
+        }
         if (!answers) {
             seen = seen.withStartedSince(Optional.empty());
         }

@@ -21,6 +21,7 @@ import io.ringrift.operator.model.VolumeRestore;
 import io.ringrift.operator.node.NodeView;
 import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.observation.DataDirectory;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.rollout.config.RuntimeConfig;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
@@ -189,6 +190,12 @@ final class ClusterObserver {
                                 replies.get(pod.getMetadata().getName()) instanceof AgentReply.Reported)));
         Map<String, AgentReply> ofMembers = new HashMap<>(replies);
         ofMembers.keySet().retainAll(pods.keySet());
+        ofMembers.forEach((member, reply) -> {
+            if (reply instanceof AgentReply.Reported reported
+                    && reported.report().dataDirectory() == DataDirectory.FALLBACK) {
+                pods.put(member, pods.get(member).withDataInEmptyDir(true));
+            }
+        });
         return new ClusterObservation(model.members(), pods, ofMembers);
     }
 

@@ -205,6 +205,8 @@ final class ClusterSources {
                                 .withPorts(container.getPorts())
                                 .withResources(container.getResources())
                                 .withSecurityContext(container.getSecurityContext())
+                                .withVolumeMounts(PodAgent.stateMount(pod.getSpec()).stream()
+                                        .toList())
                                 .addAllToEnv(PodAgent.identity(container));
                     }
                     return kept.build();

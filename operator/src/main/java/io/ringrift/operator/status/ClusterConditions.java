@@ -91,6 +91,8 @@ final class ClusterConditions {
         blocked().ifPresent(reason -> troubles.add(new Reason("Workload" + reason.word(), reason.sentence())));
         ForeignDisks.advice(facts.cluster(), seen)
                 .ifPresent(words -> troubles.add(new Reason(ForeignDisks.REASON, words)));
+        DurabilityCondition.unwritable(facts.cluster(), seen)
+                .ifPresent(words -> troubles.add(new Reason("VolumeNotWritable", words)));
         DataLossCondition.majorityGone(facts.cluster(), seen)
                 .ifPresent(words -> troubles.add(new Reason("DataLoss", words)));
         DisksCondition.full(seen).ifPresent(words -> troubles.add(new Reason("DisksFull", words)));
@@ -265,7 +267,7 @@ final class ClusterConditions {
         if (blocked().isEmpty()) {
             podsUpdated();
         }
-        VolumeConditions.putDurable(conditions, facts.cluster().getSpec(), seen);
+        DurabilityCondition.put(conditions, facts.cluster(), seen, facts.workload());
     }
 
     private static void leaderElected(Conditions conditions, ClusterObservation seen) {

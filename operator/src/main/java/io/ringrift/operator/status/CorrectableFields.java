@@ -55,6 +55,12 @@ public final class CorrectableFields {
         if (spec.workloadRef() != null && !invited) {
             fields.add("workloadRef.name");
         }
+        // Without a state the API server allows any change. A mistyped name is not in the accepted spec.
+        if (spec.workloadRef() != null
+                && status.replicatedState() != null
+                && !StatusReport.is(status.conditions(), ClusterConditions.DATA_DURABLE)) {
+            fields.add("workloadRef.stateVolume");
+        }
         return List.copyOf(fields);
     }
 }

@@ -43,7 +43,7 @@ final class DisksCondition {
         return affected.isEmpty()
                 ? Optional.empty()
                 : Optional.of("The Raft disk is " + what + ": " + UnreachableMembers.names(affected)
-                        + ". Expand the volumes (spec.storage.size), or delete other files on them; no"
+                        + ". Expand the volumes (spec.storage.size, or the claims of an adopted StatefulSet), or delete other files on them; no"
                         + " restart is needed.");
     }
 }

@@ -35,7 +35,9 @@ final class ForeignDisks {
         }
         return owner.equals(cluster.getSpec().takeOverDisksOf())
                 ? "New pods take them over. If this persists, set spec.agent.image to version 0.2.0 or later."
-                : "To continue with that state, set spec.takeOverDisksOf: " + owner
-                        + ". To start empty, delete these pods and their claims.";
+                : "To continue with that state, set spec.takeOverDisksOf: " + owner + ". To start empty, delete "
+                        + (cluster.getSpec().stateVolume().isPresent()
+                                ? DurabilityCondition.place(cluster) + ", and then these pods."
+                                : "these pods and their claims.");
     }
 }

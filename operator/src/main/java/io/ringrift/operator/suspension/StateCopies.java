@@ -32,6 +32,7 @@ public final class StateCopies {
     /** The copies when a suspension begins. A voter that may have one counts, because keeping it costs least. */
     static List<Copy> atVoters(List<String> voters, RingRiftClusterSpec spec, ClusterObservation seen) {
         boolean volumes = spec.storage() != null
+                || seen.isDurable(spec)
                 || (seen.podCount() > 0 && seen.withDataInEmptyDir().isEmpty());
         return voters.stream()
                 .sorted()

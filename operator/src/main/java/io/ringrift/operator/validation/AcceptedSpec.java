@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The spec that the operator acts on. After a refused edit that is the last accepted spec, plus whatever lowers the stage
@@ -38,7 +39,10 @@ public record AcceptedSpec(Optional<RingRiftClusterSpec> spec, List<String> prob
         RingRiftClusterSpec edited = stored.getSpec();
         List<String> problems = edited == null
                 ? List.of("spec cannot be read by this operator: it was stored under another version of the CRD")
-                : SpecValidator.problems(stored);
+                : Stream.concat(
+                                SpecValidator.problems(stored).stream(),
+                                workload.flatMap(set -> StateVolumeValidator.problem(edited, set)).stream())
+                        .toList();
         if (problems.isEmpty()) {
             return new AcceptedSpec(Optional.of(edited), problems, false);
         }

@@ -70,10 +70,10 @@ public final class SpecValidator {
                 "spec.template and spec.workloadRef are both set: set one of them");
         require(
                 spec.storage() == null || spec.workloadRef() == null,
-                "spec.storage and spec.workloadRef are both set: the claims of an existing StatefulSet"
-                        + " cannot be changed");
+                "spec.storage and spec.workloadRef are both set: to use a volume of that StatefulSet,"
+                        + " set spec.workloadRef.stateVolume");
         require(
-                spec.takeOverDisksOf() == null || spec.storage() != null,
+                spec.takeOverDisksOf() == null || spec.persistsState(),
                 "spec.takeOverDisksOf is set and spec.storage is not: remove it, since there are no volumes");
         workloadRef(spec.workloadRef());
         membership(spec.membership());

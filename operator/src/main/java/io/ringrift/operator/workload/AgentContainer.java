@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.ContainerPortBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.IntOrString;
-import io.fabric8.kubernetes.api.model.PodSecurityContext;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.ProbeBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -50,8 +50,8 @@ public final class AgentContainer {
 
     private AgentContainer() {}
 
-    /** @param pod the security context of the pod that it is for; null: it has none */
-    public static Container of(ClusterModel model, PodSecurityContext pod) {
+    /** @param pod the workload's pod that it is for */
+    public static Container of(ClusterModel model, PodSpec pod) {
         return new ContainerBuilder()
                 .withName(NAME)
                 .withImage(model.agentImage())
@@ -194,8 +194,9 @@ public final class AgentContainer {
         SecurityContext wanted = model.spec().agent().securityContext();
         var context = wanted == null ? new SecurityContextBuilder() : new SecurityContextBuilder(wanted);
         context.withRunAsUser(ids.user()).withRunAsGroup(ids.group());
+        boolean root = Long.valueOf(0).equals(ids.user());
         if (context.getRunAsNonRoot() == null) {
-            context.withRunAsNonRoot(true);
+            context.withRunAsNonRoot(!root);
         }
         if (context.getReadOnlyRootFilesystem() == null) {
             context.withReadOnlyRootFilesystem(true);
@@ -205,6 +206,10 @@ public final class AgentContainer {
         }
         if (!context.hasCapabilities()) {
             context.withNewCapabilities().withDrop("ALL").endCapabilities();
+            if (root && model.spec().stateVolume().isPresent()) {
+                // Many images run chown -R on their volume at each start, which takes the agent's files from it.
+                context.editCapabilities().withAdd("DAC_OVERRIDE").endCapabilities();
+            }
         }
         if (!context.hasSeccompProfile()) {
             context.withNewSeccompProfile().withType("RuntimeDefault").endSeccompProfile();

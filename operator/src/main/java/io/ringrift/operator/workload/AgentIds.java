@@ -2,6 +2,7 @@ package io.ringrift.operator.workload;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.model.ClusterModel;
@@ -11,8 +12,8 @@ import java.util.Optional;
  * Under which ids the agent runs, and to which group a volume of its own belongs. A null is left to the platform.
  *
  * <p>What the resource says for the agent comes first. An agent with a volume keeps the ids that its cluster's pods have written it with: not every
- * kind of volume can be handed over to somebody else. Then the pod's own ids hold, which fit whatever rules there are for pods; but never root,
- * which the agent is not. Where nobody has set any, a platform that assigns ids does so; elsewhere they are the image's.
+ * kind of volume can be handed over to somebody else. Then the pod's own ids hold, which fit whatever rules there are for pods; but root
+ * only for a {@link StateVolume}. Where nobody has set any, a platform that assigns ids does so; elsewhere they are the image's.
  *
  * @param volumeGroup for a pod whose user has named none
  */
@@ -23,11 +24,12 @@ record AgentIds(Long user, Long group, Long volumeGroup) {
 
     private static final SecurityContext NOTHING = new SecurityContext();
 
-    /** @param pod the security context of the workload's pod; null: it has none */
-    static AgentIds of(ClusterModel model, PodSecurityContext pod) {
+    static AgentIds of(ClusterModel model, PodSpec workload) {
+        PodSecurityContext pod = workload.getSecurityContext();
         SecurityContext wanted =
                 Optional.ofNullable(model.spec().agent().securityContext()).orElse(NOTHING);
-        SecurityContext kept = kept(model).orElse(NOTHING);
+        SecurityContext kept =
+                StateVolume.ids(model, workload).or(() -> kept(model)).orElse(NOTHING);
         boolean assigned = model.platform().assignsUserIds();
         boolean podIsRoot = pod != null && Long.valueOf(0).equals(pod.getRunAsUser());
         Long unsaid = assigned && !podIsRoot ? null : (Long) IMAGE;

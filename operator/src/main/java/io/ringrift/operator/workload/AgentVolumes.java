@@ -8,10 +8,11 @@ import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.PodAgent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the agent finds under which path. Volumes are always mounted whole: a mount by {@code subPath} would never show a
+ * What the agent finds under which path. Secrets and the ConfigMap are mounted whole: a mount by {@code subPath} would never show a
  * change. All names begin with {@code ringrift-}, out of the way of the workload's own volumes.
  */
 public final class AgentVolumes {
@@ -21,7 +22,7 @@ public final class AgentVolumes {
     static final String TOKEN_RING_PATH = "/etc/ringrift/token-ring";
     static final String GOSSIP_PATH = "/etc/ringrift/gossip";
     static final String TLS_PATH = "/etc/ringrift/tls";
-    static final String DATA_PATH = "/var/lib/ringrift";
+    static final String DATA_PATH = PodAgent.DATA_PATH;
 
     /** Where Kubernetes puts a service account's token, unless something else is there. */
     private static final String TOKEN_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -57,7 +58,9 @@ public final class AgentVolumes {
         if (model.spec().security().tls()) {
             mounts.add(readOnly(TLS, TLS_PATH));
         }
-        mounts.add(writable(DATA, DATA_PATH));
+        Optional<VolumeMount> owners = StateVolume.mount(model);
+        owners.ifPresent(mounts::add);
+        mounts.add(writable(DATA, owners.isPresent() ? StateVolume.FALLBACK_PATH : DATA_PATH));
         mounts.add(writable(TMP, "/tmp"));
         // The agent asks nothing of the API server; a workload beside it may.
         mounts.add(readOnly(NO_TOKEN, TOKEN_PATH));

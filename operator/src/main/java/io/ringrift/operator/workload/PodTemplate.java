@@ -90,7 +90,7 @@ public final class PodTemplate {
     }
 
     private static PodSpec spec(ClusterModel model, PodSpec workload) {
-        Container agent = AgentContainer.of(model, workload.getSecurityContext());
+        Container agent = AgentContainer.of(model, workload);
         boolean alone = workload.getContainers().isEmpty();
         List<Container> containers = alone ? List.of(agent) : connected(model, workload.getContainers());
         Stream<Container> sidecar = alone
@@ -103,7 +103,7 @@ public final class PodTemplate {
                 .withContainers(containers)
                 .addAllToVolumes(AgentVolumes.volumes(model))
                 .withTerminationGracePeriodSeconds(graceSeconds(workload))
-                .withSecurityContext(securityContext(model, workload.getSecurityContext()))
+                .withSecurityContext(securityContext(model, workload))
                 .withAffinity(VoterSpreading.of(model, workload.getAffinity()))
                 .withImagePullSecrets(pullSecrets(model, workload.getImagePullSecrets()));
         if (alone && workload.getAutomountServiceAccountToken() == null) {
@@ -151,8 +151,9 @@ public final class PodTemplate {
      * A fresh volume belongs to root; the agent does not. Only with storage, and never over the user's own setting: it
      * holds for every volume of the pod.
      */
-    private static PodSecurityContext securityContext(ClusterModel model, PodSecurityContext wanted) {
-        Long group = AgentIds.of(model, wanted).volumeGroup();
+    private static PodSecurityContext securityContext(ClusterModel model, PodSpec workload) {
+        PodSecurityContext wanted = workload.getSecurityContext();
+        Long group = AgentIds.of(model, workload).volumeGroup();
         if (model.spec().storage() == null || group == null || (wanted != null && wanted.getFsGroup() != null)) {
             return wanted;
         }

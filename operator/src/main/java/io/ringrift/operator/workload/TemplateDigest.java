@@ -45,6 +45,7 @@ public final class TemplateDigest {
                         model.spec().takeOverDisksOf())
                 .filter(Objects::nonNull)
                 .forEach(wishes::add);
+        model.spec().stateVolume().ifPresent(volume -> wishes.add("state on " + volume));
         // A new size reaches the claims without a restart; a new claim needs a new pod.
         model.spec().knownClaimTemplates().stream()
                 .map(claim -> "claim " + claim.getMetadata().getName())

@@ -398,6 +398,15 @@ public final class RulesCorpus {
                         "{stage: 0}",
                         "{volumeClaimTemplates: [{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: a},"
                                 + " spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]}"),
+                new GoodEdit("JSON logs", "{stage: 0}", "{agent: {logFormat: json}}"),
+                new GoodEdit(
+                        "a state volume added",
+                        "{stage: 0, workloadRef: {name: a}}",
+                        "{workloadRef: {stateVolume: data}}"),
+                new GoodEdit(
+                        "an unused state volume removed",
+                        "{stage: 0, workloadRef: {name: a, stateVolume: data}}",
+                        "{workloadRef: {stateVolume: null}}"),
                 new GoodEdit("a recovery", "{stage: 3}", "{consensus: {recoveryGeneration: 1}}"),
                 new GoodEdit("no network policy", "{stage: 0}", "{security: {networkPolicy: false}}"));
     }

@@ -47,7 +47,8 @@ public final class Reports {
                 Optional.empty(),
                 Optional.empty(),
                 AgentSecurity.UNKNOWN,
-                List.of());
+                List.of(),
+                DataDirectory.WRITABLE);
     }
 
     /** The same agent, which has refused a configuration. */

@@ -30,7 +30,7 @@ class SizeConditionTest {
                         .build();
         Conditions conditions = new Conditions(List.of(), 1, Instant.EPOCH);
 
-        SizeCondition.put(conditions, new AgentSpec(null, resources, null, null, null), members);
+        SizeCondition.put(conditions, new AgentSpec(null, resources, null, null, null, null), members);
 
         Condition condition = conditions.list().getFirst();
         assertThat(condition.getStatus()).isEqualTo(status);

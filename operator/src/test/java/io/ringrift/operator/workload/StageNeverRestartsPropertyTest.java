@@ -83,7 +83,7 @@ class StageNeverRestartsPropertyTest {
                         replicas,
                         shape.template(),
                         null,
-                        new AgentSpec(null, null, level, null, null),
+                        new AgentSpec(null, null, level, null, null, null),
                         membership,
                         consensus,
                         shape.storage(),

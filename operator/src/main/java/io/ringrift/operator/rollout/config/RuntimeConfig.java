@@ -63,6 +63,9 @@ public record RuntimeConfig(long generation, SortedMap<String, String> keys) {
         keys.put(CONSENSUS_MODE, modes.consensus().token());
         keys.put("RINGRIFT_PEERS", model.peers());
         keys.put("RINGRIFT_LOG_LEVEL", model.spec().agent().logLevel().name());
+        if (model.spec().agent().logFormat() != null) {
+            keys.put("RINGRIFT_LOG_FORMAT", model.spec().agent().logFormat().token());
+        }
         if (model.protectsReads()) {
             keys.put("RINGRIFT_PROTECT_READS", "true");
         }

@@ -4,9 +4,12 @@ import static io.ringrift.operator.model.Clusters.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Clusters;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -189,5 +192,13 @@ class RuntimeConfigTest {
                         .withData(Map.of(RuntimeConfig.GENERATION, "many"))
                         .build()))
                 .isZero();
+    }
+
+    @Test
+    void theLogFormatIsSentOnlyIfItIsSet() {
+        assertThat(RuntimeConfig.keysAt(Clusters.model("agent: {logFormat: json}"), Modes.ofStage(0), List.of()))
+                .containsEntry("RINGRIFT_LOG_FORMAT", "json");
+        assertThat(RuntimeConfig.keysAt(Clusters.model(""), Modes.ofStage(0), List.of()))
+                .doesNotContainKey("RINGRIFT_LOG_FORMAT");
     }
 }

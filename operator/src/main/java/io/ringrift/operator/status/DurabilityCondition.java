@@ -1,0 +1,85 @@
+package io.ringrift.operator.status;
+
+import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftClusterSpec;
+import io.ringrift.operator.injection.ForeignWorkload;
+import io.ringrift.operator.observation.AgentReport;
+import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.observation.DataDirectory;
+import io.ringrift.operator.rollout.UnreachableMembers;
+import io.ringrift.operator.validation.StateVolumeValidator;
+import io.ringrift.operator.workload.StateVolume;
+import java.util.List;
+import java.util.Optional;
+
+/** The condition that says if Raft's log outlives its pods. */
+final class DurabilityCondition {
+    private static final String TYPE = ClusterConditions.DATA_DURABLE;
+
+    private DurabilityCondition() {}
+
+    static void put(
+            Conditions conditions,
+            RingRiftCluster cluster,
+            ClusterObservation seen,
+            Optional<ForeignWorkload.State> workload) {
+        RingRiftClusterSpec spec = cluster.getSpec();
+        Optional<String> missing = workload.orElse(null) instanceof ForeignWorkload.State.Invited invited
+                ? StateVolumeValidator.problem(spec, invited.workload())
+                : Optional.empty();
+        Optional<String> unwritable = unwritable(cluster, seen);
+        if (!spec.persistsState()) {
+            conditions.put(
+                    TYPE,
+                    false,
+                    "NoStorage",
+                    (spec.workloadRef() == null ? "spec.storage" : "spec.workloadRef.stateVolume")
+                            + " is not set: the replicated state is stored in emptyDirs, and is lost with the voters' pods.");
+        } else if (missing.isPresent()) {
+            conditions.put(TYPE, false, "NoSuchVolume", missing.get() + ".");
+        } else if (unwritable.isPresent()) {
+            conditions.put(TYPE, false, "VolumeNotWritable", unwritable.get());
+        } else if (!seen.isDurable(spec)) {
+            conditions.put(TYPE, false, "AddingVolumes", adding(spec, seen));
+        } else if (spec.storage() != null) {
+            conditions.put(TYPE, true, "Volumes", "Each member has its own volume.");
+        } else if (StatusReport.is(cluster.knownStatus().conditions(), TYPE)
+                || seen.reports().size() == seen.members().size()) {
+            conditions.put(TYPE, true, "Volumes", "Each member keeps its state in " + place(cluster) + ".");
+        } else {
+            conditions.put(
+                    TYPE, false, "AddingVolumes", "Not all agents have started with " + place(cluster) + " yet.");
+        }
+    }
+
+    /** Names the agents that cannot write to the owner's volume, and the ways out. */
+    static Optional<String> unwritable(RingRiftCluster cluster, ClusterObservation seen) {
+        List<String> members = seen.reports().stream()
+                .filter(report -> report.dataDirectory() != DataDirectory.WRITABLE)
+                .map(AgentReport::nodeId)
+                .toList();
+        if (members.isEmpty() || cluster.getSpec().stateVolume().isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of("The agents of " + UnreachableMembers.names(members) + " cannot write to " + place(cluster)
+                + (seen.withDataInEmptyDir().containsAll(members) ? ", and use emptyDirs instead" : "")
+                + ". Set securityContext.fsGroup in StatefulSet " + cluster.workloadName()
+                + ", or set spec.agent.securityContext.runAsUser to 0.");
+    }
+
+    static String place(RingRiftCluster cluster) {
+        return StateVolume.directory(cluster.getMetadata().getName()) + " on volume "
+                + cluster.getSpec().stateVolume().orElseThrow();
+    }
+
+    private static String adding(RingRiftClusterSpec spec, ClusterObservation seen) {
+        List<String> waiting = seen.withDataInEmptyDir();
+        String replicas = spec.workloadRef() == null ? "spec.replicas" : "the StatefulSet's replicas";
+        return "Raft's log is still in an emptyDir at " + UnreachableMembers.names(waiting)
+                + ". Each pod gets its volume when it is replaced; see the condition PodsUpdated."
+                + (seen.voters().size() == 1 && waiting.containsAll(seen.voters())
+                        ? " The only voter would lose the state: raise " + replicas
+                                + " and the voters to 3 until this condition is True."
+                        : "");
+    }
+}
