@@ -22,6 +22,8 @@ spec:
     metadata:
       labels: {app: scheduler}
     spec:
+      securityContext:
+        fsGroup: 10001  # leave it out on OpenShift, which assigns one
       containers:
         - name: scheduler
           image: ringrift/worker:0.6.0  # any image with Python; the service uses only the standard library
@@ -34,6 +36,7 @@ spec:
             periodSeconds: 2
           volumeMounts:
             - {name: code, mountPath: /app}
+            - {name: data, mountPath: /data}
           resources:
             requests: {cpu: 10m, memory: 32Mi}
             limits: {memory: 64Mi}
@@ -49,3 +52,9 @@ spec:
       volumes:
         - name: code
           configMap: {name: scheduler}
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 1Gi}
