@@ -3,9 +3,11 @@ package io.ringrift.agent.peers;
 import io.ringrift.agent.membership.Address;
 import java.lang.System.Logger.Level;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Says once why a peer cannot be talked to, where waiting will not help: its name is not known, or whoever answers at its address
@@ -16,16 +18,23 @@ public final class PeerTroubles {
     private static final String UNKNOWN = "cannot be resolved to an address";
     private static final String DISTRUST = "certificate";
 
+    /** A pod has no name until it has an address, and resolvers remember a missing name for 30 s. */
+    private static final Duration NAME_GRACE = Duration.ofMinutes(1);
+
+    private record Trouble(String kind, Duration since, boolean logged) {}
+
     private final System.Logger log;
-    private final Map<String, String> told = new LinkedHashMap<>() {
+    private final Supplier<Duration> clock;
+    private final Map<String, Trouble> troubles = new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, String> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, Trouble> eldest) {
             return size() > MOST;
         }
     };
 
-    public PeerTroubles(System.Logger log) {
+    public PeerTroubles(System.Logger log, Supplier<Duration> clock) {
         this.log = log;
+        this.clock = clock;
     }
 
     /** @param failure what came instead of an answer; empty: an answer came */
@@ -43,7 +52,11 @@ public final class PeerTroubles {
             case PeerTransport.NotSent unsent
             when unsent.isUnresolved() -> tell(address.toString(), UNKNOWN, UNKNOWN + ": " + unsent.getMessage());
             case UnknownHostException unknown -> tell(address.toString(), UNKNOWN);
-            default -> log.log(Level.DEBUG, "[Peers] {0}: {1}", address, failure.get());
+            default -> {
+                // The name was resolved, so a later failure to resolve it gets the whole grace.
+                troubles.computeIfPresent(address.toString(), (where, known) -> known.logged() ? known : null);
+                log.log(Level.DEBUG, "[Peers] {0}: {1}", address, failure.get());
+            }
         }
     }
 
@@ -62,13 +75,20 @@ public final class PeerTroubles {
 
     /** @param trouble what stays the same while the sentence changes, for example with the time */
     private void tell(String where, String trouble, String sentence) {
-        if (!trouble.equals(told.put(where, trouble))) {
+        Duration now = clock.get();
+        Trouble known = troubles.compute(
+                where,
+                (key, last) -> last != null && last.kind().equals(trouble) ? last : new Trouble(trouble, now, false));
+        boolean due = !trouble.equals(UNKNOWN) || now.minus(known.since()).compareTo(NAME_GRACE) >= 0;
+        if (due && !known.logged()) {
+            troubles.put(where, new Trouble(trouble, known.since(), true));
             log.log(Level.WARNING, "[Peers] {0} {1}", where, sentence);
         }
     }
 
     private void clear(String where) {
-        if (told.remove(where) != null) {
+        Trouble ended = troubles.remove(where);
+        if (ended != null && ended.logged()) {
             log.log(Level.INFO, "[Peers] {0} is reachable again", where);
         }
     }

@@ -4,6 +4,8 @@ import io.ringrift.agent.config.AgentConfig.LogFormat;
 import io.ringrift.agent.config.AgentConfig.Logging;
 import java.io.OutputStream;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.logging.Formatter;
 import java.util.logging.Handler;
 import java.util.logging.LogManager;
@@ -20,6 +22,9 @@ public final class Logs {
     /** The logger that all of the agent's own are under. */
     static final String OWN = "io.ringrift";
 
+    /** On a busy node, loading classes holds an event loop for seconds. A block that outlasts the start is still logged. */
+    private static final Duration START = Duration.ofSeconds(30);
+
     private final Logger root = Logger.getLogger("");
     private final StreamHandler handler;
     // Held: java.util.logging forgets the level of a logger that nobody holds.
@@ -31,10 +36,14 @@ public final class Logs {
     /** Nothing reads Ratis' JMX bean, so a failure to register it is no error. */
     private final Logger jmx = Logger.getLogger("org.apache.ratis.util.JmxRegister");
 
+    private final Logger blockedThreads = Logger.getLogger("io.vertx.core.impl.BlockedThreadChecker");
+
     private Logs(StreamHandler handler) {
         this.handler = handler;
         division.setFilter(record -> !isEnding(record.getThrown()));
         jmx.setLevel(java.util.logging.Level.OFF);
+        Instant started = Instant.now().plus(START);
+        blockedThreads.setFilter(record -> record.getInstant().isAfter(started));
     }
 
     /** While a peer ends Ratis calls every heartbeat that still comes an error. */

@@ -75,7 +75,7 @@ class DistrustTest {
                         .hasMessageContaining("this clock is behind"));
 
         KeptLog log = new KeptLog();
-        PeerTroubles troubles = new PeerTroubles(log);
+        PeerTroubles troubles = new PeerTroubles(log, () -> Duration.ZERO);
         for (int i = 0; i < 2; i++) {
             transport
                     .post(peer, new JsonObject(), Duration.ofSeconds(10))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.agent.membership.Address;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +13,8 @@ class PeerTroublesTest {
     private static final Address PEER = new Address("peer", 8770);
 
     private final KeptLog log = new KeptLog();
-    private final PeerTroubles troubles = new PeerTroubles(log);
+    private Duration now = Duration.ZERO;
+    private final PeerTroubles troubles = new PeerTroubles(log, () -> now);
 
     @Test
     void aRefusalIsSaidOnceUntilItEndsOrIsAnother() {
@@ -30,7 +32,17 @@ class PeerTroublesTest {
     }
 
     @Test
-    void aNameWithoutAddressIsSaid() {
+    void aNameWithoutAddressIsSaidOnlyAfterAMinute() {
+        troubles.note(PEER, Optional.of(new UnknownHostException("peer")));
+        troubles.looked("headless", false);
+        troubles.looked("starting", false);
+        now = Duration.ofSeconds(59);
+        troubles.looked("starting", false);
+        troubles.looked("starting", true);
+        assertThat(log.lines()).isEmpty();
+
+        now = Duration.ofSeconds(60);
+        troubles.looked("starting", false);
         troubles.note(PEER, Optional.of(new UnknownHostException("peer")));
         troubles.looked("headless", false);
         troubles.looked("headless", false);

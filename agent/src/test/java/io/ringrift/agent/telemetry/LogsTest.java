@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.agent.config.AgentConfig.LogFormat;
 import io.ringrift.agent.config.AgentConfig.Logging;
 import io.ringrift.agent.config.Secret;
+import io.vertx.core.internal.threadchecker.BlockedThreadChecker;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.System.Logger.Level;
+import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.logging.Handler;
+import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.junit.jupiter.api.AfterEach;
@@ -48,6 +51,18 @@ class LogsTest {
 
     private List<String> lines() {
         return out.toString(StandardCharsets.UTF_8).lines().toList();
+    }
+
+    @Test
+    void aBlockedEventLoopIsLoggedOnlyAfterTheStart() {
+        Logs logs = configure(LogFormat.TEXT, Level.INFO);
+        for (int seconds : new int[] {5, 31}) {
+            var blocked = new LogRecord(java.util.logging.Level.WARNING, "blocked at " + seconds);
+            blocked.setInstant(blocked.getInstant().plusSeconds(seconds));
+            Logger.getLogger(BlockedThreadChecker.LOGGER_NAME).log(blocked);
+        }
+        Reference.reachabilityFence(logs);
+        assertThat(lines()).singleElement().asString().contains("blocked at 31");
     }
 
     @Test

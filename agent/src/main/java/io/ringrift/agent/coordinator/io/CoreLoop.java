@@ -61,7 +61,7 @@ public final class CoreLoop {
     private final EventLog log;
     private final Consumer<Effect.Seeds> seeds;
     private final LoopCounters counters = new LoopCounters();
-    private final PeerTroubles troubles = new PeerTroubles(System.getLogger(LoggerNames.PEER_TROUBLES));
+    private final PeerTroubles troubles = new PeerTroubles(System.getLogger(LoggerNames.PEER_TROUBLES), this::now);
     private final NameLookup lookup;
     private final List<Consumer<AgentEvent>> listeners = new CopyOnWriteArrayList<>();
     private final Map<Long, Promise<JsonObject>> exchanges = new HashMap<>();
