@@ -143,14 +143,14 @@ def test_it_rolls_back_and_walks_without_restarts_and_nothing_outlives_it(start)
     assert len(pids) == 3
 
     assert re.search(r"RolledBack: .*local-2", local.type("block local-2", "stage 1"))
-    assert "StageReached: every agent runs stage 1" in local.type("unblock local-2", "stage 1")
+    assert "StageReached: Every agent runs stage 1" in local.type("unblock local-2", "stage 1")
 
     file = Path(local.printed(r"Spec +(.*) \(edit"))
     spec = file.read_text()
     file.write_text(spec.partition("stage")[0])
     local.printed("keeps its last valid spec")
     file.write_text(spec.replace("stage: 0", "stage: 4"))
-    local.printed("StageReached: every agent runs stage 4")
+    local.printed("StageReached: Every agent runs stage 4")
     page = local.printed(r"Live page +(\S+)/ui")
     with urllib.request.urlopen(f"{page}/status/local/local") as answer:
         assert json.load(answer)["status"]["consensus"]["mode"] == "raft"
@@ -163,7 +163,7 @@ def test_it_rolls_back_and_walks_without_restarts_and_nothing_outlives_it(start)
     local.type("start all")
     pids = local.pids()
 
-    assert "StageReached: every agent runs stage 0" in local.type("stage 0")
+    assert "StageReached: Every agent runs stage 0" in local.type("stage 0")
     assert local.pids() == pids
     assert all(map(alive, pids))
 

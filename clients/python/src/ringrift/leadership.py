@@ -89,7 +89,7 @@ class Watch:
         self._grace = grace
         self._name = name
         self._tenure = Tenure(grace, fenced)
-        self._task: str | None = f"/leader/tasks/{uuid.uuid4().hex}"
+        self._task: str | None = f"/leader/tasks/{'fenced-' if fenced else ''}{uuid.uuid4().hex}"
         self._answered = asyncio.Event()
         self._may_be_running = False
 

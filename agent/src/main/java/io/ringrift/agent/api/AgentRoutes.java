@@ -18,6 +18,8 @@ import io.ringrift.agent.http.validation.Shape;
 import io.ringrift.agent.incidents.Incidents;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsWatch;
+import io.ringrift.agent.succession.LeadStatistics;
+import io.ringrift.agent.succession.io.SuccessionService;
 import io.ringrift.agent.telemetry.Metrics;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -55,6 +57,7 @@ final class AgentRoutes {
     private final Supplier<Incidents> incidents;
     private final Supplier<List<Fault>> faults;
     private final Route relay;
+    private final SuccessionService succession;
     private final Supplier<Optional<CpuUse>> cpu;
     private final String dataDirectory;
 
@@ -73,6 +76,7 @@ final class AgentRoutes {
         this.incidents = dependencies.incidents();
         this.faults = dependencies.faults();
         this.relay = dependencies.relay().route();
+        this.succession = dependencies.succession();
         this.cpu = dependencies.cpu();
         this.dataDirectory = dependencies.dataDirectory();
     }
@@ -133,6 +137,7 @@ final class AgentRoutes {
     }
 
     private JsonObject status(AgentView seen) {
+        LeadStatistics.Report lead = succession.statistics();
         return documents
                 .status(
                         seen,
@@ -147,6 +152,7 @@ final class AgentRoutes {
                 .put("faults", Documents.faults(faults.get()))
                 .put("cpu", cpu.get().map(Documents::cpu).orElse(null))
                 .put("data_dir", dataDirectory)
+                .put("lead", JsonObject.of("leaderless_ms", lead.leaderless().toMillis(), "unfenced", lead.unfenced()))
                 .put("protect_reads", seen.config().security().protectReads())
                 .put(
                         "token_ring",

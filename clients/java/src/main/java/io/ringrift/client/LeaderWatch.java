@@ -26,7 +26,7 @@ final class LeaderWatch {
     private final Duration grace;
     private final Optional<String> name;
     private final Tenure tenure;
-    private final String task = "/leader/tasks/" + UUID.randomUUID();
+    private final String task;
     private final Thread asking = new Thread(this::ask, "ringrift-lead-watch");
     private volatile boolean registers = true;
     private boolean warnedOfDuplicates;
@@ -35,6 +35,7 @@ final class LeaderWatch {
         this.agent = new Api(transport, Optional.empty(), PATIENCE);
         this.grace = grace;
         this.name = name;
+        this.task = "/leader/tasks/" + (fenced ? "fenced-" : "") + UUID.randomUUID();
         this.tenure = new Tenure(grace, fenced);
     }
 

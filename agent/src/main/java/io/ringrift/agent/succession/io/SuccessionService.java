@@ -1,6 +1,7 @@
 package io.ringrift.agent.succession.io;
 
 import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.succession.LeadStatistics;
 import io.ringrift.agent.succession.Succession;
 import io.ringrift.agent.succession.Succession.Answer;
 import io.ringrift.agent.succession.Succession.Notice;
@@ -36,6 +37,7 @@ public final class SuccessionService {
     private final Supplier<AgentView> view;
     private final NoticeSender sender;
     private final Succession succession = new Succession();
+    private final LeadStatistics statistics = new LeadStatistics();
     private final Map<String, Poll> polls = new HashMap<>();
     private final AtomicInteger noticesInFlight = new AtomicInteger();
 
@@ -62,6 +64,7 @@ public final class SuccessionService {
         if (!succession.renew(id, name, grace, now)) {
             return Optional.empty();
         }
+        statistics.heard(Optional.of(id), now);
         // A client that has sent another request no longer waits for the earlier one.
         answer(id, now);
         Poll poll = new Poll(now, Promise.promise());
@@ -88,7 +91,13 @@ public final class SuccessionService {
 
     /** See {@link Succession#heardUntracked}. */
     public synchronized void heardUntracked() {
-        succession.heardUntracked(view.get().now());
+        Duration now = view.get().now();
+        succession.heardUntracked(now);
+        statistics.heard(Optional.empty(), now);
+    }
+
+    public synchronized LeadStatistics.Report statistics() {
+        return statistics.report(refresh());
     }
 
     /** See {@link Succession#inherit}. */
@@ -128,6 +137,7 @@ public final class SuccessionService {
             noticesInFlight.incrementAndGet();
             rest.runOnContext(later -> deliver(notice, ATTEMPTS));
         });
+        statistics.observe(seen.leadership().leader(), seen.nodeId(), seen.mayAct(), seen.now());
         return seen.now();
     }
 
