@@ -448,8 +448,6 @@ spec:
           value: "/etc/ringrift/gossip/keys"
         - name: "RINGRIFT_TLS_DIR"
           value: "/etc/ringrift/tls"
-        - name: "JDK_JAVA_OPTIONS"
-          value: "-XX:AOTCache=/opt/ringrift/agent-tls.aot -Xms6m"
         image: "ringrift/agent:0.1.0"
         imagePullPolicy: "IfNotPresent"
         livenessProbe:

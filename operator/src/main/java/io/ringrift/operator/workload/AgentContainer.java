@@ -25,6 +25,7 @@ import io.ringrift.operator.secrets.ClusterSecrets;
 import io.ringrift.operator.secrets.TokenRing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The agent as a container.
@@ -47,6 +48,10 @@ public final class AgentContainer {
      * that gets a hundredth of a processor starts, and one that hangs is killed after five minutes. Others lead and vote meanwhile.
      */
     private static final int UNHURRIED = 20;
+
+    /** Only some images of version 0.1 have this cache. A template keeps the variable until its image changes. */
+    private static final EnvVar FORMER_JAVA_OPTIONS =
+            value("JDK_JAVA_OPTIONS", "-XX:AOTCache=/opt/ringrift/agent-tls.aot -Xms6m");
 
     private AgentContainer() {}
 
@@ -111,12 +116,20 @@ public final class AgentContainer {
         }
         if (model.spec().security().tls()) {
             environment.add(value("RINGRIFT_TLS_DIR", AgentVolumes.TLS_PATH));
-            // Only some images of version 0.1 have this cache. Others name their own in a flag that wins.
-            environment.add(value("JDK_JAVA_OPTIONS", "-XX:AOTCache=/opt/ringrift/agent-tls.aot -Xms6m"));
+            unchangedAgent(model)
+                    .filter(agent -> agent.getEnv().contains(FORMER_JAVA_OPTIONS))
+                    .ifPresent(agent -> environment.add(FORMER_JAVA_OPTIONS));
         }
         // The only variable that wins over the flags of the image.
         AgentMemory.heapOption(model.spec().agent()).ifPresent(heap -> environment.add(value("_JAVA_OPTIONS", heap)));
         return environment;
+    }
+
+    /** The agent in the existing template, if it has the wanted image. */
+    private static Optional<Container> unchangedAgent(ClusterModel model) {
+        return model.existing()
+                .flatMap(ClusterModel::agentIn)
+                .filter(agent -> model.agentImage().equals(agent.getImage()));
     }
 
     private static EnvVar value(String name, String value) {
@@ -171,9 +184,8 @@ public final class AgentContainer {
         // Images of version 0.1 need less, and a larger request might keep a replaced pod from fitting its node or
         // quota.
         ResourceRequirements former = defaults("96Mi");
-        boolean keepsFormer = model.existing()
-                .flatMap(ClusterModel::agentIn)
-                .filter(agent -> model.agentImage().equals(agent.getImage()) && former.equals(agent.getResources()))
+        boolean keepsFormer = unchangedAgent(model)
+                .filter(agent -> former.equals(agent.getResources()))
                 .isPresent();
         return keepsFormer ? former : defaults("144Mi");
     }

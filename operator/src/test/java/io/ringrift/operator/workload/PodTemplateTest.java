@@ -169,8 +169,7 @@ class PodTemplateTest {
                         Map.entry("RINGRIFT_CLUSTER_AUTH_TOKEN_FILE", "/etc/ringrift/credential/token"),
                         Map.entry("RINGRIFT_TOKEN_RING_FILE", "/etc/ringrift/token-ring/ring"),
                         Map.entry("RINGRIFT_GOSSIP_KEYS_FILE", "/etc/ringrift/gossip/keys"),
-                        Map.entry("RINGRIFT_TLS_DIR", "/etc/ringrift/tls"),
-                        Map.entry("JDK_JAVA_OPTIONS", "-XX:AOTCache=/opt/ringrift/agent-tls.aot -Xms6m")));
+                        Map.entry("RINGRIFT_TLS_DIR", "/etc/ringrift/tls")));
     }
 
     @Test
@@ -254,6 +253,20 @@ class PodTemplateTest {
 
         ClusterModel newer = model("{stage: 0, agent: {image: newer}}").with(Optional.of(existing));
         assertThat(requests(DesiredStatefulSet.of(newer))).containsEntry("memory", new Quantity("144Mi"));
+    }
+
+    @Test
+    void anExistingClusterKeepsTheFormerJavaOptionsUntilItsImageChanges() {
+        StatefulSet existing = DesiredStatefulSet.of(model("{stage: 0}"));
+        var former = new EnvVar("JDK_JAVA_OPTIONS", "-XX:AOTCache=/opt/ringrift/agent-tls.aot -Xms6m", null);
+        ClusterModel.agentIn(existing).orElseThrow().getEnv().add(former);
+
+        StatefulSet upgraded = DesiredStatefulSet.of(model("{stage: 0}").with(Optional.of(existing)));
+        assertThat(upgraded.getSpec().getTemplate())
+                .isEqualTo(existing.getSpec().getTemplate());
+
+        ClusterModel newer = model("{stage: 0, agent: {image: newer}}").with(Optional.of(existing));
+        assertThat(AgentContainer.of(newer, null).getEnv()).doesNotContain(former);
     }
 
     private static Map<String, Quantity> requests(StatefulSet workload) {
