@@ -242,7 +242,8 @@ export class AgentSource {
   #takeLeader({ leader: id, epoch, source, at }) {
     const before = this.#cluster.leader;
     if (id !== before.id || (id !== null && epoch !== before.epoch)) {
-      this.#tell(at, "LEADER", id === null ? "no leader" : `${id} leads under epoch ${epoch}`);
+      const still = id === before.id && source !== before.source ? " still" : "";
+      this.#tell(at, "LEADER", id === null ? "no leader" : `${id}${still} leads under epoch ${epoch}`);
     }
     this.#cluster.leader = { id, epoch, source };
     this.#leaderHeard = performance.now();

@@ -107,7 +107,7 @@ function detail({ namespace, name, stage: wanted, status, members = [], work = n
     pieces: [],
     workNote: queueNote(status),
     waits: [...suspension(status), ...drains(status)],
-    events: newestFirst([...conditions.map(condition), ...history.map(past)]),
+    events: newestFirst([...conditions.filter(isNews).map(condition), ...history.map(past)]),
   };
 }
 
@@ -154,30 +154,41 @@ function noted(stage, wanted, { stage: actual, lastGoodStage, rollout = {}, memb
  * where an older type of the resource keeps no names.
  * @param {any} status
  */
-function gates({ membership, rollout: { waitingFor = [], failingSince } = {} }) {
+function gates({ membership, rollout: { waitingFor = [], failingSince, message = "" } = {} }) {
   if (!membership || (failingSince && waitingFor.length === 0)) {
     return [];
   }
+  const failing = failingSince && !message.endsWith(": in progress");
   return GATES.filter(([word]) => !OUTSIDE.includes(word) || waitingFor.includes(word)).map(([word, name]) => {
     const holds = !waitingFor.includes(word);
     return {
       name,
-      verdict: /** @type {import("./model.js").Verdict} */ (holds ? "pass" : failingSince ? "fail" : "wait"),
+      verdict: /** @type {import("./model.js").Verdict} */ (holds ? "pass" : failing ? "fail" : "wait"),
       evidence: "",
     };
   });
 }
 
+/** These conditions are bad while they are true. */
+const ALARMS = ["Degraded", "DataLoss", "QueueSuspended", "PortsExposed"];
+
+/** These change in every healthy roll-out, whose progress the page shows elsewhere. */
+const ROUTINE = ["Progressing", "Converged", "RolledOut"];
+
+/** Only a condition that needs a look is listed. @param {{type: string, status: string, reason: string}} condition */
+const isNews = ({ type, status, reason }) =>
+  !ROUTINE.includes(type) && reason !== "ConfigurationSpreading" && status === (ALARMS.includes(type) ? "True" : "False");
+
 /** @param {any} condition @returns {Happening} */
-const condition = ({ type, status, reason, message, lastTransitionTime }) => ({
+const condition = ({ reason, message, lastTransitionTime }) => ({
   at: lastTransitionTime,
   mark: "NOTE",
-  text: `${type} is ${status}: ${message || reason}`,
+  text: message || reason,
 });
 
 /** @param {any} entry @returns {Happening} */
 const past = ({ stage, from, finished, result, message }) => ({
   at: finished,
   mark: "NOTE",
-  text: `stage ${from ?? "none"} to ${stage}, ${result}: ${message}`,
+  text: result === "RolledBack" ? `rolled back from stage ${from} to ${stage}: ${message}` : message,
 });

@@ -66,6 +66,7 @@ test("what the operator says is text, and a roll-out with a fault can be followe
     visit(browser, url, async (page) => {
       await page.locator("#gates li.fail", { hasText: "no fallback" }).waitFor();
       assert.match((await page.locator("#progress").textContent()) ?? "", /stage 2, step 1 of 2.*19 h of 24 h; 2 incidents/);
+      assert.doesNotMatch((await page.locator("#events").textContent()) ?? "", /has soaked| is (True|False|Unknown)/);
       assert.match((await page.locator("#ladder li", { hasText: "rolling out, step 1" }).textContent()) ?? "", /^2/);
       assert.ok((await page.locator("#cluster").textContent())?.includes(HOSTILE));
       assert.match((await page.locator("#work").textContent()) ?? "", /pending3.*running2/);

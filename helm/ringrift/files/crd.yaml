@@ -4677,6 +4677,10 @@ spec:
                       leader:
                         description: "The leader before the drill."
                         type: "string"
+                      leaderInterruptedSeconds:
+                        description: "How long the leader was interrupted during a\
+                          \ rollback drill, as its agent measured."
+                        type: "number"
                       members:
                         description: "The number of members."
                         type: "integer"
@@ -4708,7 +4712,8 @@ spec:
                         description: "When the drill started."
                         type: "string"
                       successor:
-                        description: "The first leader after the crash."
+                        description: "The first leader after the crash, or the first\
+                          \ other one during a rollback drill."
                         type: "string"
                       times:
                         description: "The measured times, in the order in which they\
@@ -4765,6 +4770,10 @@ spec:
                       leader:
                         description: "The leader before the drill."
                         type: "string"
+                      leaderInterruptedSeconds:
+                        description: "How long the leader was interrupted during a\
+                          \ rollback drill, as its agent measured."
+                        type: "number"
                       members:
                         description: "The number of members."
                         type: "integer"
@@ -4796,7 +4805,8 @@ spec:
                         description: "When the drill started."
                         type: "string"
                       successor:
-                        description: "The first leader after the crash."
+                        description: "The first leader after the crash, or the first\
+                          \ other one during a rollback drill."
                         type: "string"
                       times:
                         description: "The measured times, in the order in which they\

@@ -24,7 +24,8 @@ tests:
       # The operator may have lost sight of a cluster that has a leader.
       - {series: 'ringrift_cluster_condition{namespace="games", name="demo", condition="LeaderElected"}', values: '0x200'}
       - {series: 'ringrift_cluster_condition{namespace="games", name="demo", condition="DataLoss"}', values: '0x200'}
-      - {series: 'ringrift_cluster_leader_epoch{namespace="games", name="demo"}', values: '4x20 5x20 6x158'}
+      - {series: 'ringrift_cluster_leader_epoch{namespace="games", name="demo"}', values: '4+1x200'}
+      - {series: 'ringrift_cluster_leader_since_epoch{namespace="games", name="demo"}', values: '4x20 5x20 6x158'}
       - {series: 'ringrift_cluster_agents_silent{namespace="games", name="demo"}', values: '0x200'}
       - {series: 'ringrift_cluster_rollout{namespace="games", name="demo", state="soaking"}', values: '1x200'}
       - {series: 'ringrift_cluster_disks{namespace="games", name="demo", room="enough"}', values: '3x200'}

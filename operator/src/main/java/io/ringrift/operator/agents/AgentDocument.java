@@ -1,6 +1,7 @@
 package io.ringrift.operator.agents;
 
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The configuration that all agents of a cluster are to run, and what entitles the operator to push it.
@@ -16,6 +17,10 @@ public record AgentDocument(String token, long generation, Map<String, String> k
     /** For an agent that keeps what it runs, but may be asked to hand over. It is never pushed. */
     public static AgentDocument credentialOnly(String token) {
         return new AgentDocument(token, 0, Map.of());
+    }
+
+    Optional<String> consensusMode() {
+        return Optional.ofNullable(keys.get("RINGRIFT_CONSENSUS_MODE"));
     }
 
     boolean isPushed() {

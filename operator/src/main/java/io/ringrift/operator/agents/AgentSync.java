@@ -61,6 +61,7 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
     private final Context loop;
     private final long tickMillis;
     private final PollRounds pollRounds;
+    private final QuickPolls quickPolls = new QuickPolls();
     private final AgentConnections connections;
     private final RequestGates requestGates = RequestGates.open();
     private final Map<ResourceID, ClusterSync> clusters = new HashMap<>();
@@ -103,6 +104,7 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
         // A cluster that is looked at closely has more agents followed than its share of a quiet hour.
         pollRounds.settle(now).forEach(cluster -> clusters.get(cluster).followSoon());
         pollRounds.next(now).forEach(agent -> clusters.get(agent.cluster()).turn(agent.member()));
+        quickPolls.next(now).forEach(agent -> clusters.get(agent.cluster()).extraTurn(agent.member()));
     }
 
     @Override
@@ -143,9 +145,18 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
     /**
      * Says whether a change is under way that is judged by what the agents of a cluster say: then they are asked often, however many clusters there are.
      * Does nothing where the cluster is not followed yet.
+     *
+     * @param awaited whether a gate waits for the agents
      */
-    public void underWay(ResourceID cluster, boolean underWay) {
-        loop.runOnContext(now -> pollRounds.underWay(cluster, underWay));
+    public void underWay(ResourceID cluster, boolean underWay, boolean awaited) {
+        loop.runOnContext(run -> {
+            pollRounds.underWay(cluster, underWay);
+            if (!awaited) {
+                quickPolls.end(cluster);
+            } else if (underWay && clusters.containsKey(cluster)) {
+                quickPolls.begin(cluster, clusters.get(cluster).endpoints().keySet(), now());
+            }
+        });
     }
 
     /** Asks that cluster's agents before others that were not asked yet: an operator that starts needs minutes for a thousand clusters. */
@@ -181,6 +192,12 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
     /** What the agents said last of what decides nothing; of those alone that answered. */
     public Collection<AgentFigures> figures(ResourceID cluster) {
         return figures.getOrDefault(cluster, Map.of()).values();
+    }
+
+    /** See {@link AgentFigures#leaderless}. Empty if that agent does not answer. */
+    public Optional<Duration> leaderless(ResourceID cluster, String member) {
+        return Optional.ofNullable(figures.getOrDefault(cluster, Map.of()).get(member))
+                .flatMap(AgentFigures::leaderless);
     }
 
     /** Asks one agent where its Raft peer is. Fails with an {@link AgentException}. */
@@ -266,6 +283,7 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
             written.remove(cluster);
             elected.remove(cluster);
             pollRounds.forget(cluster);
+            quickPolls.end(cluster);
         });
     }
 

@@ -66,12 +66,13 @@ final class ClusterSync {
     private final Map<String, Integer> failedPushes = new HashMap<>();
     private final Set<AgentEndpoint> asking = new HashSet<>();
     private final Set<String> telling = new HashSet<>();
-    /** Were told while an answer was on its way, which may be from before that. */
+    /** Were told, or named a new leader, while an answer was on its way, which may be from before that. */
     private final Set<AgentEndpoint> overtaken = new HashSet<>();
 
     private final Set<Hurry> hurried = new HashSet<>();
     private final FollowedAgents followed;
     private final Views views = new Views();
+    private final HandoverGrace handover = new HandoverGrace();
 
     private Map<String, AgentEndpoint> endpoints = Map.of();
     private Map<String, AgentDocument> wanted = Map.of();
@@ -152,6 +153,7 @@ final class ClusterSync {
         heard.keySet().retainAll(replies.keySet());
         misses.keySet().retainAll(replies.keySet());
         failedPushes.keySet().retainAll(replies.keySet());
+        handover.retain(replies.keySet());
         boolean other = !nowWanted.equals(wanted);
         if (other || !next.equals(endpoints)) {
             attention.stirred();
@@ -188,6 +190,16 @@ final class ClusterSync {
             if (followed.count() != Math.min(attention.mostFollowed(), endpoints.size())) {
                 followEvents();
             }
+        }
+    }
+
+    /** Asks out of turn, unless that would burden an agent that has trouble answering. */
+    void extraTurn(String member) {
+        if (replies.get(member) instanceof Reported
+                && !misses.containsKey(member)
+                && !isShortOfCpu(member)
+                && attention.keepsConnections()) {
+            ask(endpoints.get(member));
         }
     }
 
@@ -386,6 +398,9 @@ final class ClusterSync {
                         && known.epoch() >= elected.epoch()
                         && known.leader().isPresent());
         Reported told = new Reported(elected.in(report));
+        if (!told.report().equals(report) && asking.contains(endpoints.get(member))) {
+            overtaken.add(endpoints.get(member));
+        }
         if (first) {
             replies.put(member, told);
             attention.stirred();
@@ -445,7 +460,7 @@ final class ClusterSync {
                 return;
             }
             if (stale) {
-                // Taken for what the agent runs, it would have the document pushed again.
+                // Taken for what the agent runs, it would have the document pushed again, or the epoch fall.
                 ask(endpoint);
             } else if (result.succeeded()) {
                 heard(endpoint, result.result());
@@ -474,6 +489,14 @@ final class ClusterSync {
         figures.put(endpoint.member(), answer.figures());
         misses.remove(endpoint.member());
         heard.put(endpoint.member(), System.nanoTime());
+        if (isHandingOver(answer.report())) {
+            hurry(endpoint.member(), GATHER_MILLIS);
+            // A rollback must not wait for the handover.
+            if (answer.report().isBehind(wanted.get(nodeId).generation())) {
+                tell(endpoint);
+            }
+            return;
+        }
         AgentReport report = views.shared(answer.report());
         boolean news =
                 report.refused().isPresent() && !refused(endpoint.member()).equals(report.refused());
@@ -484,6 +507,14 @@ final class ClusterSync {
         } else {
             tell(endpoint);
         }
+    }
+
+    private boolean isHandingOver(AgentReport report) {
+        return replies.get(report.nodeId()) instanceof Reported(AgentReport known)
+                && Optional.ofNullable(wanted.get(report.nodeId()))
+                        .flatMap(AgentDocument::consensusMode)
+                        .filter(mode -> handover.defers(known, report, mode, Duration.ofNanos(System.nanoTime())))
+                        .isPresent();
     }
 
     private Optional<AgentReport.Refusal> refused(String member) {

@@ -202,7 +202,9 @@ final class StatusDocument {
                                 disk.getLong("free_bytes", 0L),
                                 disk.getLong("used_bytes", 0L))),
                 Optional.ofNullable(status.getJsonObject("replicated_state")).map(state -> state(state, applied)),
-                Optional.ofNullable(status.getString("certificate_not_after")).flatMap(StatusDocument::instant));
+                Optional.ofNullable(status.getString("certificate_not_after")).flatMap(StatusDocument::instant),
+                Optional.ofNullable(object(status, "lead").getLong("leaderless_ms"))
+                        .map(Duration::ofMillis));
     }
 
     private static AgentFigures.State state(JsonObject state, long applied) {

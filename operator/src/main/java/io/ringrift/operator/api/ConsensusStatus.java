@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Who leads, as the agents report it.
@@ -41,5 +42,17 @@ public record ConsensusStatus(
         Boolean fallbackActive) {
     public ConsensusStatus {
         voters = voters == null ? List.of() : List.copyOf(voters);
+    }
+
+    /**
+     * Whether this is still that leadership. A leader that goes on under the other protocol takes a higher epoch.
+     *
+     * @param before may be null
+     */
+    public boolean continues(ConsensusStatus before) {
+        return before != null
+                && leader != null
+                && leader.equals(before.leader)
+                && (Objects.equals(epoch, before.epoch) || !Objects.equals(source, before.source));
     }
 }

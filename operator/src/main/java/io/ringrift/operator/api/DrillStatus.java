@@ -53,8 +53,11 @@ public record DrillStatus(
         @JsonPropertyDescription("How often that leader's agent had restarted before the drill.")
         Integer restarts,
 
-        @JsonPropertyDescription("The first leader after the crash.")
+        @JsonPropertyDescription("The first leader after the crash, or the first other one during a rollback drill.")
         String successor,
+
+        @JsonPropertyDescription("How long the leader was interrupted during a rollback drill, as its agent measured.")
+        Double leaderInterruptedSeconds,
 
         @JsonPropertyDescription("The start of the soak before the drill. A passed drill restores it.")
         String healthySince,

@@ -113,7 +113,7 @@ record Drain(DrainView view, RollPod pod, String reason, Instant since, Optional
                 .map(work -> new Transition(
                         true,
                         "WorkInterrupted",
-                        pod.name() + " is being removed while it holds " + work.describe() + ": " + why));
+                        "Pod " + pod.name() + " is being removed while it holds " + work.describe() + ": " + why));
     }
 
     /** The Event for a node drain that has to wait, when that is first seen. */

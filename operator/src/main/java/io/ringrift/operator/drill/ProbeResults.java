@@ -1,6 +1,7 @@
 package io.ringrift.operator.drill;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -12,11 +13,16 @@ import java.util.Optional;
  * @param crashRefusal why it will not, as a clause
  * @param elected when an agent's event last told of a new leader
  * @param read when a read of the replicated state first succeeded
+ * @param interrupted how long the agent that led at the start has been without a leader since; empty if unknown
  */
 @RecordBuilder
 public record ProbeResults(
-        Optional<Instant> crashed, Optional<String> crashRefusal, Optional<Instant> elected, Optional<Instant> read)
+        Optional<Instant> crashed,
+        Optional<String> crashRefusal,
+        Optional<Instant> elected,
+        Optional<Instant> read,
+        Optional<Duration> interrupted)
         implements ProbeResultsBuilder.With {
     public static final ProbeResults NONE =
-            new ProbeResults(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+            new ProbeResults(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 }

@@ -31,7 +31,7 @@ final class RollbackDrill {
     }
 
     DrillStep lowering(DrillStatus drill) {
-        DrillStep step = DrillStep.of(drill.triggered() == null ? drill.withTriggered(now.toString()) : drill);
+        DrillStep step = notingSuccessor(drill.triggered() == null ? drill.withTriggered(now.toString()) : drill);
         if (view.isAt(drill.to()) && view.holds(Gate.Name.ACKNOWLEDGED)) {
             step = step.reached(Milestone.SWITCHED, now);
             if (view.holds(Gate.Name.ONE_LEADER) && isElectedAt(drill.to())) {
@@ -52,7 +52,7 @@ final class RollbackDrill {
     }
 
     DrillStep returning(DrillStatus drill) {
-        DrillStep step = DrillStep.of(drill);
+        DrillStep step = notingSuccessor(drill);
         RolloutState state = view.decision().state();
         if (state.failure().isPresent() || view.decision().phase() == Phase.DEGRADED) {
             return step.failed(
@@ -67,9 +67,7 @@ final class RollbackDrill {
         if (view.isAt(drill.stage())) {
             step = step.reached(Milestone.STAGE_BACK, now);
             if (!queueWasOff || step.has(Milestone.QUEUE_BACK)) {
-                return drill.failure() == null
-                        ? step.passed("Stage " + drill.to() + " worked, and stage " + drill.stage() + " is back.", now)
-                        : step.failed(drill.failure(), now);
+                return drill.failure() == null ? passed(step) : step.failed(drill.failure(), now);
             }
         }
         // A step has its own deadline, and a pause has none.
@@ -81,6 +79,25 @@ final class RollbackDrill {
             return step.failed("the return did not end in time: " + why, now);
         }
         return step;
+    }
+
+    private DrillStep notingSuccessor(DrillStatus drill) {
+        return DrillStep.of(view.seen()
+                .leader()
+                .filter(leader -> drill.successor() == null && !leader.equals(drill.leader()))
+                .map(drill::withSuccessor)
+                .orElse(drill));
+    }
+
+    private DrillStep passed(DrillStep step) {
+        DrillStatus drill = step.drill();
+        String result = "Stage " + drill.to() + " worked, and stage " + drill.stage() + " is back.";
+        return view.probes()
+                .interrupted()
+                .map(time -> new LeaderInterruption(drill.leader(), Optional.ofNullable(drill.successor()), time))
+                .map(cost -> step.with(drill.withLeaderInterruptedSeconds(cost.seconds()))
+                        .passed(result + " " + cost.describe(), now))
+                .orElseGet(() -> step.passed(result, now));
     }
 
     /** For a moment after the switch, all agents may still name the leader of the stage before. */

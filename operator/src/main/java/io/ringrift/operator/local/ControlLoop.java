@@ -2,6 +2,7 @@ package io.ringrift.operator.local;
 
 import io.ringrift.operator.observation.ClusterObservation;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
@@ -34,15 +35,17 @@ final class ControlLoop {
             ClusterObservation seen = cluster.snapshot().seen();
             started |= seen.reports().size() == seen.members().size();
             reportExits();
+            long pause = TICK_MILLIS;
             try {
                 if (file.wasSaved()) {
                     applyFile();
                 }
-                cluster.reconcile();
+                pause = Math.min(
+                        pause, cluster.reconcile().map(Duration::toMillis).orElse(pause));
             } catch (LocalException e) {
                 terminal.problem(e.getMessage());
             }
-            if (news.tryAcquire(TICK_MILLIS, TimeUnit.MILLISECONDS)) {
+            if (news.tryAcquire(pause, TimeUnit.MILLISECONDS)) {
                 news.drainPermits();
             }
         }

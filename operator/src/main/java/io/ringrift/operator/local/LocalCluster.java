@@ -12,6 +12,7 @@ import io.ringrift.operator.disruption.ScaleIn;
 import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.reconcile.LocalReconciliation;
+import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.rollout.config.RuntimeConfig;
 import io.ringrift.operator.rollout.io.RolloutAnnotation;
 import java.io.IOException;
@@ -30,8 +31,6 @@ import java.util.stream.Collectors;
 final class LocalCluster {
     /** Agents without a credential accept any from loopback. */
     private static final String NO_CREDENTIAL = "local";
-
-    private static final Duration EXPLAIN_AFTER = Duration.ofSeconds(5);
 
     private final Members members;
     private final StateDirectory state;
@@ -75,6 +74,11 @@ final class LocalCluster {
         return snapshot;
     }
 
+    /** How long that member's agent has been without a leader in all. */
+    synchronized Optional<Duration> leaderless(String member) {
+        return agents.flatMap(sync -> sync.leaderless(ResourceID.fromResource(snapshot.resource()), member));
+    }
+
     /** Returns false if the condition has not come true in time. */
     synchronized boolean await(Predicate<Snapshot> condition, Duration timeout) throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
@@ -108,8 +112,8 @@ final class LocalCluster {
         members.start(agent, snapshot.documents());
     }
 
-    /** Observes, decides, records and acts. */
-    synchronized void reconcile() throws IOException {
+    /** Observes, decides, records and acts. Returns when the roll-out needs the next call. */
+    synchronized Optional<Duration> reconcile() throws IOException {
         RingRiftCluster before = resource();
         ResourceID id = ResourceID.fromResource(before);
         Set<String> runs = members.endpoints().stream().map(AgentEndpoint::pod).collect(Collectors.toSet());
@@ -126,7 +130,7 @@ final class LocalCluster {
                 Instant.now().truncatedTo(ChronoUnit.MILLIS));
 
         status = result.status();
-        snapshot = new Snapshot(resource(), result.phase(), seen, result.documents());
+        snapshot = new Snapshot(resource(), result.decision().phase(), seen, result.documents());
         if (!status.equals(before.getStatus())) {
             state.record(snapshot.resource());
         }
@@ -136,11 +140,12 @@ final class LocalCluster {
         for (AgentProcess added : members.resize(ScaleIn.members(before))) {
             start(added);
         }
-        agents.ifPresent(sync -> push(sync, id));
+        agents.ifPresent(sync -> push(sync, id, result.decision()));
         notifyAll();
+        return result.decision().recheck();
     }
 
-    private void push(AgentSync sync, ResourceID id) {
+    private void push(AgentSync sync, ResourceID id, Decision decision) {
         Map<String, AgentDocument> wanted = new HashMap<>();
         for (AgentProcess agent : members.all()) {
             RuntimeConfig config = members.configOf(agent, snapshot.documents());
@@ -150,7 +155,7 @@ final class LocalCluster {
         // An empty list would count as "everybody was asked", and a resumed cluster as dead.
         if (sync.replies(id).isPresent() || endpoints.size() == wanted.size()) {
             sync.follow(id, endpoints, snapshot.seen().unreadyPods(), Optional.empty(), wanted);
-            sync.underWay(id, snapshot.phase().isJudged());
+            sync.underWay(id, decision.phase().isJudged(), decision.awaitsAgents());
         }
     }
 
@@ -165,7 +170,7 @@ final class LocalCluster {
         String since = status.rollout().failingSince();
         if (since != null
                 && !since.equals(explained)
-                && Instant.parse(since).plus(EXPLAIN_AFTER).isBefore(Instant.now())) {
+                && !status.rollout().message().endsWith(Decision.IN_PROGRESS)) {
             explained = since;
             terminal.event("Waiting: " + status.rollout().message());
         }

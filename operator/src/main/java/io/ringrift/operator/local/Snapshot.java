@@ -4,6 +4,7 @@ import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
+import java.util.Optional;
 
 /**
  * The result of one reconciliation.
@@ -30,6 +31,12 @@ record Snapshot(RingRiftCluster resource, Phase phase, ClusterObservation seen, 
                         .filter(report -> report.leader().equals(seen.leader()))
                         .isPresent())
                 .isPresent();
+    }
+
+    /** Whether all agents follow a leader that the protocol of the wanted stage has elected. */
+    boolean isLedAsConfigured() {
+        String source = resource.getSpec().modesAt(resource.getSpec().stage()).raftDecides() ? "raft" : "bully";
+        return seen.reports().stream().allMatch(report -> report.source().equals(Optional.of(source)));
     }
 
     /** Whether the member answers, and all agents agree that it is alive. */

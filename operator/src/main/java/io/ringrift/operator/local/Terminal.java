@@ -1,5 +1,6 @@
 package io.ringrift.operator.local;
 
+import io.ringrift.operator.observation.BrokenLinks;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -23,7 +24,8 @@ final class Terminal {
         if (closed) {
             return;
         }
-        System.out.print(prompting ? ERASE_LINE + text + "\n" + PROMPT : text + "\n");
+        String line = BrokenLinks.onLoopback(text) + "\n";
+        System.out.print(prompting ? ERASE_LINE + line + PROMPT : line);
         System.out.flush();
     }
 

@@ -1,6 +1,7 @@
 package io.ringrift.operator.local;
 
 import io.ringrift.operator.api.Modes;
+import io.ringrift.operator.drill.LeaderInterruption;
 import io.ringrift.operator.local.Actions.Fault;
 import io.ringrift.operator.local.FaultTimer.Times;
 import java.io.IOException;
@@ -15,7 +16,7 @@ final class Tour {
     private final Actions actions;
     private final Terminal terminal;
 
-    private record Walk(Duration time, String pidsBefore, String pidsAfter) {}
+    private record Walk(Duration time, String pidsBefore, String pidsAfter, LeaderInterruption interruption) {}
 
     Tour(LocalCluster cluster, Actions actions, Terminal terminal) {
         this.cluster = cluster;
@@ -67,13 +68,25 @@ final class Tour {
 
     private Walk walk(int stage) throws IOException, InterruptedException {
         String before = pids();
+        String leader = actions.member("leader").name();
+        Duration leaderless = leaderless(leader);
         long began = System.nanoTime();
         actions.stage(stage).await();
-        var walk = new Walk(Duration.ofNanos(System.nanoTime() - began), before, pids());
+        Duration time = Duration.ofNanos(System.nanoTime() - began);
         if (!cluster.snapshot().isAtWantedStage()) {
             throw new LocalException("stage " + stage + " was not reached; the reason is above");
         }
-        return walk;
+        actions.until("no leader was elected", Snapshot::isLedAsConfigured).await();
+        Optional<String> successor = cluster.snapshot().seen().leader().filter(name -> !name.equals(leader));
+        return new Walk(
+                time,
+                before,
+                pids(),
+                new LeaderInterruption(leader, successor, leaderless(leader).minus(leaderless)));
+    }
+
+    private Duration leaderless(String member) {
+        return cluster.leaderless(member).orElseThrow(() -> new LocalException(member + " does not answer"));
     }
 
     /** Fails if an agent has ended. Nothing starts one again during a walk. */
@@ -84,7 +97,8 @@ final class Tour {
 
     private static String describe(String title, Walk walk) {
         return title + " in " + Terminal.seconds(walk.time()) + "\n  pids before  " + walk.pidsBefore()
-                + "\n  pids after   " + walk.pidsAfter();
+                + "\n  pids after   " + walk.pidsAfter() + "\n  "
+                + walk.interruption().describe();
     }
 
     private static String seconds(Optional<Duration> time) {

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * @param stage that runs; empty until one does
  * @param wantedStage what the resource asks for; this and the next two are empty where it cannot be read
  * @param phase empty until there is one
- * @param epoch the highest of a leader; empty until there was one
+ * @param consensus empty until an agent has answered
  * @param lastBackup when a scheduled backup last succeeded
  * @param awaitsFirstBackup backups are due and none has succeeded; empty without {@code spec.backup}
  * @param members by state, as most agents see them; empty while none answers
@@ -31,7 +31,7 @@ record ClusterFigures(
         Optional<Integer> wantedMembers,
         Optional<RolloutStanding> rollout,
         Optional<Phase> phase,
-        Optional<Long> epoch,
+        Optional<ConsensusStatus> consensus,
         Optional<Instant> lastBackup,
         Optional<Boolean> awaitsFirstBackup,
         Map<String, Integer> members,
@@ -59,7 +59,7 @@ record ClusterFigures(
                 spec.map(wanted -> wanted.replicas()),
                 spec.map(wanted -> RolloutStanding.of(wanted, status, now)),
                 Optional.ofNullable(status.phase()),
-                Optional.ofNullable(status.consensus()).map(ConsensusStatus::epoch),
+                Optional.ofNullable(status.consensus()),
                 Optional.ofNullable(status.backup())
                         .map(BackupStatus::lastSuccess)
                         .map(Instant::parse),
@@ -74,6 +74,11 @@ record ClusterFigures(
                         .filter(condition -> !"Unknown".equals(condition.getStatus()))
                         .collect(Collectors.toUnmodifiableMap(
                                 Condition::getType, condition -> "True".equals(condition.getStatus()))));
+    }
+
+    /** The highest epoch of a leader. */
+    Optional<Long> epoch() {
+        return consensus.map(ConsensusStatus::epoch);
     }
 
     private static Map<String, Integer> members(MembershipStatus membership) {

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -32,20 +33,25 @@ public final class ClusterMetrics extends Collector {
     /**
      * What is remembered of a cluster.
      *
+     * @param sinceEpoch the epoch under which this operator first saw the present leadership
      * @param silent how many agents do not answer though their pods are ready
      * @param failing the operator cannot look after it
      */
-    record Known(ClusterFigures figures, int silent, boolean failing) {
+    record Known(ClusterFigures figures, Optional<Long> sinceEpoch, int silent, boolean failing) {
         Known with(ClusterFigures now) {
-            return new Known(now, silent, failing);
+            boolean continues = now.consensus()
+                    .filter(next -> next.continues(figures.consensus().orElse(null)))
+                    .isPresent();
+            return new Known(
+                    now, continues || now.epoch().equals(figures.epoch()) ? sinceEpoch : now.epoch(), silent, failing);
         }
 
         Known withSilent(int now) {
-            return new Known(figures, now, failing);
+            return new Known(figures, sinceEpoch, now, failing);
         }
 
         Known withFailing(boolean now) {
-            return new Known(figures, silent, now);
+            return new Known(figures, sinceEpoch, silent, now);
         }
     }
 
@@ -72,7 +78,9 @@ public final class ClusterMetrics extends Collector {
 
     private void change(ResourceID cluster, UnaryOperator<Known> change) {
         clusters.compute(
-                cluster, (id, known) -> change.apply(known == null ? new Known(ClusterFigures.NONE, 0, false) : known));
+                cluster,
+                (id, known) -> change.apply(
+                        known == null ? new Known(ClusterFigures.NONE, Optional.empty(), 0, false) : known));
     }
 
     @Override

@@ -31,6 +31,7 @@ final class ClusterSeries {
         WANTED_MEMBERS("wanted_members", "The desired number of members."),
         SILENT("agents_silent", "Agents that do not answer the operator though their pods are ready."),
         EPOCH("leader_epoch", "The highest epoch of a leader."),
+        SINCE_EPOCH("leader_since_epoch", "The epoch under which the operator first saw the current leadership."),
         WORK("work", "status", "Work items by status."),
         STATE("state_bytes", "The size of the replicated state that counts towards its limit."),
         STATE_LIMIT("state_limit_bytes", "The size limit of the replicated state."),
@@ -99,6 +100,7 @@ final class ClusterSeries {
             figures.members().forEach((state, count) -> put(Family.MEMBERS, state, count));
             figures.wantedMembers().ifPresent(members -> put(Family.WANTED_MEMBERS, members));
             figures.epoch().ifPresent(epoch -> put(Family.EPOCH, epoch));
+            known.sinceEpoch().ifPresent(epoch -> put(Family.SINCE_EPOCH, epoch));
             figures.lastBackup().ifPresent(time -> put(Family.BACKUP, time.getEpochSecond()));
             figures.awaitsFirstBackup().ifPresent(awaits -> put(Family.NO_BACKUP, awaits ? 1 : 0));
             put(Family.SILENT, known.silent());

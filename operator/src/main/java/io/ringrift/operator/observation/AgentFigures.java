@@ -1,5 +1,6 @@
 package io.ringrift.operator.observation;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
@@ -12,8 +13,10 @@ import java.util.Optional;
  * @param disk with Raft's log; empty where no Raft peer runs
  * @param state what is replicated, as applied there; empty likewise, and of agents that do not say
  * @param certificateEnds when the certificate that it uses expires; empty without TLS, and of agents that do not say
+ * @param leaderless how long it has been without an acting leader in all, since it first had one; empty before 0.6.0
  */
-public record AgentFigures(Optional<Disk> disk, Optional<State> state, Optional<Instant> certificateEnds) {
+public record AgentFigures(
+        Optional<Disk> disk, Optional<State> state, Optional<Instant> certificateEnds, Optional<Duration> leaderless) {
     /** Of those who hold the replicated state the one who has most of its log. */
     public static Optional<State> newest(Collection<AgentFigures> agents) {
         return agents.stream()

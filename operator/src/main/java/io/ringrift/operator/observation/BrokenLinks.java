@@ -18,6 +18,10 @@ import java.util.stream.Stream;
 public record BrokenLinks(List<Link> links) {
     public static final BrokenLinks NONE = new BrokenLinks(List.of());
 
+    public static final String REMEDY = "Open that port between all voters, in both directions.";
+
+    private static final String BLOCKED = "Raft traffic is blocked";
+
     public BrokenLinks {
         links = List.copyOf(links);
     }
@@ -63,7 +67,13 @@ public record BrokenLinks(List<Link> links) {
                 .stream()
                 .map(from -> "from " + from.getKey() + " to " + from.getValue())
                 .collect(Collectors.joining(", "));
-        return "Raft traffic is blocked on TCP " + ports + " " + directions;
+        return BLOCKED + " on TCP " + ports + " " + directions;
+    }
+
+    /** Rewords a text for agents that talk over loopback, where no firewall is to blame. */
+    public static String onLoopback(String text) {
+        return text.replace(BLOCKED, "This machine is too busy, or an agent is frozen: Raft's probes time out")
+                .replace(REMEDY, "Free some CPU, or use --replicas 1.");
     }
 
     /**

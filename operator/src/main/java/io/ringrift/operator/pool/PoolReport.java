@@ -126,7 +126,9 @@ public record PoolReport(
                 : (removal.cause() == Cause.NODE_DRAIN ? "Its node is being drained. " : "")
                         + "spec.work.finishWithin sets how long work may finish.";
         return new Transition(
-                true, "WorkInterrupted", removal.pod() + " was removed while it held " + work.describe() + ". " + why);
+                true,
+                "WorkInterrupted",
+                "Pod " + removal.pod() + " was removed while it held " + work.describe() + ". " + why);
     }
 
     private Optional<Reason> decision(RingRiftPoolStatus before) {

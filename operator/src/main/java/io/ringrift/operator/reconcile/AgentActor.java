@@ -21,7 +21,10 @@ final class AgentActor {
 
     /** Polls the agents often while gates judge a change by their reports. */
     void pace(Observation observed, Plan plan) {
-        agents.underWay(observed.id(), plan.decision().phase().isJudged());
+        agents.underWay(
+                observed.id(),
+                plan.decision().phase().isJudged(),
+                plan.decision().awaitsAgents());
     }
 
     void push(Observation observed, RuntimeDocuments documents, ClusterSecrets secrets) {
@@ -41,7 +44,7 @@ final class AgentActor {
 
     /** Goes on polling the agents, and leaves their configuration as it is. */
     void pollOnly(ClusterModel model, ClusterObservation seen, ClusterSecrets secrets) {
-        agents.underWay(ClusterObserver.id(model), false);
+        agents.underWay(ClusterObserver.id(model), false, false);
         follow(model, seen, secrets, member -> AgentDocument.credentialOnly(secrets.tokenToSend()));
     }
 

@@ -1,7 +1,6 @@
 package io.ringrift.operator.reconcile;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.drill.ProbeResults;
@@ -11,6 +10,7 @@ import io.ringrift.operator.node.NodeView;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.podupdate.RollProgress;
+import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.rollout.QueryResults;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
 import io.ringrift.operator.rollout.io.RolloutAnnotation;
@@ -28,11 +28,11 @@ import java.util.Optional;
  * The decide and report steps for the local mode, which has no API server.
  *
  * @param status to be recorded before the documents are handed out
- * @param phase that of the roll-out alone
+ * @param decision that of the roll-out alone
  * @param news what the operator would publish as Events
  */
 public record LocalReconciliation(
-        RingRiftClusterStatus status, Phase phase, RuntimeDocuments documents, List<Transition> news) {
+        RingRiftClusterStatus status, Decision decision, RuntimeDocuments documents, List<Transition> news) {
     private static final String NO_IMAGE = "local";
 
     /**
@@ -70,7 +70,7 @@ public record LocalReconciliation(
         RingRiftClusterStatus status = observed.complete() ? report(observed, plan) : plan.status();
         List<Transition> news = new ArrayList<>(Transitions.of(plan.decision()));
         news.addAll(Transitions.between(cluster.knownStatus(), status));
-        return new LocalReconciliation(status, plan.decision().phase(), plan.documents(), news);
+        return new LocalReconciliation(status, plan.decision(), plan.documents(), news);
     }
 
     private static RingRiftClusterStatus report(Observation observed, Plan plan) {

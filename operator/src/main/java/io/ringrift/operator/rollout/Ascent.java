@@ -93,6 +93,16 @@ final class Ascent {
         return isTwoPhase(move) || move.direction() == Direction.START ? SETTLE_CONSENSUS : SETTLE;
     }
 
+    /** Whether the step is so young that gates which do not pass yet are no sign of trouble. */
+    boolean isWithinUsualTime(Move move, Instant now) {
+        return now.isBefore(move.stepSince().plus(settle(move).dividedBy(3)));
+    }
+
+    /** Where Raft decides already, preparing the next stage changes no mode, so there is nothing to watch. */
+    boolean changesNothing(Move move) {
+        return move.to() > Modes.FIRST_RAFT_STAGE && move.step() == PREPARE && !changesVoters(move);
+    }
+
     /** Where the move is, as a sentence begins. */
     String describe(Move move) {
         if (move.direction() == Direction.START) {

@@ -24,6 +24,15 @@ public record Decision(
         List<Transition> transitions,
         boolean directiveDone,
         Optional<Duration> recheck) {
+    /** Ends the message of a step whose gates are not expected to pass yet. The plugin and the page look for it. */
+    public static final String IN_PROGRESS = ": in progress";
+
+    /** Whether a gate waits for news from the agents. */
+    public boolean awaitsAgents() {
+        return gates.stream()
+                .anyMatch(gate ->
+                        gate.verdict() != Gate.Verdict.PASS && gate.name().asksAgents());
+    }
 
     /** Whether the annotation holds the roll-out and every eviction, whatever the phase. */
     public boolean isPaused() {

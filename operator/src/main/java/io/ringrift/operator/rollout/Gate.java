@@ -44,6 +44,13 @@ public record Gate(Name name, Verdict verdict, String evidence) {
             this.word = word;
         }
 
+        boolean asksAgents() {
+            return switch (this) {
+                case FAIL_IF, HOLD_WHILE, PROMETHEUS_ANSWERS, CONSENT -> false;
+                default -> true;
+            };
+        }
+
         /** The name as status shows it. */
         public String word() {
             return word;

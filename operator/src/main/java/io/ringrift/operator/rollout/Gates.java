@@ -2,6 +2,7 @@ package io.ringrift.operator.rollout;
 
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.rollout.Gate.Name;
+import io.ringrift.operator.rollout.Gate.Verdict;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -44,16 +45,20 @@ final class Gates {
     }
 
     private Gate acknowledged() {
-        for (NodeReport report : reports.values()) {
-            if (refuses(report)) {
-                return Gate.fail(
-                        Name.ACKNOWLEDGED,
-                        report.node() + " refused its configuration: " + String.join("; ", report.refused()));
-            }
+        var refusals = new SharedProblems();
+        reports.values().stream()
+                .filter(this::refuses)
+                .forEach(report -> refusals.add(
+                        report.node(),
+                        "refused its",
+                        "refused their",
+                        "configuration: " + String.join("; ", report.refused())));
+        if (!refusals.isEmpty()) {
+            return refusals.gate(Name.ACKNOWLEDGED, Verdict.FAIL);
         }
         List<String> missing = late();
         if (!missing.isEmpty()) {
-            return Gate.wait(Name.ACKNOWLEDGED, "not acknowledged yet by " + String.join(", ", missing));
+            return Gate.wait(Name.ACKNOWLEDGED, "not acknowledged yet by " + UnreachableMembers.names(missing));
         }
         // Whoever is cut off may still elect by the rules of before: only a minority cannot.
         int majority = spec.nodes().size() / 2 + 1;
@@ -100,19 +105,22 @@ final class Gates {
     /** Of whom has not acknowledged yet, nothing else is expected either. */
     private Gate modes() {
         List<String> unknown = new ArrayList<>();
-        List<String> wrong = new ArrayList<>();
+        var wrong = new SharedProblems();
         for (NodeReport report : reports.values()) {
             Modes wanted = assignment.settingOf(report.node()).modes(spec.ladder());
             if (acknowledges(report.node()) && !report.modes().equals(Optional.of(wanted))) {
                 report.modes()
                         .ifPresentOrElse(
                                 runs -> wrong.add(
-                                        report.node() + " runs " + describe(runs) + ", expected " + describe(wanted)),
+                                        report.node(),
+                                        "runs",
+                                        "run",
+                                        describe(runs) + ", expected " + describe(wanted)),
                                 () -> unknown.add(report.node()));
             }
         }
         if (!wrong.isEmpty()) {
-            return Gate.fail(Name.MODES, String.join("; ", wrong));
+            return wrong.gate(Name.MODES, Verdict.FAIL);
         }
         return unknown.isEmpty()
                 ? Gate.pass(Name.MODES)
@@ -125,10 +133,9 @@ final class Gates {
     }
 
     private Gate noFallback() {
-        List<String> active = reports.values().stream()
-                .flatMap(report -> report.fallbacks().stream().map(reason -> report.node() + ": " + reason))
-                .toList();
-        return active.isEmpty() ? Gate.pass(Name.NO_FALLBACK) : Gate.fail(Name.NO_FALLBACK, String.join("; ", active));
+        var active = new SharedProblems();
+        reports.forEach((node, report) -> report.fallbacks().forEach(reason -> active.add(node, reason)));
+        return active.gate(Name.NO_FALLBACK, Verdict.FAIL);
     }
 
     private Gate viewsAgree() {
@@ -145,7 +152,12 @@ final class Gates {
                 .map(report -> report.leader().orElse("none") + " (epoch " + report.epoch() + ")")
                 .toList()));
         if (answers.size() > 1) {
-            return Gate.fail(Name.ONE_LEADER, "the agents report different leaders: " + String.join(", ", answers));
+            boolean sameLeader =
+                    reports.values().stream().map(NodeReport::leader).distinct().count() == 1;
+            return Gate.fail(
+                    Name.ONE_LEADER,
+                    "the agents report different " + (sameLeader ? "epochs: " : "leaders: ")
+                            + String.join(", ", answers));
         }
         boolean none =
                 reports.values().stream().anyMatch(report -> report.leader().isEmpty());
@@ -161,13 +173,11 @@ final class Gates {
     }
 
     private Gate noFalseFailure() {
-        List<String> wrong = reports.values().stream()
-                .flatMap(report -> report.notAlive().stream()
-                        .filter(reports::containsKey)
-                        .map(victim -> report.node() + " considers " + victim + " dead, but it answers"))
-                .toList();
-        return wrong.isEmpty()
-                ? Gate.pass(Name.NO_FALSE_FAILURE)
-                : Gate.fail(Name.NO_FALSE_FAILURE, String.join("; ", wrong));
+        var wrong = new SharedProblems();
+        reports.forEach((node, report) -> report.notAlive().stream()
+                .filter(reports::containsKey)
+                .sorted()
+                .forEach(victim -> wrong.add(node, "considers", "consider", victim + " dead, but it answers")));
+        return wrong.gate(Name.NO_FALSE_FAILURE, Verdict.FAIL);
     }
 }

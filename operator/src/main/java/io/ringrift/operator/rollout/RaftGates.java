@@ -4,6 +4,7 @@ import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.observation.BrokenLinks;
 import io.ringrift.operator.observation.RaftLinks;
 import io.ringrift.operator.rollout.Gate.Name;
+import io.ringrift.operator.rollout.Gate.Verdict;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -73,29 +74,41 @@ final class RaftGates {
         if (!broken.isEmpty()) {
             return Gate.fail(Name.VOTERS_CAUGHT_UP, broken.describe());
         }
-        for (Map.Entry<String, NodeReport.Raft> voter : voters.entrySet()) {
-            Set<String> wanted = Set.copyOf(assignment.settingOf(voter.getKey()).voters());
-            if (!voter.getValue().voters().equals(wanted)) {
-                return Gate.wait(
-                        Name.VOTERS_CAUGHT_UP,
-                        voter.getKey() + " reports the voters "
-                                + new TreeSet<>(voter.getValue().voters()) + ", expected " + new TreeSet<>(wanted));
+        var problems = new SharedProblems();
+        voters.forEach((node, raft) -> {
+            Set<String> wanted = new TreeSet<>(assignment.settingOf(node).voters());
+            if (!raft.voters().equals(wanted)) {
+                problems.add(
+                        node,
+                        "reports",
+                        "report",
+                        "the voters " + new TreeSet<>(raft.voters()) + ", expected " + wanted);
             }
+        });
+        if (problems.isEmpty()) {
+            addLagging(voters, problems);
         }
+        if (problems.isEmpty()) {
+            addUnproven(evidence, voters.keySet(), problems);
+        }
+        return problems.gate(Name.VOTERS_CAUGHT_UP, Verdict.WAIT);
+    }
+
+    private static void addLagging(Map<String, NodeReport.Raft> voters, SharedProblems problems) {
         long end = voters.values().stream()
                 .mapToLong(raft -> raft.commitIndex().orElse(0))
                 .max()
                 .orElse(0);
-        String behind = voters.entrySet().stream()
-                .filter(voter -> end - voter.getValue().appliedIndex().orElse(-1) > MOST_BEHIND
-                        || voter.getValue().appliedIndex().isEmpty())
-                .map(voter -> voter.getValue().appliedIndex().isPresent()
-                        ? voter.getKey() + " is "
-                                + (end - voter.getValue().appliedIndex().getAsLong()) + " entries behind"
-                        : voter.getKey() + (voter.getValue().available() ? " has no log yet" : " is not participating"))
-                .collect(Collectors.joining("; "));
-        String missing = behind.isEmpty() ? unproven(evidence, voters.keySet()) : behind;
-        return missing.isEmpty() ? Gate.pass(Name.VOTERS_CAUGHT_UP) : Gate.wait(Name.VOTERS_CAUGHT_UP, missing);
+        voters.forEach((node, raft) -> {
+            long behind = end - raft.appliedIndex().orElse(end);
+            if (behind > MOST_BEHIND) {
+                problems.add(node, "is", "are", behind + " entries behind");
+            } else if (raft.appliedIndex().isEmpty() && raft.available()) {
+                problems.add(node, "has", "have", "no log yet");
+            } else if (raft.appliedIndex().isEmpty()) {
+                problems.add(node, "is", "are", "not participating");
+            }
+        });
     }
 
     private static Set<String> withLog(Map<String, NodeReport.Raft> voters) {
@@ -105,23 +118,23 @@ final class RaftGates {
     }
 
     /** A link must be known to work: a short verification could end before a broken one counts as broken. */
-    private static String unproven(Map<String, RaftLinks> evidence, Set<String> voters) {
-        return evidence.entrySet().stream()
-                .flatMap(from -> voters.stream()
-                        .filter(to -> !to.equals(from.getKey())
-                                && !from.getValue().reached().contains(to))
-                        .map(to -> from.getKey() + " waits for an answer from " + to + " on TCP "
-                                + evidence.getOrDefault(to, from.getValue()).port()))
-                .collect(Collectors.joining("; "));
+    private static void addUnproven(Map<String, RaftLinks> evidence, Set<String> voters, SharedProblems problems) {
+        evidence.forEach((from, links) -> voters.stream()
+                .filter(to -> !to.equals(from) && !links.reached().contains(to))
+                .forEach(to -> problems.add(
+                        from,
+                        "waits",
+                        "wait",
+                        "for an answer from " + to + " on TCP "
+                                + evidence.getOrDefault(to, links).port())));
     }
 
     private Gate dataIntact() {
-        return peers.entrySet().stream()
+        var losses = new SharedProblems();
+        peers.entrySet().stream()
                 .filter(peer -> peer.getValue().dataLost())
-                .findFirst()
-                .map(peer -> Gate.fail(
-                        Name.DATA_INTACT, peer.getKey() + ": " + peer.getValue().message()))
-                .orElse(Gate.pass(Name.DATA_INTACT));
+                .forEach(peer -> losses.add(peer.getKey(), peer.getValue().message()));
+        return losses.gate(Name.DATA_INTACT, Verdict.FAIL);
     }
 
     /** Before Raft decides, members that do not vote have no part in it. */

@@ -338,8 +338,8 @@ public final class RolloutEngine {
         if (failure.isPresent()) {
             return fail(seen, failure.get(), answers);
         }
-        String message = describe(move, answers, spec.briefVerify());
-        return decision(seen, assignment, Phase.VERIFYING, message, shown, Optional.of(WATCHFUL));
+        String message = describeCalmly(judged, answers, spec.briefVerify());
+        return decision(seen, assignment, Phase.VERIFYING, message, shown, recheck(judged, spec.briefVerify()));
     }
 
     // ---------------------------------------------------------------- up
@@ -383,7 +383,7 @@ public final class RolloutEngine {
         }
         Move judged = move.judged(since(passing, move.passingSince()), since(answers.failing(), move.failingSince()));
         RolloutState seen = state.withMove(Optional.of(judged));
-        Duration verify = returns.verify(state, move);
+        Duration verify = ascent.changesNothing(move) ? Duration.ZERO : returns.verify(state, move);
         Optional<String> failure = failure(judged, answers, asked);
         if (failure.isPresent() && ascent.followsScaleIn(state, judged)) {
             String message = describe(move, answers, verify) + "; " + ascent.afterScaleIn(state);
@@ -404,7 +404,16 @@ public final class RolloutEngine {
             answers = answers.with(withheld.get());
         }
         Phase phase = passing ? Phase.VERIFYING : Phase.CANARY;
-        return decision(seen, assignment, phase, describe(move, answers, verify), answers, Optional.of(WATCHFUL));
+        return decision(
+                seen, assignment, phase, describeCalmly(judged, answers, verify), answers, recheck(judged, verify));
+    }
+
+    /** The next step begins when the verification ends, and not at the next regular look. */
+    private Optional<Duration> recheck(Move move, Duration verify) {
+        return move.passingSince()
+                .map(since -> Duration.between(now, since.plus(verify)))
+                .filter(left -> left.isPositive() && left.compareTo(WATCHFUL) < 0)
+                .or(() -> Optional.of(WATCHFUL));
     }
 
     /** The step is verified once there are answers. Its deadline is pushed back now and then, so that waiting never fails it. */
@@ -414,6 +423,12 @@ public final class RolloutEngine {
         RolloutState waiting = state.withMove(Optional.of(move.atStep(move.step(), since)));
         String message = describe(move, answers, spec.verify());
         return decision(waiting, assignment(state), Phase.VERIFYING, message, answers, Optional.of(WATCHFUL));
+    }
+
+    private String describeCalmly(Move move, Answers answers, Duration verify) {
+        return move.passingSince().isEmpty() && ascent.isWithinUsualTime(move, now)
+                ? ascent.describe(move) + Decision.IN_PROGRESS
+                : describe(move, answers, verify);
     }
 
     private String describe(Move move, Answers answers, Duration verify) {
@@ -485,7 +500,8 @@ public final class RolloutEngine {
         boolean lowered = to < state.heading();
         transitions.add(progress(
                 lowered ? "StageLowered" : "VotersSuperseded",
-                "switching to stage " + to + " immediately: " + reason,
+                "switching " + (lowered ? "from stage " + state.heading() + " " : "") + "to stage " + to
+                        + " immediately: " + reason,
                 state.heading(),
                 to));
         return begin(state, Direction.DOWN, to, Optional.of(reason), state.voters());
@@ -515,7 +531,10 @@ public final class RolloutEngine {
                 (answers.reached()
                                 ? UnreachableMembers.whoRuns(move.to(), spec)
                                 : "stage " + move.to() + " was sent, but not all agents have confirmed it")
-                        + " (" + move.reason().orElse("") + ")",
+                        + move.reason()
+                                .filter(any -> rolledBack)
+                                .map(why -> " (" + why + ")")
+                                .orElse(""),
                 move.from(),
                 move.to()));
         return decide(state.arrived(move).soakingFrom(Optional.empty()));

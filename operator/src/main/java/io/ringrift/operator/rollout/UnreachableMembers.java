@@ -1,9 +1,7 @@
 package io.ringrift.operator.rollout;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Tells of members that cannot be reached, those with the same reason together. Pure. */
 public final class UnreachableMembers {
@@ -16,12 +14,9 @@ public final class UnreachableMembers {
      * @param reasons by member, as a clause such as "has no pod"
      */
     public static String describe(List<String> members, Map<String, String> reasons) {
-        Map<String, List<String>> byReason = members.stream()
-                .collect(Collectors.groupingBy(
-                        member -> reasons.getOrDefault(member, ""), LinkedHashMap::new, Collectors.toList()));
-        return byReason.entrySet().stream()
-                .map(entry -> names(entry.getValue()) + (entry.getKey().isEmpty() ? "" : ": " + entry.getKey()))
-                .collect(Collectors.joining("; "));
+        var problems = new SharedProblems();
+        members.forEach(member -> problems.add(member, reasons.getOrDefault(member, "")));
+        return problems.describe();
     }
 
     /** The first few names, and how many more there are. */

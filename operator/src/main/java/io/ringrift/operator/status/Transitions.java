@@ -10,7 +10,6 @@ import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.suspension.SuspensionMessages;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -26,8 +25,18 @@ public final class Transitions {
                 .map(transition -> new Transition(
                         transition.kind() == Decision.Kind.FAILED || transition.kind() == Decision.Kind.ROLLED_BACK,
                         transition.reason(),
-                        transition.message() + " (stage " + transition.from() + " to " + transition.to() + ")"))
+                        ClusterConditions.sentence(describe(transition))))
                 .toList();
+    }
+
+    /** A cause may begin with a name, which must keep its case. */
+    private static String describe(Decision.Transition transition) {
+        String words = transition.message();
+        return switch (transition.reason()) {
+            case "RollbackStarted" -> "Rolling back to stage " + transition.to() + ": " + words;
+            case "SoakRestarted" -> "The soak of stage " + transition.from() + " restarted: " + words;
+            default -> Character.toUpperCase(words.charAt(0)) + words.substring(1);
+        };
     }
 
     /** What has become so, in the order in which a reader wants it. */
@@ -82,14 +91,13 @@ public final class Transitions {
     private static Optional<Transition> leadership(ConsensusStatus before, ConsensusStatus after) {
         String leaderBefore = before == null ? null : before.leader();
         String leaderAfter = after == null ? null : after.leader();
-        Long epochBefore = before == null ? null : before.epoch();
         if (leaderAfter == null) {
             return leaderBefore == null
                     ? Optional.empty()
-                    : Optional.of(
-                            new Transition(true, "LeaderLost", leaderBefore + " lost leadership; there is no leader."));
+                    : Optional.of(new Transition(
+                            true, "LeaderLost", "Member " + leaderBefore + " lost leadership; there is no leader."));
         }
-        if (leaderAfter.equals(leaderBefore) && Objects.equals(epochBefore, after.epoch())) {
+        if (after.continues(before)) {
             return Optional.empty();
         }
         String source = after.source() == null ? "" : " (" + after.source() + ")";
@@ -97,7 +105,7 @@ public final class Transitions {
         return Optional.of(new Transition(
                 false,
                 "LeaderElected",
-                leaderAfter + " leads" + instead + " under epoch " + after.epoch() + source + "."));
+                "Member " + leaderAfter + " leads" + instead + " under epoch " + after.epoch() + source + "."));
     }
 
     private static Optional<Transition> members(RingRiftClusterStatus before, RingRiftClusterStatus after) {

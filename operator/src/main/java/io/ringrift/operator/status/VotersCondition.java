@@ -45,8 +45,8 @@ final class VotersCondition {
     private static Optional<String> disconnected(BrokenLinks broken) {
         return broken.isEmpty()
                 ? Optional.empty()
-                : Optional.of(broken.describe() + ", so the loss of a voter may leave no leader."
-                        + " Open that port between all voters, in both directions.");
+                : Optional.of(
+                        broken.describe() + ", so the loss of a voter may leave no leader." + " " + BrokenLinks.REMEDY);
     }
 
     private static Optional<String> notRunning(ClusterObservation seen) {

@@ -115,7 +115,7 @@ public final class SuspensionMessages {
         if (was == null) {
             return Optional.ofNullable(is)
                     .map(begun -> new Transition(
-                            Cause.of(begun) != Cause.DRILL,
+                            Cause.of(begun) == Cause.ROLLBACK,
                             "QueueSuspended",
                             "Keys, locks and the work queue are suspended, "
                                     + Cause.of(begun).explanation()));

@@ -30,7 +30,7 @@ public final class Interruptions {
         return new Transition(
                 true,
                 "WorkInterrupted",
-                pod + node.map(name -> " on node " + name).orElse("") + " was " + how + " while it held "
+                "Pod " + pod + node.map(name -> " on node " + name).orElse("") + " was " + how + " while it held "
                         + work.describe() + "."
                         + (evicted
                                 ? " A drain waits only with spec.work.holdDrains, and at most for finishWithin."

@@ -8,6 +8,7 @@ import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.CpuShortage;
 import io.ringrift.operator.observation.RaftLinks;
 import io.ringrift.operator.observation.RaftStanding;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -146,7 +147,7 @@ class StatusDocumentTest {
     @Test
     void figuresAreNoPartOfTheReport() {
         StatusDocument.Answer answer = StatusDocument.read("""
-                {"node_id": "a", "certificate_not_after": "2026-01-02T03:04:05Z",
+                {"node_id": "a", "certificate_not_after": "2026-01-02T03:04:05Z", "lead": {"leaderless_ms": 30},
                  "replicated_state": {"bytes": 5, "limit_bytes": 9, "work": {"pending": 2, "failed": 0}},
                  "swim_raft": {"raft": {"enabled": true, "applied_index": 7, "disk": {"room": "low", "free_bytes": 3, "used_bytes": 4}}}}""");
 
@@ -154,11 +155,12 @@ class StatusDocumentTest {
                 .isEqualTo(new AgentFigures(
                         Optional.of(new AgentFigures.Disk("low", 3, 4)),
                         Optional.of(new AgentFigures.State(7, 5, 9, Map.of("pending", 2L, "failed", 0L))),
-                        Optional.of(Instant.parse("2026-01-02T03:04:05Z"))));
+                        Optional.of(Instant.parse("2026-01-02T03:04:05Z")),
+                        Optional.of(Duration.ofMillis(30))));
         assertThat(StatusDocument.read("{\"node_id\": \"a\", \"certificate_not_after\": \"soon\"}")
                         .figures())
                 .as("of an agent that says none of it, or says it otherwise")
-                .isEqualTo(new AgentFigures(Optional.empty(), Optional.empty(), Optional.empty()));
+                .isEqualTo(new AgentFigures(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));
     }
 
     @Test

@@ -41,6 +41,17 @@ class DrillPlannerTest {
     }
 
     @Test
+    void aRollbackDrillSaysHowLongTheLeaderWasInterrupted() {
+        demo.request("rollback to=2");
+        demo.until(() -> demo.stage() == 2);
+        demo.probes = demo.probes.withInterrupted(Optional.of(Duration.ofMillis(40)));
+        demo.finish();
+
+        assertThat(demo.drills().rollback().leaderInterruptedSeconds()).isEqualTo(0.04);
+        assertThat(demo.drills().rollback().message()).endsWith("interrupted for 0.04 s: demo-0 still leads.");
+    }
+
+    @Test
     void anOperatorThatIsAwayForAnHourAtAnyMomentStrandsNothing() {
         for (int second = 0; second < 75; second++) {
             demo.request("rollback to=0");

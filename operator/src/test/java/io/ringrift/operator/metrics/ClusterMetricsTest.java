@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.micrometer.prometheus.PrometheusConfig;
 import io.micrometer.prometheus.PrometheusMeterRegistry;
+import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.observation.AgentFigures;
 import java.io.IOException;
@@ -91,7 +92,8 @@ class ClusterMetricsTest {
         return new AgentFigures(
                 Optional.of(new AgentFigures.Disk(room, free, used)),
                 Optional.of(new AgentFigures.State(applied, pending * 10, 1_000, Map.of("pending", pending))),
-                Optional.of(NOW.plusSeconds(applied)));
+                Optional.of(NOW.plusSeconds(applied)),
+                Optional.empty());
     }
 
     private List<String> lines() {
@@ -99,6 +101,25 @@ class ClusterMetricsTest {
                 .lines()
                 .filter(line -> line.startsWith("ringrift_cluster_"))
                 .toList();
+    }
+
+    @Test
+    void aLeaderThatGoesOnUnderTheOtherProtocolIsNoNewLeader() {
+        assertThat(sinceEpochAfter("a", 1, "bully")).endsWith(" 1.0");
+        assertThat(sinceEpochAfter("a", 2, "raft")).endsWith(" 1.0");
+        assertThat(sinceEpochAfter("a", 3, "raft")).endsWith(" 3.0");
+        assertThat(sinceEpochAfter("b", 4, "bully")).endsWith(" 4.0");
+    }
+
+    private String sinceEpochAfter(String leader, long epoch, String source) {
+        RingRiftCluster demo = cluster("demo");
+        demo.setStatus(demo.getStatus()
+                .withConsensus(new ConsensusStatus(source, leader, epoch, source, 0L, List.of(), false)));
+        record(demo);
+        return lines().stream()
+                .filter(line -> line.contains("since_epoch"))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test
@@ -122,6 +143,7 @@ class ClusterMetricsTest {
                         "ringrift_cluster_wanted_members" + of + "} 5.0",
                         "ringrift_cluster_agents_silent" + of + "} 1.0",
                         "ringrift_cluster_leader_epoch" + of + "} 12.0",
+                        "ringrift_cluster_leader_since_epoch" + of + "} 12.0",
                         "ringrift_cluster_work" + of + "status=\"pending\",} 3.0",
                         "ringrift_cluster_work" + of + "status=\"claimed\",} 0.0",
                         "ringrift_cluster_work" + of + "status=\"running\",} 0.0",

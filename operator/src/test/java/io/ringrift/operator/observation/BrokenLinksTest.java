@@ -2,6 +2,7 @@ package io.ringrift.operator.observation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +25,15 @@ class BrokenLinksTest {
     void theFewestVotersAreCutOffAndTheLeaderOnlyIfItIsTheCause(String directions, String cutOff) {
         assertThat(Reports.blocked(directions.split(" ")).brokenLinks().cutOff(Optional.of("demo-1")))
                 .containsExactly(cutOff.split(" "));
+    }
+
+    @Test
+    void onLoopbackTheNetworkIsNotBlamed() {
+        String words = new BrokenLinks(List.of(new BrokenLinks.Link("a", "b", 4321))).describe();
+
+        assertThat(BrokenLinks.onLoopback(words + ". " + BrokenLinks.REMEDY))
+                .contains("too busy", "from a to b", "CPU")
+                .doesNotContain("blocked", "Open");
     }
 
     @Test

@@ -138,7 +138,7 @@ class GatesTest {
         expect(
                 Name.ONE_LEADER,
                 Verdict.FAIL,
-                "different leaders: a (epoch 5), a (epoch 6)",
+                "different epochs: a (epoch 5), a (epoch 6)",
                 leader("b", Optional.of("a"), 6));
         assertThat(gate(
                                 Name.ONE_LEADER,

@@ -267,7 +267,11 @@ class RolloutEngineProperties {
             if (advanced) {
                 assertThat(step).hasValue(move.step() + 1);
             }
-            if (arrived || advanced) {
+            if (advanced && move.from() == 3 && move.to() == 4) {
+                // Preparing stage 4 changes no mode, so the gates need to pass only once.
+                assertThat(NODES)
+                        .allMatch(node -> agents.setting(node).orElseThrow().prepared());
+            } else if (arrived || advanced) {
                 boolean mayReturn = returnWithin.isPositive() && move.from() < move.to() && move.to() <= highestEarned;
                 assertThat(decidedAt).isAfterOrEqualTo(passingFrom.plus(mayReturn ? Duration.ofSeconds(10) : VERIFY));
             }

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
@@ -733,6 +734,15 @@ class StatusReportTest {
     }
 
     @Test
+    void aLeaderThatGoesOnUnderRaftIsNoEvent() {
+        RingRiftClusterStatus before = report(cluster("{stage: 0}", null), allHealthy(), NOW);
+        ConsensusStatus bully = before.consensus();
+        var raft = new ConsensusStatus("hybrid", bully.leader(), bully.epoch() + 1, "raft", 1L, bully.voters(), false);
+
+        assertThat(Transitions.between(before, before.withConsensus(raft))).isEmpty();
+    }
+
+    @Test
     void tellsEachTransitionOnce() {
         RingRiftClusterStatus none = RingRiftClusterStatus.UNKNOWN;
         RingRiftClusterStatus first = report(cluster("{stage: 0}", null), allHealthy(), NOW);
@@ -753,7 +763,7 @@ class StatusReportTest {
         RingRiftClusterStatus third = report(cluster("{stage: 0}", second), allHealthy(), LATER);
         assertThat(Transitions.between(second, third))
                 .extracting(Transition::message)
-                .containsExactly("demo-2 leads under epoch 4 (bully).", "No failed members remain.");
+                .containsExactly("Member demo-2 leads under epoch 4 (bully).", "No failed members remain.");
     }
 
     private static RingRiftClusterStatus decided(

@@ -29,11 +29,13 @@ public final class DrillProber {
 
     private static final class Probes {
         private final String started;
+        private final Optional<Duration> leaderlessBefore;
         private ProbeResults results = ProbeResults.NONE;
         private boolean pending;
 
-        private Probes(String started) {
+        private Probes(String started, Optional<Duration> leaderlessBefore) {
             this.started = started;
+            this.leaderlessBefore = leaderlessBefore;
         }
     }
 
@@ -50,8 +52,17 @@ public final class DrillProber {
                 .running()
                 .map(drill -> probes(id, drill)
                         .results
+                        .withInterrupted(interrupted(id, drill))
                         .withElected(agents.sinceElection(id).map(clock.instant()::minus)))
                 .orElse(ProbeResults.NONE);
+    }
+
+    /** An agent that has restarted counts from zero. */
+    private Optional<Duration> interrupted(ResourceID cluster, DrillStatus drill) {
+        return probes(cluster, drill)
+                .leaderlessBefore
+                .flatMap(before -> agents.leaderless(cluster, drill.leader()).map(total -> total.minus(before)))
+                .filter(time -> !time.isNegative());
     }
 
     /** Sends the request of a plan that has been recorded, unless the last one is unanswered. */
@@ -111,7 +122,7 @@ public final class DrillProber {
         if (known == null || !known.started.equals(drill.started())) {
             Instant oldest = clock.instant().minus(KEEP);
             running.values().removeIf(other -> Instant.parse(other.started).isBefore(oldest));
-            known = new Probes(drill.started());
+            known = new Probes(drill.started(), agents.leaderless(cluster, drill.leader()));
             running.put(cluster, known);
         }
         return known;

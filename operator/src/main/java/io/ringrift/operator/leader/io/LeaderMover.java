@@ -68,8 +68,8 @@ public final class LeaderMover {
                 events.accept(new Transition(
                         true,
                         "LeadershipHandOverFailed",
-                        move.from() + " did not hand leadership over to " + move.to() + ": " + cause.getMessage()
-                                + "."));
+                        "Member " + move.from() + " did not hand leadership over to " + move.to() + ": "
+                                + cause.getMessage() + "."));
             }
         });
     }

@@ -211,7 +211,7 @@ public final class PodRoller {
             return new Transition(
                     true,
                     "LeadershipHandOverFailed",
-                    leader + " did not hand leadership over to " + step.successor() + ": " + phrase(e)
+                    "Member " + leader + " did not hand leadership over to " + step.successor() + ": " + phrase(e)
                             + ". It will do so when its pod terminates.");
         }
     }
