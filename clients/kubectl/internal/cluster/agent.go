@@ -59,6 +59,10 @@ type AgentStatus struct {
 		Latest []Incident `json:"latest"`
 	} `json:"incidents"`
 	Faults []Fault `json:"faults"`
+	// Lead is nil if the agent is older than 0.6.0.
+	Lead *struct {
+		Unfenced bool `json:"unfenced"`
+	} `json:"lead"`
 }
 
 // Incident is an unplanned event that an agent has seen since it started.

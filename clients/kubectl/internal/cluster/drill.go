@@ -41,6 +41,8 @@ type Drill struct {
 	Successor         string      `json:"successor,omitempty"`
 	OperatorRestarted bool        `json:"operatorRestarted,omitempty"`
 	Times             []DrillTime `json:"times"`
+	// LeaderInterruptedSeconds is set by a rollback drill with agents of 0.6.0 or later.
+	LeaderInterruptedSeconds *float64 `json:"leaderInterruptedSeconds,omitempty"`
 }
 
 // DrillTime says how long it took until something became true.

@@ -136,6 +136,9 @@ type Rollout struct {
 	Forecast *Forecast `json:"forecast"`
 }
 
+// InProgress says whether the step is so young that its gates are not expected to pass yet.
+func (r Rollout) InProgress() bool { return strings.HasSuffix(r.Message, ": in progress") }
+
 // Forecast is what the protocols in the shadow would have done. A profile is empty if its protocol is not in the shadow.
 type Forecast struct {
 	Since       time.Time       `json:"since"`

@@ -88,31 +88,16 @@ func stageNumber(word string) (int, error) {
 	return stage, nil
 }
 
-// await follows the cluster to its stage and prints each sentence of the operator's once.
+// await follows the cluster to its stage and prints its progress.
 func (a *app) await(ctx context.Context, server *kube.Server, changed *cluster.Resource, stage int, timeout time.Duration) error {
 	if timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, timeout)
 		defer cancel()
 	}
-	var outcome show.Outcome
-	said := ""
-	err := server.Follow(ctx, changed.Name, func(r *cluster.Resource) (bool, error) {
-		// The API server may show an older state first.
-		if r.Generation < changed.Generation {
-			return false, nil
-		}
-		outcome = show.ChangeTo(stage, r)
-		if outcome.Words != said {
-			said = outcome.Words
-			if outcome.Code == 0 {
-				a.say("%s", said)
-			}
-		}
-		return outcome.Done, nil
-	})
+	outcome, err := a.followStage(ctx, server, changed, stage)
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) && !outcome.Done {
-		return problem.New(problem.TimedOut, "Stage %d was not reached within %s: %s", stage, timeout, said)
+		return problem.New(problem.TimedOut, "Stage %d was not reached within %s: %s", stage, timeout, outcome.Words)
 	}
 	if err != nil {
 		return err
@@ -120,8 +105,38 @@ func (a *app) await(ctx context.Context, server *kube.Server, changed *cluster.R
 	if outcome.Code != 0 {
 		return &problem.Problem{Code: outcome.Code, Words: outcome.Words}
 	}
+	a.say("%s", outcome.Words)
 	a.settle(ctx, server, changed.Name)
 	return nil
+}
+
+// followStage also looks between two statuses, because a problem that lasts changes nothing in the resource.
+func (a *app) followStage(ctx context.Context, server *kube.Server, changed *cluster.Resource, stage int) (show.Outcome, error) {
+	statuses, ended := make(chan *cluster.Resource), make(chan error)
+	go func() {
+		ended <- server.Follow(ctx, changed.Name, func(r *cluster.Resource) (bool, error) {
+			// The API server may show an older state first.
+			if r.Generation < changed.Generation {
+				return false, nil
+			}
+			statuses <- r
+			return show.ChangeTo(stage, r).Done, nil
+		})
+	}()
+	var progress show.Progress
+	for latest := changed; ; {
+		select {
+		case err := <-ended:
+			return show.ChangeTo(stage, latest), err
+		case latest = <-statuses:
+		case <-time.After(time.Second):
+		}
+		if outcome := show.ChangeTo(stage, latest); !outcome.Done {
+			for _, line := range progress.Lines(latest, outcome.Words, time.Now()) {
+				a.say("%s", line)
+			}
+		}
+	}
 }
 
 // settleTime covers an election by Bully.

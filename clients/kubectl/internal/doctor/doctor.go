@@ -79,6 +79,7 @@ func Examine(facts Facts) []Finding {
 	e.silent()
 	e.leader()
 	e.elections()
+	e.switchToRaft()
 	e.faults()
 	e.versions()
 	e.clocks()

@@ -35,7 +35,7 @@ func Describe(request cluster.DrillRequest, seen show.Snapshot) Preview {
 
 func rollbackEffects(to int, seen show.Snapshot) []string {
 	r := seen.Resource
-	effects := []string{fmt.Sprintf("All agents of %s go from stage %d to stage %d and back. No pod restarts, and the leader may change.", r.Name, r.Spec.Stage, to)}
+	effects := []string{fmt.Sprintf("All agents of %s go from stage %d to stage %d and back. No pod restarts.", r.Name, r.Spec.Stage, to)}
 	if r.SuspendsAt(to) {
 		for _, effect := range doctor.QueueEffects(seen) {
 			effects = append(effects, strings.ToUpper(effect.Subject[:1])+effect.Subject[1:]+": "+effect.Words)

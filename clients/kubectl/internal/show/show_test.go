@@ -275,7 +275,7 @@ func TestWhyAMemberDoesNotLead(t *testing.T) {
 		}
 	}
 	bully := resource(t, walking)
-	if got := Explain(Inquiry{Resource: bully, Member: "demo-0", Now: now}).Leadership; !strings.Contains(got, "Bully elects the highest name") {
+	if got := Explain(Inquiry{Resource: bully, Member: "demo-0", Now: now}).Leadership; !strings.Contains(got, "Bully elects the voter with the highest name") {
 		t.Error(got)
 	}
 }

@@ -264,10 +264,8 @@ func leads(q Inquiry, own *cluster.Agent, state string) string {
 		return others
 	case raft:
 		return fmt.Sprintf("%s To transfer leadership: kubectl ringrift transfer %s --to=%s", others, r.Name, q.Member)
-	case q.Member < leader.Leader: // As text: demo-9 is higher than demo-10.
-		return others + " With equal priorities, Bully elects the highest name, which is another member's."
 	default:
-		return others + " It would win the next Bully election: with equal priorities, the highest name wins."
+		return others + " With equal priorities, Bully elects the voter with the highest name."
 	}
 }
 

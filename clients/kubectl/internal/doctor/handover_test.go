@@ -1,0 +1,40 @@
+package doctor
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+)
+
+func TestSaysBeforehandWhatStageThreeCostsTheLeader(t *testing.T) {
+	for _, c := range []struct {
+		stage                             int
+		mode, leader, profile, lead, want string
+	}{
+		{3, "bully", "demo-1", "default", `{}`, ""},
+		{4, "bully", "demo-9", "default", `{}`, "demo-9 cannot vote in Raft, so it will hand over once"},
+		{3, "bully", "demo-1", "default", `null`, "Agents before 0.6.0"},
+		{3, "bully", "demo-1", "default", `{"unfenced": true}`, "profile: patient"},
+		{3, "bully", "demo-1", "patient", `{"unfenced": true}`, ""},
+		{2, "bully", "demo-9", "default", `{"unfenced": true}`, ""},
+		{4, "hybrid", "demo-1", "default", `{"unfenced": true}`, ""},
+	} {
+		facts := healthy(t, c.stage)
+		r := facts.Snapshot.Resource
+		r.Status.Consensus.Mode, r.Status.Consensus.Leader, r.Spec.Consensus.Profile = c.mode, c.leader, c.profile
+		for i := range facts.Agents {
+			if err := json.Unmarshal([]byte(c.lead), &facts.Agents[i].Status.Lead); err != nil {
+				t.Fatal(err)
+			}
+		}
+		got := ""
+		for _, finding := range Examine(facts) {
+			if finding.Subject == "handover" || finding.Subject == "lead functions" {
+				got += finding.Words + finding.Do
+			}
+		}
+		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
+			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}
