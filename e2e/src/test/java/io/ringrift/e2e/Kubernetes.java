@@ -67,6 +67,19 @@ final class Kubernetes implements AutoCloseable {
         return client;
     }
 
+    /** The name by which {@code hack/cluster} knows it. */
+    String clusterName() {
+        return kubeconfig().getParent().getFileName().toString();
+    }
+
+    /** Builds the image with Python and the client, and loads it into the nodes. */
+    void loadWorkerImage() {
+        Command.run(Tools.project("hack/images").toString(), "worker").ok();
+        String image = Tools.project("target/images/worker.tar").toString();
+        Command.run(Tools.project("hack/cluster").toString(), "load", clusterName(), image)
+                .ok();
+    }
+
     Path kubeconfig() {
         return kubeconfig;
     }

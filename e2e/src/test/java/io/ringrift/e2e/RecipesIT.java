@@ -47,10 +47,7 @@ class RecipesIT {
     @BeforeAll
     static void install(Kubernetes given, Release release) {
         kubernetes = given;
-        Command.run(Tools.project("hack/images").toString(), "worker").ok();
-        String image = Tools.project("target/images/worker.tar").toString();
-        Command.run(Tools.project("hack/cluster").toString(), "load", clusterName(), image)
-                .ok();
+        kubernetes.loadWorkerImage();
         shell("""
                 kubectl apply -f '%s'
                 python3 -m venv venv
@@ -226,12 +223,8 @@ class RecipesIT {
                 echo "exit $?"
                 """.formatted(script));
         shell("timeout 5m '%s' switch %s sh machine.sh > rented.out 2>&1 &"
-                        .formatted(Tools.project("e2e/kube/kube"), clusterName()))
+                        .formatted(Tools.project("e2e/kube/kube"), kubernetes.clusterName()))
                 .ok();
-    }
-
-    private static String clusterName() {
-        return kubernetes.kubeconfig().getParent().getFileName().toString();
     }
 
     /** The page's code in one language, as one script or one stream of documents. */

@@ -1,0 +1,156 @@
+package io.ringrift.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.fabric8.kubernetes.client.Watcher;
+import io.fabric8.kubernetes.client.WatcherException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Five members with the README's leader go to stage 4, back to 0 and up again, and nobody notices. */
+@Tag("long")
+@OnKubernetes
+@Order(4)
+class UnnoticedRolloutIT {
+    private static final String NAMESPACE = "unnoticed";
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    /** The README's program, with a clock and a shorter sleep. */
+    private static final String PROGRAM = """
+            import time
+            import ringrift
+
+            def start(cluster):
+                print("started", flush=True)
+                while True:
+                    print("leading", cluster.epoch, time.monotonic(), flush=True)
+                    cluster.sleep(0.1)
+
+            ringrift.Client().lead(start)
+            """;
+
+    private static final String SPEC = """
+            {stage: 0, replicas: 5, rollout: {soak: 0s, verify: 1s},
+             template: {spec: {containers: [{name: app, image: "%s", command: [python, -c, %s]}]}}}""";
+
+    @Test
+    void theFunctionStartsOnceAndNeverPauses(Kubernetes kubernetes, Release release) {
+        kubernetes.loadWorkerImage();
+        String spec = SPEC.formatted(Release.image("worker"), TextNode.valueOf(PROGRAM));
+        try (RingRift ring = RingRift.of(kubernetes, NAMESPACE, "ring", spec)) {
+            ring.awaitReadyWith(5);
+            String leader = ring.leader();
+            awaitCurrentEpoch(ring, leader);
+            await().atMost(PATIENCE).until(() -> ring.behind("ring-leader").equals(List.of(leader)));
+            assertThat(kubernetes
+                            .plugin("stage", "ring", "4", "--dry-run", "-n", NAMESPACE)
+                            .out())
+                    .contains("patient")
+                    .doesNotContain("handover");
+
+            var labelled = new Changes<Pod>();
+            var endpoints = new Changes<EndpointSlice>();
+            var pods = kubernetes.client().pods().inNamespace(NAMESPACE);
+            var slices = kubernetes.client().discovery().v1().endpointSlices().inNamespace(NAMESPACE);
+            try (var _ = pods.withLabel("ringrift.io/role", "leader").watch(labelled);
+                    var _ = slices.withLabel("kubernetes.io/service-name", "ring-leader")
+                            .watch(endpoints)) {
+                for (int stage : List.of(4, 0, 4)) {
+                    changeStage(kubernetes, stage);
+                    assertThat(ring.leader()).isEqualTo(leader);
+                }
+                awaitCurrentEpoch(ring, leader);
+            }
+
+            assertThat(labelled.seen).contains("ADDED " + leader).isSubsetOf("ADDED " + leader, "MODIFIED " + leader);
+            assertThat(endpoints.seen).isNotEmpty().allMatch(change -> change.startsWith("ADDED"));
+            assertRanWithoutPause(log(ring, leader, "app"));
+            assertQuietPods(ring, leader);
+            assertQuietOperator(kubernetes, release, ring);
+        }
+    }
+
+    private static void changeStage(Kubernetes kubernetes, int stage) {
+        Instant began = Instant.now();
+        String printed = kubernetes
+                .plugin("stage", "ring", "" + stage, "--wait", "--timeout=3m", "-n", NAMESPACE)
+                .ok();
+        System.out.println(
+                printed + "It took " + Duration.between(began, Instant.now()).toMillis() + " ms.");
+        assertThat(printed.lines().filter(line -> line.startsWith("stage ")))
+                .doesNotHaveDuplicates()
+                .noneMatch(line -> line.contains(": "));
+    }
+
+    private static void awaitCurrentEpoch(RingRift ring, String leader) {
+        await().atMost(PATIENCE)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> log(ring, leader, "app").contains("leading " + ring.epoch() + " "));
+    }
+
+    private static void assertRanWithoutPause(String log) {
+        assertThat(log.lines().filter(line -> !line.startsWith("leading ")))
+                .containsOnlyOnce("started")
+                .noneMatch(line -> line.contains("WARN") || line.contains("Lost leadership"));
+        List<String[]> ticks = log.lines()
+                .filter(line -> line.startsWith("leading "))
+                .map(line -> line.split(" ", -1))
+                .toList();
+        assertThat(ticks.stream().map(tick -> Long.valueOf(tick[1])).distinct())
+                .hasSize(4)
+                .isSorted();
+        for (int i = 1; i < ticks.size(); i++) {
+            double pause = Double.parseDouble(ticks.get(i)[2]) - Double.parseDouble(ticks.get(i - 1)[2]);
+            assertThat(pause).as("a pause in epoch %s", ticks.get(i)[1]).isLessThan(1);
+        }
+    }
+
+    private static void assertQuietPods(RingRift ring, String leader) {
+        for (String pod : ring.lives().keySet()) {
+            assertThat(log(ring, pod, "ringrift-agent")).as(pod).doesNotContain("WARN", "ERROR", "Picked up");
+            if (!pod.equals(leader)) {
+                assertThat(log(ring, pod, "app")).as(pod).doesNotContain("started", "WARN");
+            }
+        }
+    }
+
+    /** The operator logs every Event. Whether the voters can be spread depends on the test's nodes. */
+    private static void assertQuietOperator(Kubernetes kubernetes, Release release, RingRift ring) {
+        List<String> lines = release.pods().stream()
+                .flatMap(
+                        pod -> kubernetes.client().pods().resource(pod).getLog().lines())
+                .filter(line -> line.contains(ring.fullName()) && !line.contains("VotersShare"))
+                .toList();
+        assertThat(lines).noneMatch(line -> line.contains("WARN") || line.contains("ERROR"));
+        assertThat(lines).filteredOn(line -> line.contains("LeaderElected")).hasSize(1);
+    }
+
+    private static String log(RingRift ring, String pod, String container) {
+        return ring.kubectl("logs", pod, "-c", container).ok();
+    }
+
+    /** A watch sees a flicker that polling would miss. */
+    private static final class Changes<T extends HasMetadata> implements Watcher<T> {
+        final List<String> seen = new CopyOnWriteArrayList<>();
+
+        @Override
+        public void eventReceived(Action action, T object) {
+            seen.add(action + " " + object.getMetadata().getName());
+        }
+
+        @Override
+        public void onClose(WatcherException cause) {
+            seen.add("The watch broke: " + cause);
+        }
+    }
+}
