@@ -4,7 +4,6 @@ import io.ringrift.agent.gateway.load.AnswerLimit;
 import io.ringrift.agent.gateway.load.LargeResults;
 import io.ringrift.agent.gateway.restore.RestoreGate;
 import io.ringrift.agent.http.validation.Body;
-import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.Answer;
@@ -91,7 +90,7 @@ final class Admission {
         }
         return switch (request.command()) {
             case QueueCommands.ReadEnded _
-            when log.mayAct() && log.newestEntry() < EntryKinds.SWEEPS ->
+            when log.mayAct() && log.kinds().newest() < EntryKinds.SWEEPS ->
                 Future.failedFuture(new StateLogException(
                         StateLogException.Kind.UPGRADE_PENDING, "A voter runs an earlier version, or is unreachable."));
             case Command.DowngradeTo(var kind)
@@ -116,12 +115,9 @@ final class Admission {
      */
     private boolean isDowngraded(int target, int needed) {
         try {
-            if (!log.mayAct()) {
-                return false;
-            }
-            int allowed = log.readLocal(ReplicatedState::allowedKind);
-            int newest = allowed == target ? log.newestReadable(EntryKinds.NEWEST) : log.newestEntry();
-            return newest < needed && log.readLocal(state -> state.isQueueReadableBy(target));
+            return log.mayAct()
+                    && log.kinds().staysBelow(needed, target)
+                    && log.readLocal(state -> state.isQueueReadableBy(target));
         } catch (StateLogException stopped) {
             return false;
         }

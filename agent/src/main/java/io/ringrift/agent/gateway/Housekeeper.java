@@ -93,7 +93,7 @@ public final class Housekeeper {
 
     private List<Command> due() {
         long now = log.nowMillis();
-        int newestKind = log.newestEntry();
+        int newestKind = log.kinds().newest();
         Housekeeping.Members members =
                 hosts.look(view.get().members(), log.readLocal(Housekeeping::worthWatching), now);
         AgentConfig.Keep keep = view.get().config().keep();

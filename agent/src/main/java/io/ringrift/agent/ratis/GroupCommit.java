@@ -4,13 +4,10 @@ import io.ringrift.agent.raft.authority.LeaderGate;
 import io.ringrift.agent.ratis.settings.RaftSettings;
 import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.compat.WritableKinds;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateLogException.Kind;
-import io.ringrift.agent.state.model.EntryKinds;
-import io.ringrift.agent.state.model.Rules;
-import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.telemetry.Metrics;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,8 +21,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -44,9 +41,7 @@ final class GroupCommit {
 
     private final LeaderGate gate;
     private final LongSupplier millis;
-    private final IntSupplier newestEntry;
-    private final IntSupplier newestReadable;
-    private final IntSupplier preferredEntry;
+    private final Supplier<WritableKinds> kinds;
     private final Function<byte[], CompletionStage<Applied>> propose;
     private final BiConsumer<Duration, Runnable> later;
     private final Gathering gathering = new Gathering();
@@ -90,25 +85,18 @@ final class GroupCommit {
 
     /**
      * @param millis what time it is for the state: commands see it as the time of their entry
-     * @param newestEntry the highest kind of entry that every voter reads
-     * @param newestReadable the same without the limit that a downgrade sets, which does not bind its own repetition
-     * @param preferredEntry the kind of entry in which requests come to most; written where every voter reads it
      * @param propose appends an entry
      * @param later does something after a while, precise to a fraction of a millisecond
      */
     GroupCommit(
             LeaderGate gate,
             LongSupplier millis,
-            IntSupplier newestEntry,
-            IntSupplier newestReadable,
-            IntSupplier preferredEntry,
+            Supplier<WritableKinds> kinds,
             Function<byte[], CompletionStage<Applied>> propose,
             BiConsumer<Duration, Runnable> later) {
         this.gate = gate;
         this.millis = millis;
-        this.newestEntry = newestEntry;
-        this.newestReadable = newestReadable;
-        this.preferredEntry = preferredEntry;
+        this.kinds = kinds;
         this.propose = propose;
         this.later = later;
     }
@@ -195,23 +183,10 @@ final class GroupCommit {
         if (gate.epoch().isEmpty()) {
             return Optional.of(NOT_LEADER);
         }
-        int kind = StateRequest.kind(command);
-        if (kind > EntryKinds.FIRST && kind > newestEntry.getAsInt() && !isReadableDowngrade(command)) {
-            return Optional.of(UPGRADE_PENDING);
-        }
         return waiting.size() >= MAX_WAITING || waitingBytes + command.length > MAX_WAITING_BYTES
                 ? Optional.of(new Outcome.Failed(
                         Kind.OVERLOADED, "Too many commands wait to be replicated. This one was not applied."))
                 : Optional.empty();
-    }
-
-    private boolean isReadableDowngrade(byte[] command) {
-        try {
-            return StateRequest.kind(command) <= newestReadable.getAsInt()
-                    && Rules.isDowngrade(StateRequest.decode(command).command());
-        } catch (IOException unreadable) {
-            return false;
-        }
     }
 
     /** The next entry's commands; empty while one is under way. Holds the lock. */
@@ -233,8 +208,6 @@ final class GroupCommit {
         underWay = !batch.isEmpty();
         if (underWay) {
             begunNanos = System.nanoTime();
-            entries++;
-            commands += batch.size();
         }
         return batch;
     }
@@ -248,15 +221,33 @@ final class GroupCommit {
         if (batch.isEmpty()) {
             return;
         }
+        // The entry before may have been a downgrade, so the kinds are read only now.
+        WritableKinds writable = kinds.get();
+        // The gate comes second, so that a peer that has just stopped is not taken for an older voter.
         Optional<Long> under = gate.epoch();
         if (under.isEmpty()) {
             finished(batch, all(NOT_LEADER));
             return;
         }
-        int preferred = preferredEntry.getAsInt();
+        List<Command> admitted = new ArrayList<>(batch.size());
+        List<Command> refused = new ArrayList<>();
+        batch.forEach(command -> (writable.admits(command.bytes) ? admitted : refused).add(command));
+        if (admitted.isEmpty()) {
+            finished(refused, all(UPGRADE_PENDING));
+            return;
+        }
+        append(admitted, writable.preferred(), under.get());
+        refused.forEach(command -> command.end(UPGRADE_PENDING));
+    }
+
+    private void append(List<Command> batch, int kind, long epoch) {
+        synchronized (this) {
+            entries++;
+            commands += batch.size();
+        }
         byte[] entry = ReplicatedState.batch(
-                preferred > EntryKinds.FIRST ? Math.min(preferred, newestEntry.getAsInt()) : preferred,
-                under.get(),
+                kind,
+                epoch,
                 millis.getAsLong(),
                 batch.stream().map(Command::bytes).toList());
         propose.apply(entry)

@@ -7,9 +7,9 @@ import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.SuspendedQueue;
+import io.ringrift.agent.state.compat.WritableKinds;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateLogException;
-import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.tables.StateUse;
 import io.ringrift.agent.state.work.WorkObserver;
 import io.ringrift.agent.telemetry.Metrics;
@@ -49,9 +49,7 @@ public final class LocalLog implements StateLog {
         this.commands = new GroupCommit(
                 gate,
                 this::entryMillis,
-                this::newestEntry,
-                () -> newestReadable(EntryKinds.FIRST),
-                () -> peer.get().map(Peer::preferredEntry).orElse(EntryKinds.FIRST),
+                this::kinds,
                 this::propose,
                 (wait, what) -> CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
                         .execute(what));
@@ -108,13 +106,8 @@ public final class LocalLog implements StateLog {
     }
 
     @Override
-    public int newestEntry() {
-        return peer.get().map(Peer::newestEntry).orElse(EntryKinds.FIRST);
-    }
-
-    @Override
-    public int newestReadable(int ofAbsent) {
-        return peer.get().map(running -> running.newestReadable(ofAbsent)).orElse(EntryKinds.FIRST);
+    public WritableKinds kinds() {
+        return peer.get().map(Peer::kinds).orElse(WritableKinds.NONE);
     }
 
     @Override

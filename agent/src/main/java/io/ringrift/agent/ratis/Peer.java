@@ -7,6 +7,7 @@ import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.authority.LeaderGate;
 import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.compat.WritableKinds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,17 +28,8 @@ public interface Peer extends LeaderGate.Facts {
         return leaseLeft().isPresent();
     }
 
-    /** The highest kind of entry ({@link io.ringrift.agent.state.EntryKinds}) that every voter reads, as far as this peer knows; of use where it leads. */
-    int newestEntry();
-
-    /** The same if voters that have not been heard read {@code ofAbsent}. */
-    int newestEntry(int ofAbsent);
-
-    /** The same without the limit that a downgrade sets. */
-    int newestReadable(int ofAbsent);
-
-    /** The kind of entry in which requests come to most now, whoever reads it. */
-    int preferredEntry();
+    /** Which kinds of entry it may write now, if it leads. Does not wait for the state's lock. */
+    WritableKinds kinds();
 
     /** Appends an entry; fails with {@link io.ringrift.agent.state.StateLogException}. */
     CompletionStage<Applied> propose(byte[] entry);

@@ -9,7 +9,7 @@ import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.WorkEvents;
 import io.ringrift.agent.state.backup.StateHeap;
 import io.ringrift.agent.state.backup.StateMemory;
-import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.compat.StateKinds;
 import io.ringrift.agent.state.work.WorkObserver;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -54,10 +54,7 @@ final class PeerStateMachine extends BaseStateMachine {
     private final java.util.function.Consumer<String> failed;
     private final EntryClock clock;
     private volatile long leaderSince = System.nanoTime();
-    private volatile int newestApplied = EntryKinds.FIRST;
-    private volatile int preferredEntry = EntryKinds.FIRST;
-    private volatile int allowedEntry = EntryKinds.NEWEST;
-    private volatile boolean wantsUpgrade;
+    private volatile StateKinds kinds = StateKinds.EMPTY;
     private volatile long stateBytes;
     private volatile long appliedEpoch;
 
@@ -117,24 +114,8 @@ final class PeerStateMachine extends BaseStateMachine {
         return leaderSince;
     }
 
-    /** The highest kind of entry that was applied: whoever cannot read it is lost anyway. */
-    int newestApplied() {
-        return newestApplied;
-    }
-
-    /** The kind of entry in which requests come to most now; waits for nobody. */
-    int preferredEntry() {
-        return preferredEntry;
-    }
-
-    /** See {@link ReplicatedState#allowedKind}. */
-    int allowedEntry() {
-        return allowedEntry;
-    }
-
-    /** See {@link ReplicatedState#wantsUpgrade}. */
-    boolean wantsUpgrade() {
-        return wantsUpgrade;
+    StateKinds kinds() {
+        return kinds;
     }
 
     // ---- Ratis
@@ -222,7 +203,7 @@ final class PeerStateMachine extends BaseStateMachine {
             applied = state.apply(data);
             wasDowngrade = state.downgrades() > downgrades;
             wasPiece = state.restoring().isPresent() && !state.restoring().equals(restoring);
-            noteKinds();
+            kinds = state.kinds();
             appliedEpoch = state.epoch();
             stateBytes = state.bytes();
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
@@ -302,7 +283,7 @@ final class PeerStateMachine extends BaseStateMachine {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
             state.makeRoomForSnapshot();
             state.readSnapshot(in::read);
-            noteKinds();
+            kinds = state.kinds();
             appliedEpoch = state.epoch();
             stateBytes = state.bytes();
             setLastAppliedTermIndex(index);
@@ -311,13 +292,6 @@ final class PeerStateMachine extends BaseStateMachine {
         } finally {
             lock.endWrite();
         }
-    }
-
-    private void noteKinds() {
-        newestApplied = state.newestKind();
-        preferredEntry = state.preferredKind();
-        allowedEntry = state.allowedKind();
-        wantsUpgrade = state.wantsUpgrade();
     }
 
     // ---- events

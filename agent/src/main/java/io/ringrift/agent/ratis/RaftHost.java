@@ -333,7 +333,7 @@ public final class RaftHost implements RaftPort {
         Peer running = peer;
         peer = null;
         if (running != null) {
-            readBeforeStop = running.newestEntry(readBeforeStop);
+            readBeforeStop = running.kinds().newestAfterStop(readBeforeStop);
             running.close();
             localLog.queueMemory.freeze(running);
         }
@@ -399,7 +399,7 @@ public final class RaftHost implements RaftPort {
         }
         long millis = running.clock().millis();
         Duration gap = Duration.ofMillis(millis - running.read(ReplicatedState::nowMillis));
-        int kind = running.newestEntry(readBeforeStop);
+        int kind = running.kinds().newestAfterStop(readBeforeStop);
         List<byte[]> resume = running.read(state -> ResumeEntries.of(state, epoch, directory.nodeId(), millis));
         return switch (suspensions.decide(term, gap, kind, now())) {
             case BEGIN ->

@@ -27,8 +27,8 @@ import io.ringrift.agent.ratis.transport.Sockets;
 import io.ringrift.agent.ratis.transport.WireSettings;
 import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.compat.WritableKinds;
 import io.ringrift.agent.state.forward.StateLogException;
-import io.ringrift.agent.state.model.EntryKinds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
@@ -281,32 +281,20 @@ final class RatisPeer implements Peer {
         }
     }
 
-    /** A voter that is away is taken to read what the log holds already. */
     @Override
-    public int newestEntry() {
-        return newestEntry(machine.newestApplied());
-    }
-
-    @Override
-    public int newestEntry(int ofAbsent) {
-        return Math.min(machine.allowedEntry(), newestReadable(ofAbsent));
-    }
-
-    @Override
-    public int newestReadable(int ofAbsent) {
+    public WritableKinds kinds() {
         try {
             Collection<RaftPeer> voters =
                     server.getDivision(group).getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER);
             Predicate<String> isVoter =
                     node -> ids(voters).stream().map(PeerId::nodeId).anyMatch(node::equals);
-            int ofRemoved = Math.max(removed.newestEntry(isVoter, now()), machine.newestApplied());
-            return voters.stream()
+            List<OptionalInt> others = voters.stream()
                     .filter(peer -> !peer.getId().equals(self))
-                    .mapToInt(peer -> newestEntryOf(peer.getId()).orElse(ofAbsent))
-                    .reduce(ofRemoved, Math::min);
+                    .map(peer -> newestEntryOf(peer.getId()))
+                    .toList();
+            return new WritableKinds(machine.kinds(), others, removed.newestEntry(isVoter, now()));
         } catch (IOException closed) {
-            // A lower kind would make the sender repeat a report without its attempt number, at the next leader.
-            return machine.newestApplied();
+            return WritableKinds.ofClosedPeer(machine.kinds());
         }
     }
 
@@ -316,13 +304,6 @@ final class RatisPeer implements Peer {
 
     private static Duration now() {
         return Duration.ofNanos(System.nanoTime());
-    }
-
-    @Override
-    public int preferredEntry() {
-        return machine.wantsUpgrade() && newestEntry() >= EntryKinds.SWEEPS
-                ? EntryKinds.SWEEPS
-                : machine.preferredEntry();
     }
 
     @Override

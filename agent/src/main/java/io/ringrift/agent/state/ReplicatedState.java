@@ -10,6 +10,7 @@ import io.ringrift.agent.state.codec.Decoder;
 import io.ringrift.agent.state.codec.DeferredBytes;
 import io.ringrift.agent.state.codec.Encoder;
 import io.ringrift.agent.state.codec.Source;
+import io.ringrift.agent.state.compat.StateKinds;
 import io.ringrift.agent.state.dedup.Deduplicator;
 import io.ringrift.agent.state.jobs.JobTable;
 import io.ringrift.agent.state.kv.KeyJournal;
@@ -98,7 +99,7 @@ public final class ReplicatedState {
         return batch(EntryKinds.FIRST, epoch, nowMillis, requests);
     }
 
-    /** @param kind of the entry, where its requests need no higher one: see {@link #preferredKind} */
+    /** @param kind of the entry, where its requests need no higher one */
     public static byte[] batch(int kind, long epoch, long nowMillis, List<byte[]> requests) {
         return Encoder.bytes(out -> out.tag(Math.max(kind, EntryKinds.of(requests)))
                 .number(epoch)
@@ -337,24 +338,13 @@ public final class ReplicatedState {
         return tables.locks.isFree(lock);
     }
 
-    /** The highest kind of entry that was ever applied: whoever cannot read it is lost anyway. */
-    public int newestKind() {
-        return newestKind;
-    }
-
-    /** The kind of entry in which requests come to most now; the first where any would do. */
-    public int preferredKind() {
-        return tables.isNearlyFull() || deduplicator.isNearlyFull() ? EntryKinds.ROOM : EntryKinds.FIRST;
-    }
-
-    /** Whether the next entry should be of {@link EntryKinds#SWEEPS}. A state without work stays readable for older versions. */
-    public boolean wantsUpgrade() {
-        return tables.work.size() > 0 && !tables.work.rules().recordsHistory();
-    }
-
-    /** The highest kind of entry that a leader may write, whatever the voters read. */
-    public int allowedKind() {
-        return downgrade.allowedKind(tables.work.rules(), now);
+    /** What this state means for the kind of the next entry. */
+    public StateKinds kinds() {
+        return new StateKinds(
+                newestKind,
+                downgrade.allowedKind(tables.work.rules(), now),
+                tables.isNearlyFull() || deduplicator.isNearlyFull(),
+                tables.work.size() > 0 && !tables.work.rules().recordsHistory());
     }
 
     /** How many downgrades were applied here. Older agents cannot read their entries, so a snapshot must follow each. */

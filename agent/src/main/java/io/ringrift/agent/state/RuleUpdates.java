@@ -35,6 +35,6 @@ public final class RuleUpdates {
         if (!next.equals(present)) {
             return Optional.of(new QueueCommands.Keep(next));
         }
-        return state.wantsUpgrade() ? Optional.of(new QueueCommands.Upgrade()) : Optional.empty();
+        return state.kinds().wantsUpgrade() ? Optional.of(new QueueCommands.Upgrade()) : Optional.empty();
     }
 }

@@ -2,6 +2,8 @@ package io.ringrift.agent.gateway;
 
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
+import io.ringrift.agent.state.compat.StateKinds;
+import io.ringrift.agent.state.compat.WritableKinds;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.model.EntryKinds;
 import java.util.List;
@@ -39,13 +41,8 @@ final class InstantLog implements StateLog {
     }
 
     @Override
-    public int newestReadable(int ofAbsent) {
-        return newestEntry();
-    }
-
-    @Override
-    public int newestEntry() {
-        return EntryKinds.NEWEST;
+    public WritableKinds kinds() {
+        return new WritableKinds(StateKinds.EMPTY, List.of(), EntryKinds.NEWEST);
     }
 
     @Override

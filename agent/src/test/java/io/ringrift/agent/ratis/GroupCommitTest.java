@@ -5,16 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.agent.raft.authority.LeaderGate;
 import io.ringrift.agent.ratis.settings.RaftSettings;
 import io.ringrift.agent.state.Applied;
+import io.ringrift.agent.state.compat.StateKinds;
+import io.ringrift.agent.state.compat.WritableKinds;
 import io.ringrift.agent.state.forward.Outcome;
 import io.ringrift.agent.state.forward.StateLogException.Kind;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.StateRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -26,15 +30,13 @@ class GroupCommitTest {
     private final Queue<CompletableFuture<Applied>> proposed = new ArrayDeque<>();
     private final Queue<Runnable> delayed = new ArrayDeque<>();
     private int newestEntry = EntryKinds.FIRST;
-    private int preferredEntry = EntryKinds.FIRST;
+    private StateKinds state = StateKinds.EMPTY;
     private byte[] latest = new byte[0];
     private final LeaderGate gate = new LeaderGate();
     private final GroupCommit commands = new GroupCommit(
             gate,
             () -> 1,
-            () -> newestEntry,
-            () -> newestEntry,
-            () -> preferredEntry,
+            () -> new WritableKinds(state, List.of(OptionalInt.of(newestEntry)), EntryKinds.NEWEST),
             entry -> {
                 latest = entry;
                 CompletableFuture<Applied> applied = new CompletableFuture<>();
@@ -161,9 +163,27 @@ class GroupCommitTest {
     }
 
     @Test
+    void aCommandThatWaitsBehindADowngradeDoesNotUndoIt() {
+        lead();
+        newestEntry = EntryKinds.NEWEST;
+        submit(1);
+        var waits = commands.submit(
+                List.of(StateRequest.of(new QueueCommands.Upgrade()).encode(), new byte[] {1}));
+
+        state = new StateKinds(EntryKinds.CORDONS, EntryKinds.CORDONS, false, true);
+        apply(1);
+        delayed.remove().run();
+        apply(1);
+
+        assertThat(EntryKinds.kind(latest)).isEqualTo(EntryKinds.FIRST);
+        assertThat(kind(waits)).isEqualTo(Kind.UPGRADE_PENDING);
+        assertThat(outcomes(waits).getLast()).isInstanceOf(Outcome.Answered.class);
+    }
+
+    @Test
     void anEntryIsOfTheKindThatIsPreferredWhereEveryVoterReadsIt() {
         lead();
-        preferredEntry = EntryKinds.NEWEST;
+        state = new StateKinds(EntryKinds.FIRST, EntryKinds.NEWEST, true, false);
         commands.submit(List.of(new byte[] {1}));
         assertThat(EntryKinds.kind(latest)).isEqualTo(EntryKinds.FIRST);
 
@@ -171,7 +191,7 @@ class GroupCommitTest {
         commands.submit(List.of(new byte[] {1}));
         apply(1);
         delayed.forEach(Runnable::run);
-        assertThat(EntryKinds.kind(latest)).isEqualTo(EntryKinds.NEWEST);
+        assertThat(EntryKinds.kind(latest)).isEqualTo(EntryKinds.ROOM);
     }
 
     @Test

@@ -14,7 +14,7 @@ import io.ringrift.agent.raft.RaftRole;
 import io.ringrift.agent.ratis.storage.RaftDirectory;
 import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.ReplicatedState;
-import io.ringrift.agent.state.model.EntryKinds;
+import io.ringrift.agent.state.compat.WritableKinds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -155,23 +155,8 @@ class RaftHostTest {
         }
 
         @Override
-        public int newestReadable(int ofAbsent) {
-            return newestEntry();
-        }
-
-        @Override
-        public int newestEntry() {
-            return EntryKinds.FIRST;
-        }
-
-        @Override
-        public int newestEntry(int ofAbsent) {
-            return EntryKinds.FIRST;
-        }
-
-        @Override
-        public int preferredEntry() {
-            return EntryKinds.FIRST;
+        public WritableKinds kinds() {
+            return WritableKinds.NONE;
         }
 
         @Override

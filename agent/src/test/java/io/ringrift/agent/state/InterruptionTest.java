@@ -130,7 +130,7 @@ class InterruptionTest {
     @Test
     void workSurvivesARestartOfTheAgentAsLongAsItsLeaseRuns() {
         keepHouse(RESTARTING, EntryKinds.NEWEST);
-        assertThat(replica.state.newestKind())
+        assertThat(replica.state.kinds().applied())
                 .as("older versions can still open the log")
                 .isEqualTo(EntryKinds.LEASES);
         replica.pass(59);

@@ -9,6 +9,7 @@ import io.ringrift.agent.state.backup.StateHeap;
 import io.ringrift.agent.state.backup.StateMemory;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.state.model.StateRequest;
 import io.ringrift.agent.state.model.WorkItem;
 import java.io.ByteArrayInputStream;
@@ -106,8 +107,11 @@ public final class Replica {
     }
 
     public Answer ask(StateRequest request) {
-        Applied applied =
-                state.apply(ReplicatedState.batch(state.preferredKind(), epoch, now, List.of(request.encode())));
+        Applied applied = state.apply(ReplicatedState.batch(
+                state.kinds().nearlyFull() ? EntryKinds.ROOM : EntryKinds.FIRST,
+                epoch,
+                now,
+                List.of(request.encode())));
         assertThat(applied.accepted()).isTrue();
         try {
             return Answer.decode(applied.results().getFirst());

@@ -155,7 +155,7 @@ class ResumptionTest {
         lead(23);
 
         ReplicatedState restarted = Replica.restored(replica.snapshot());
-        assertThat(restarted.newestKind()).isEqualTo(EntryKinds.SWEEPS);
+        assertThat(restarted.kinds().applied()).isEqualTo(EntryKinds.SWEEPS);
         assertThat(RuleUpdates.next(restarted, Retention.DEFAULT, EntryKinds.NEWEST, Duration.ofHours(1)))
                 .isEmpty();
         assertThat(queue.has("done0")).isTrue();

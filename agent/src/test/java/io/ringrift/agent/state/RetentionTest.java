@@ -141,7 +141,7 @@ class RetentionTest {
         old.add("a", "t");
         old.ask(new Command.CompleteWork(old.start("w").id(), "w", json("7")));
         byte[] before = Replica.snapshot(old.state);
-        assertThat(old.state.wantsUpgrade()).isTrue();
+        assertThat(old.state.kinds().wantsUpgrade()).isTrue();
 
         old.ask(new QueueCommands.Upgrade());
         assertThat(old.snapshot()[0]).isEqualTo((byte) Formats.SWEEPS);
@@ -157,9 +157,9 @@ class RetentionTest {
                         .orElseThrow()
                         .outcome()))
                 .isEqualTo("7");
-        assertThat(old.state.allowedKind()).isEqualTo(EntryKinds.CORDONS);
+        assertThat(old.state.kinds().allowed()).isEqualTo(EntryKinds.CORDONS);
         old.pass(3_600);
-        assertThat(old.state.allowedKind()).isEqualTo(EntryKinds.NEWEST);
+        assertThat(old.state.kinds().allowed()).isEqualTo(EntryKinds.NEWEST);
     }
 
     private Answer addLarge(String id, int priority) {

@@ -50,8 +50,9 @@ public final class LeavingVoter {
 
     private boolean isNeeded() {
         try {
-            Set<String> claimants = log.readLocal(applied ->
-                    applied.newestKind() < EntryKinds.CORDONS ? applied.work().claimants() : Set.of());
+            Set<String> claimants = log.readLocal(applied -> applied.kinds().applied() < EntryKinds.CORDONS
+                    ? applied.work().claimants()
+                    : Set.of());
             return view.get().members().stream().map(Member::nodeId).anyMatch(claimants::contains);
         } catch (StateLogException noVoter) {
             return false;
