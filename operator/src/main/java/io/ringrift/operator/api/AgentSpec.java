@@ -20,7 +20,7 @@ import io.fabric8.kubernetes.api.model.SecurityContext;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record AgentSpec(
         @JsonPropertyDescription(
-                "The agent's image. Default: the image that the operator had when it first saw this cluster."
+                "The agent's image. Default: the operator's image when this cluster's first agent started."
                         + " Upgrading the operator does not change it.")
         @Size(min = 1, max = 500) String image,
 

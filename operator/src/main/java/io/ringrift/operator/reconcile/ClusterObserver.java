@@ -1,5 +1,6 @@
 package io.ringrift.operator.reconcile;
 
+import java.util.Objects;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -17,7 +18,6 @@ import io.ringrift.operator.events.PodFailures;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.Platform;
-import io.ringrift.operator.model.VolumeRestore;
 import io.ringrift.operator.node.NodeView;
 import io.ringrift.operator.observation.AgentReply;
 import io.ringrift.operator.observation.ClusterObservation;
@@ -86,14 +86,14 @@ final class ClusterObserver {
             AcceptedSpec accepted,
             Optional<StatefulSet> foreign,
             Context<RingRiftCluster> context) {
-        String image = agentImage(cluster, context);
-        ClusterModel model = withLimitedTokens(cluster, model(cluster, context), context)
+        String image = agentImage(cluster, foreign, context);
+        ClusterModel model = withLimitedTokens(cluster, model(cluster, image, context), context)
                 .withPolicies(new StoredPolicies(context.eventSourceRetriever()).around(cluster, context.getClient()));
         Supplier<Map<String, Secret>> secrets = objects.secrets(model);
         boolean complete = isComplete(model);
         List<Pod> pods = pods(context);
         ClusterObservation seen = failures.explain(
-                model.namespace(), cluster.workloadName(), foreign.or(model::existing), members(model, pods));
+                model.namespace(), cluster.workloadName(), foreign.or(model::existing), PinnedImage.explain(members(model, pods), model, defaultAgentImage));
         return new Observation(
                 cluster,
                 accepted,
@@ -116,7 +116,11 @@ final class ClusterObserver {
     }
 
     ClusterModel model(RingRiftCluster cluster, Context<RingRiftCluster> context) {
-        return ClusterModel.of(cluster, agentImage(cluster, context))
+        return model(cluster, agentImage(cluster, Optional.empty(), context), context);
+    }
+
+    private ClusterModel model(RingRiftCluster cluster, String image, Context<RingRiftCluster> context) {
+        return ClusterModel.of(cluster, image).withAgentImage(Objects.requireNonNullElse(cluster.getSpec().agent().image(), image))
                 .withMembers(ScaleIn.members(cluster))
                 .on(platform.get().asRecordedIn(cluster.knownStatus()))
                 .with(ownWorkload(cluster, context));
@@ -158,15 +162,8 @@ final class ClusterObserver {
         return context.getSecondaryResourcesAsStream(Pod.class).toList();
     }
 
-    /**
-     * The image that this cluster got when it was first seen: an upgrade of the operator alone changes no pod. Where the
-     * status is lost the workload remembers it.
-     */
-    private String agentImage(RingRiftCluster cluster, Context<RingRiftCluster> context) {
-        return Optional.ofNullable(cluster.knownStatus().agentImage())
-                .or(() -> ownWorkload(cluster, context).flatMap(ClusterModel::agentImageIn))
-                .or(() -> VolumeRestore.agentImage(pods(context)))
-                .orElse(defaultAgentImage);
+    private String agentImage(RingRiftCluster cluster, Optional<StatefulSet> foreign, Context<RingRiftCluster> context) {
+        return PinnedImage.of(cluster, foreign.or(() -> ownWorkload(cluster, context)), pods(context)).orElse(defaultAgentImage);
     }
 
     /** Pods and replies of members; what others have of both is none of this cluster's. */
