@@ -140,6 +140,19 @@ class PrometheusQueriesIT {
     }
 
     @Test
+    void aServerThatRefusesUnknownParametersIsAskedWithoutThem() {
+        String strict = serve(request -> request.bodyHandler(body -> {
+            boolean valid = body.toString().matches("query=[^&]*ALERTS[^&]*");
+            request.response().setStatusCode(valid ? 200 : 400)
+                .end(valid ? "{\"data\": {\"result\": []}}" : "{\"error\": {\"message\": \"Unknown name\"}}");
+        }));
+
+        assertThat(ask(strict, QUIET)).isEqualTo(Result.EMPTY);
+        assertError(ask(strict, "up"), "refused it: Unknown name");
+        assertError(ask(serve(request -> request.response().setStatusCode(400).end("no org id")), QUIET), "no org id");
+    }
+
+    @Test
     void headersAreSentAndNeverQuoted() {
         var sent = new CompletableFuture<String>();
         String server = serve(request -> {

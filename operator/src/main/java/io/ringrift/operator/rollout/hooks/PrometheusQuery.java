@@ -26,9 +26,9 @@ record PrometheusQuery(String field, String expression) {
     private static final String OPTIONS = "timeout=4s&partial_response=false&deny_partial_response=1";
 
     /** The server does the counting, so the answer is small. The line break ends a comment in the expression. */
-    Buffer form() {
+    Buffer form(boolean withOptions) {
         String counted = "topk(" + MOST_NAMES + ", count by (alertname) (" + expression + "\n))";
-        return Buffer.buffer(OPTIONS + "&query=" + URLEncoder.encode(counted, StandardCharsets.UTF_8));
+        return Buffer.buffer((withOptions ? OPTIONS + "&" : "") + "query=" + URLEncoder.encode(counted, StandardCharsets.UTF_8));
     }
 
     Result pending() {
@@ -40,6 +40,10 @@ record PrometheusQuery(String field, String expression) {
     }
 
     Result read(int code, Buffer body) {
+        // Other errors may quote series. The position refers to the text that was sent, not to the user's.
+        if (code == 400) {
+            return error("Prometheus refused it: " + shorten(refusal(body).replaceFirst("^.*?\\d+:\\d+: ", ""), LONGEST_ERROR));
+        }
         try {
             JsonObject answer = new JsonObject(body);
             if (code == 200
@@ -49,14 +53,23 @@ record PrometheusQuery(String field, String expression) {
                         ? error("Prometheus warns that its result may be incomplete; try the query there")
                         : series(result);
             }
-            // Other errors may quote series. The position refers to the text that was sent, not to the user's.
-            if (code == 400 && answer.getValue("error") instanceof String error) {
-                return error(
-                        "Prometheus refused it: " + shorten(error.replaceFirst("^.*?\\d+:\\d+: ", ""), LONGEST_ERROR));
-            }
             return error(unexpected(code));
         } catch (DecodeException | ClassCastException | NumberFormatException | IndexOutOfBoundsException e) {
             return error(unexpected(code));
+        }
+    }
+
+    /** Google's servers nest the message, and proxies send plain text. */
+    private static String refusal(Buffer body) {
+        String text = body.toString().strip().replaceAll("\\s+", " ");
+        try {
+            return switch (new JsonObject(body).getValue("error")) {
+                case String message -> message;
+                case JsonObject nested when nested.getValue("message") instanceof String message -> message;
+                case null, default -> text;
+            };
+        } catch (DecodeException notJson) {
+            return text.isEmpty() ? "400 without a message" : text;
         }
     }
 
