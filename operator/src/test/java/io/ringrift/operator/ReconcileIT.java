@@ -376,6 +376,20 @@ class ReconcileIT {
     }
 
     @Test
+    void warnsWhenTheAuthorityOfARunningClusterIsDeleted() {
+        try (var cluster = cluster("lost").create("{stage: 0, replicas: 1, security: {tls: true}}").run(1)) {
+            cluster.awaitCondition("Ready", "True");
+            assertThat(cluster.events("SecretLost")).isEmpty();
+
+            client.secrets().inNamespace(cluster.namespace).withName("lost-ca").delete();
+            cluster.edit("{agent: {logLevel: DEBUG}}");
+
+            await().atMost(PATIENCE).untilAsserted(() -> assertThat(cluster.events("SecretLost"))
+                    .anyMatch(event -> event.getType().equals("Warning") && event.getMessage().contains("lost-ca")));
+        }
+    }
+
+    @Test
     void addsAGossipKeyWhenItIsAskedForAndOnlyOnce() {
         try (var cluster = cluster("gossip").create("{stage: 0, replicas: 3}").run(3)) {
             cluster.awaitCondition("Ready", "True");

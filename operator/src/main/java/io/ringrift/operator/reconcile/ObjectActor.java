@@ -1,5 +1,7 @@
 package io.ringrift.operator.reconcile;
 
+import io.ringrift.operator.observation.PodObservation;
+import io.ringrift.operator.secrets.LostSecrets;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.RingRiftCluster;
@@ -108,7 +110,7 @@ final class ObjectActor {
         List<Obstacle> obstacles =
                 new ArrayList<>(objects.apply(model, estimated ? desired.essentials() : desired, stored, context));
 
-        announce(cluster, secrets, obstacles);
+        announce(observed, stored, secrets, obstacles);
         if (!pushFirst) {
             agents.push(observed, plan.documents(), secrets);
         }
@@ -153,10 +155,14 @@ final class ObjectActor {
     }
 
     /** Publishes an Event for each Secret that was made or replaced, unless the API server has refused one. */
-    private void announce(RingRiftCluster cluster, ClusterSecrets secrets, List<Obstacle> obstacles) {
+    private void announce(Observation observed, Map<String, Secret> stored, ClusterSecrets secrets, List<Obstacle> obstacles) {
+RingRiftCluster cluster = observed.cluster();
         if (obstacles.stream().noneMatch(obstacle -> obstacle.kind().equals("Secret") && obstacle.isRefused())) {
             secrets.changes()
                     .forEach(change -> events.publish(cluster, new Transition(false, "SecretChanged", change)));
+            if (cluster.knownStatus().stage() != null && observed.seen().pods().values().stream().anyMatch(PodObservation::everReady)) {
+                LostSecrets.warnings(observed.model(), stored, secrets).forEach(warning -> events.publish(cluster, warning));
+            }
         }
     }
 }

@@ -144,7 +144,7 @@ public final class ClusterTls {
         String certificate = stored.get(AUTHORITY_CERTIFICATE);
         String key = stored.get(AUTHORITY_KEY);
         if (certificate == null && key == null) {
-            changes.add("Created a certificate authority: there was none.");
+            changes.add("Created a certificate authority.");
             return CertificateAuthority.create(namespace, name, now, random);
         }
         if (certificate == null || key == null) {
