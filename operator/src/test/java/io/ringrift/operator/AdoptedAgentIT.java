@@ -52,6 +52,20 @@ class AdoptedAgentIT {
         }
     }
 
+    @Test
+    void aStandbyRemovesTheAgentOnlyAfterItHasTakenOver(KubeApi api) {
+        try (var cluster = withWorkload(api); var operator = RunningOperator.in(api, cluster.namespace)) {
+            cluster.create(SPEC).awaitCondition("WorkloadAccepted", "True");
+            operator.holdsLease = false;
+
+            cluster.resource().delete();
+            await().during(Duration.ofSeconds(2)).until(() -> !image(cluster).isEmpty());
+
+            operator.holdsLease = true;
+            await().atMost(PATIENCE).until(() -> image(cluster).isEmpty());
+        }
+    }
+
     private static String image(TestCluster cluster) {
         return ClusterModel.agentImageIn(cluster.workload().get()).orElse("");
     }

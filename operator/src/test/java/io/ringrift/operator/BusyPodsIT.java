@@ -80,6 +80,20 @@ class BusyPodsIT {
         assertThat(cluster.events("WorkInterrupted")).isEmpty();
     }
 
+    @Test
+    void anOperatorWithoutItsLeaseLeavesTheCordonsOfItsSuccessor() {
+        run(3, "{protect: true}");
+        operator.holdsLease = false;
+        queue.cordon("w-1", "operator/" + uid("w-1"));
+        queue.give("w-2", "train-7");
+
+        await("the queue was read").atMost(PATIENCE).until(() -> cluster.client.pods().inNamespace(namespace).withName("w-2").get().getMetadata().getAnnotations().containsKey(KARPENTER));
+        assertThat(queue.cordons()).containsOnlyKeys("w-1");
+
+        operator.holdsLease = true;
+        awaitCordons(Map.of());
+    }
+
     @Tag("long")
     @Test
     void aPauseReleasesTheCordonsAndADeadlineEndsTheWait() {

@@ -32,6 +32,8 @@ final class RunningOperator implements AutoCloseable {
     private final PoolController pools;
     private final NodeWatch nodes;
 
+    volatile boolean holdsLease = true;
+
     private RunningOperator(
             KubernetesClient client, String agentImage, Duration period, InstantSource clock, String... namespaces) {
         this(client, agentImage, period, clock, Optional.empty(), namespaces);
@@ -47,7 +49,7 @@ final class RunningOperator implements AutoCloseable {
         this.client = client;
         this.operator = new Operator(
                 configuration -> configuration.withKubernetesClient(client).checkingCRDAndValidateLocalModel(false));
-        var agents = new AgentSync(vertx, period);
+        var agents = new AgentSync(vertx, period, () -> holdsLease);
         this.nodes = new NodeWatch(client, clock);
         var reconciler = new RingRiftClusterReconciler(
                 client,
@@ -57,7 +59,7 @@ final class RunningOperator implements AutoCloseable {
                 new Hooks(vertx, Set.of("localhost"), Optional.empty(), prometheus, clock),
                 agentImage,
                 () -> Platform.PLAIN,
-                new FormerClusters(client, namespaces[0], "former-clusters", clock),
+                new FormerClusters(client, namespaces[0], "former-clusters", () -> true, clock),
                 clock);
         var clusters = operator.register(reconciler, override -> override.settingNamespaces(namespaces));
         operator.start();

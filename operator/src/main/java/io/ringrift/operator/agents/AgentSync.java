@@ -1,5 +1,6 @@
 package io.ringrift.operator.agents;
 
+import java.util.function.BooleanSupplier;
 import io.javaoperatorsdk.operator.processing.event.Event;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.AbstractEventSource;
@@ -57,6 +58,7 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
 
     private static final long BEGAN = System.nanoTime();
 
+    private final BooleanSupplier holdsLease;
     private final Vertx vertx;
     private final Context loop;
     private final long tickMillis;
@@ -86,7 +88,13 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
 
     /** @param period between two looks at the same agent, as long as there are few */
     public AgentSync(Vertx vertx, Duration period) {
+        this(vertx, period, () -> true);
+    }
+
+    /** For one of several operators. */
+    public AgentSync(Vertx vertx, Duration period, BooleanSupplier holdsLease) {
         super(AgentReport.class, "agents");
+        this.holdsLease = holdsLease;
         this.vertx = vertx;
         this.loop = vertx.getOrCreateContext();
         this.connections = AgentConnections.open(vertx);
@@ -207,17 +215,17 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
 
     /** Has an agent hand Raft's leadership over. Fails with an {@link AgentException}. */
     public CompletionStage<Void> handOver(ResourceID cluster, String leader, String successor) {
-        return onLoop(cluster, sync -> sync.handOver(leader, successor));
+        return withLease(cluster, sync -> sync.handOver(leader, successor));
     }
 
     /** Has an agent hand Bully's leadership over. Fails with an {@link AgentException}. */
     public CompletionStage<Void> transfer(ResourceID cluster, String leader, String successor) {
-        return onLoop(cluster, sync -> sync.transfer(leader, successor));
+        return withLease(cluster, sync -> sync.transfer(leader, successor));
     }
 
     /** Has an agent whose pod is on its way out hand leadership over. Fails with an {@link AgentException}. */
     public CompletionStage<Void> drain(ResourceID cluster, AgentEndpoint leaving) {
-        return onLoop(cluster, sync -> sync.drain(leaving));
+        return withLease(cluster, sync -> sync.drain(leaving));
     }
 
     /**
@@ -225,12 +233,12 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
      * {@link AgentException}.
      */
     public CompletionStage<Optional<String>> crash(ResourceID cluster, String leader, long epoch) {
-        return onLoop(cluster, sync -> sync.crash(leader, epoch));
+        return withLease(cluster, sync -> sync.crash(leader, epoch));
     }
 
     /** Has an agent exit if it has run for at least that long. Fails with an {@link AgentException}. */
     public CompletionStage<Void> restart(ResourceID cluster, String member, Duration minUptime) {
-        return onLoop(cluster, sync -> sync.restart(member, minUptime));
+        return withLease(cluster, sync -> sync.restart(member, minUptime));
     }
 
     /** How long ago an agent's event last told of a new leader. */
@@ -244,7 +252,7 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
      * @param cordons the uid of each pod to cordon, by its name
      */
     public CompletionStage<QueueObservation> syncQueue(ResourceID cluster, Map<String, String> cordons, Instant now) {
-        return onLoop(cluster, sync -> sync.syncQueue(cordons, now));
+        return onLoop(cluster, sync -> sync.syncQueue(cordons, holdsLease, now));
     }
 
     /** Asks one voter who held work when the queue was switched off. Fails if it cannot say. */
@@ -255,6 +263,16 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
     /** Makes a request of a cluster's work queue. The message of a failure is a phrase for the status. */
     public <T> CompletionStage<T> atQueue(ResourceID cluster, Instant now, Function<QueueClient, Future<T>> request) {
         return onLoop(cluster, sync -> sync.atQueue(now, request));
+    }
+
+    /** Agents cannot tell a replaced operator from its successor, so whatever has no generation needs the Lease. */
+    public boolean holdsLease() {
+        return holdsLease.getAsBoolean();
+    }
+
+    private <T> CompletionStage<T> withLease(ResourceID cluster, Function<ClusterSync, Future<T>> request) {
+        return onLoop(cluster, sync -> holdsLease() ? request.apply(sync)
+                : Future.failedFuture(new AgentException("was not asked, because the operator's Lease is not renewed")));
     }
 
     private <T> CompletionStage<T> onLoop(ResourceID cluster, Function<ClusterSync, Future<T>> request) {

@@ -1,5 +1,6 @@
 package io.ringrift.operator.agents;
 
+import java.util.function.BooleanSupplier;
 import io.ringrift.operator.logging.LoggerNames;
 import io.ringrift.operator.observation.AgentFigures;
 import io.ringrift.operator.observation.AgentReply;
@@ -255,8 +256,8 @@ final class ClusterSync {
     }
 
     /** Reads the work queue and keeps these cordons, through the leader if it answers, or else through any agent. */
-    Future<QueueObservation> syncQueue(Map<String, String> cordons, Instant now) {
-        return atQueue(now, queue -> new MemberCordons(queue, cordons, endpoints).sync())
+    Future<QueueObservation> syncQueue(Map<String, String> cordons, BooleanSupplier holdsLease, Instant now) {
+        return atQueue(now, queue -> new MemberCordons(queue, cordons, endpoints).sync(holdsLease))
                 .otherwise(failure -> new QueueObservation.Unreadable(failure.getMessage()));
     }
 

@@ -1,5 +1,6 @@
 package io.ringrift.operator.agents;
 
+import java.util.function.BooleanSupplier;
 import io.ringrift.operator.observation.Demand;
 import io.ringrift.operator.observation.QueueObservation;
 import io.vertx.core.Future;
@@ -43,16 +44,17 @@ final class MemberCordons {
     }
 
     /** Never fails: a failure is an observation too. */
-    Future<QueueObservation> sync() {
-        return queue.overview(overview -> update(overview).map(done -> observation()));
+    Future<QueueObservation> sync(BooleanSupplier holdsLease) {
+        return queue.overview(overview -> update(overview, holdsLease.getAsBoolean()).map(done -> observation()));
     }
 
-    private Future<Void> update(QueueDocuments.Overview overview) {
+    /** Without the Lease it only renews cordons, because a successor may have set or lifted the others. */
+    private Future<Void> update(QueueDocuments.Overview overview, boolean holdsLease) {
         overview.nodes().forEach(node -> nodes.put(node.id(), node));
         Future<Void> done = Future.succeededFuture();
         for (QueueDocuments.Node node : overview.nodes()) {
             for (String owner : node.cordons().keySet()) {
-                if (isObsolete(node.id(), owner)) {
+                if (holdsLease && isObsolete(node.id(), owner)) {
                     done = done.compose(next -> note(queue.release(node.id(), owner)));
                 }
             }
@@ -62,8 +64,9 @@ final class MemberCordons {
                     .filter(member -> secondsLeft(member) < QueueClient.RENEW_BELOW.toSeconds())
                     .sorted(Comparator.comparingDouble(this::secondsLeft))
                     .toList();
-            postponed = due.stream().skip(MOST_CORDONS_AT_ONCE).toList();
-            for (String member : due.subList(0, due.size() - postponed.size())) {
+            List<String> now = due.stream().filter(member -> holdsLease || secondsLeft(member) > 0).limit(MOST_CORDONS_AT_ONCE).toList();
+            postponed = due.stream().filter(member -> !now.contains(member)).toList();
+            for (String member : now) {
                 done = done.compose(next -> cordon(member));
             }
         }

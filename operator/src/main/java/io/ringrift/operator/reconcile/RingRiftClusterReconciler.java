@@ -192,7 +192,7 @@ public final class RingRiftClusterReconciler
         sources.add(agents);
         sources.add(queues);
         sources.add(formerClusters);
-        sources.add(new WorkloadReleases(injector, statuses));
+        sources.add(new WorkloadReleases(injector, statuses, agents::holdsLease));
         return sources;
     }
 

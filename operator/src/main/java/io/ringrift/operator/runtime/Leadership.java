@@ -1,5 +1,7 @@
 package io.ringrift.operator.runtime;
 
+import io.ringrift.operator.kube.OneTry;
+import java.time.InstantSource;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -49,6 +51,8 @@ public final class Leadership {
     private final KubernetesClient client;
     private final OperatorConfig config;
     private final String identity;
+    private final LeaseValidity validity;
+    private Optional<Thread> leaseReader = Optional.empty();
     private volatile boolean leads;
     private volatile String holder = "";
     private boolean ending;
@@ -62,6 +66,18 @@ public final class Leadership {
                 .register(registry);
         this.config = config;
         this.identity = config.podName().orElseGet(() -> UUID.randomUUID().toString());
+        this.validity = new LeaseValidity(identity, LEASE.minus(RETRY), InstantSource.system());
+    }
+
+    /** False on a standby, and while the active operator may have been replaced. */
+    boolean holdsLease() {
+        return config.leaseName().isEmpty() || validity.holds();
+    }
+
+    private synchronized void acquired(String name) {
+        var once = new OneTry(client, RENEW_DEADLINE);
+        leaseReader = Optional.of(validity.follow(() -> once.call(api -> api.leases().inNamespace(namespace()).withName(name).get())));
+        leads = true;
     }
 
     /** Whether this is the one that works. */
@@ -78,6 +94,7 @@ public final class Leadership {
     synchronized void onShutdown(@Observes @Priority(1) ShutdownEvent event) {
         ending = true;
         regaining.cancel(true);
+leaseReader.ifPresent(Thread::interrupt);
     }
 
     /** Runs after the operator has stopped: nothing is under way any more. Where it fails the lease runs out by itself. */
@@ -119,7 +136,7 @@ public final class Leadership {
                         RENEW_DEADLINE,
                         RETRY,
                         identity,
-                        new LeaderCallbacks(() -> leads = true, () -> notRenewed(name), next -> holder = next),
+                        new LeaderCallbacks(() -> acquired(name), () -> notRenewed(name), next -> holder = next),
                         false))
                 .orElse(null);
     }

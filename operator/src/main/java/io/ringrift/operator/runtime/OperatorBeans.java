@@ -48,8 +48,8 @@ final class OperatorBeans {
 
     @Produces
     @Singleton
-    AgentSync agentSync(Vertx vertx, OperatorConfig config) {
-        return new AgentSync(vertx, config.observeInterval());
+    AgentSync agentSync(Vertx vertx, OperatorConfig config, Leadership leadership) {
+        return new AgentSync(vertx, config.observeInterval(), leadership::holdsLease);
     }
 
     @Produces
@@ -108,11 +108,11 @@ final class OperatorBeans {
 
     @Produces
     @Singleton
-    FormerClusters formerClusters(KubernetesClient client, OperatorConfig config, InstantSource clock) {
+    FormerClusters formerClusters(KubernetesClient client, OperatorConfig config, Leadership leadership, InstantSource clock) {
         return new FormerClusters(
                 client,
                 config.leaseNamespace().orElse(null),
-                config.leaseName().orElse("ringrift-operator") + "-former-clusters",
+                config.leaseName().orElse("ringrift-operator") + "-former-clusters", leadership::leads,
                 clock);
     }
 

@@ -1,5 +1,6 @@
 package io.ringrift.operator.injection.io;
 
+import java.util.function.BooleanSupplier;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.api.RingRiftCluster;
@@ -27,12 +28,14 @@ public final class WorkloadReleases extends LifecycleSource {
     private final System.Logger log = System.getLogger(LoggerNames.WORKLOAD_RELEASES);
     private final SidecarInjector injector;
     private final StatusRecorder statusRecorder;
+private final BooleanSupplier holdsLease;
     private final Map<ResourceID, RingRiftCluster> leaving = new ConcurrentHashMap<>();
 
-    public WorkloadReleases(SidecarInjector injector, StatusRecorder statusRecorder) {
+    public WorkloadReleases(SidecarInjector injector, StatusRecorder statusRecorder, BooleanSupplier holdsLease) {
         super("workload-releases", LoggerNames.WORKLOAD_RELEASES);
         this.injector = injector;
         this.statusRecorder = statusRecorder;
+this.holdsLease = holdsLease;
     }
 
     @Override
@@ -68,6 +71,11 @@ public final class WorkloadReleases extends LifecycleSource {
     private void release(ResourceID id, long waited) {
         RingRiftCluster resource = leaving.get(id);
         if (resource == null || !isRunning()) {
+            return;
+        }
+        // The SDK starts event sources on a standby too, which may have to take this over.
+        if (!holdsLease.getAsBoolean()) {
+            later(() -> release(id, waited), 1);
             return;
         }
         Optional<Transition> failure;

@@ -51,7 +51,9 @@ final class QueueActor {
             return;
         }
         Function<String, Duration> left = pod -> queue.cordons().getOrDefault(pod, Duration.ZERO);
-        plan.release().stream()
+        // A successor may have set or lifted any cordon, so without the Lease they are only renewed.
+ boolean holdsLease = agents.holdsLease();
+        plan.release().stream().filter(any -> holdsLease)
                 .limit(PoolActor.MOST_AT_ONCE)
                 .forEach(pod -> change(view, at -> at.releasePoolPod(pod)));
         // A grace period may outlast a cordon, and a worker that ignores SIGTERM would then claim again.
@@ -61,7 +63,8 @@ final class QueueActor {
                 .filter(queue.cordons()::containsKey);
         Stream.concat(plan.draining().stream().map(ScalePlan.Drain::pod), terminating)
                 .filter(pod -> left.apply(pod).compareTo(QueueClient.RENEW_BELOW) < 0)
-                .sorted(Comparator.comparing(left))
+.filter(pod -> holdsLease || queue.cordons().containsKey(pod))
+.sorted(Comparator.comparing(left))
                 .limit(PoolActor.MOST_AT_ONCE)
                 .forEach(pod -> change(view, at -> at.cordonPoolPod(pod, false)));
     }
@@ -92,7 +95,7 @@ final class QueueActor {
         if (removal.cause() == ScalePlan.Cause.ENDED && !view.queue().isSwitchedOff()) {
             return view.pods().stream().noneMatch(pod -> pod.name().equals(removal.pod()) && isUnreported(pod));
         }
-        return !removal.ifIdle() || change(view, at -> at.cordonPoolPod(removal.pod(), true));
+        return !removal.ifIdle() || (agents.holdsLease() && change(view, at -> at.cordonPoolPod(removal.pod(), true)));
     }
 
     private boolean isUnreported(PoolPod pod) {

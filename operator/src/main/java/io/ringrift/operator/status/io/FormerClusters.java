@@ -1,5 +1,6 @@
 package io.ringrift.operator.status.io;
 
+import java.util.function.BooleanSupplier;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -43,6 +44,7 @@ public final class FormerClusters extends LifecycleSource {
     private final KubernetesClient client;
     private final String namespace;
     private final String name;
+private final BooleanSupplier active;
     private final InstantSource clock;
     private final Map<String, FormerCluster> known = new ConcurrentHashMap<>();
     /** Those of {@link #known} whose resources are there. */
@@ -55,11 +57,12 @@ public final class FormerClusters extends LifecycleSource {
      * @param namespace the ConfigMap's; null: the client's own
      * @param name the ConfigMap's
      */
-    public FormerClusters(KubernetesClient client, String namespace, String name, InstantSource clock) {
+    public FormerClusters(KubernetesClient client, String namespace, String name, BooleanSupplier active, InstantSource clock) {
         super("former-clusters", LoggerNames.FORMER_CLUSTERS);
         this.client = client;
         this.namespace = namespace == null ? client.getNamespace() : namespace;
         this.name = name;
+this.active = active;
         this.clock = clock;
     }
 
@@ -118,6 +121,9 @@ public final class FormerClusters extends LifecycleSource {
     public void onResourceUpdated(RingRiftCluster now, RingRiftCluster before) {
         if (!now.getMetadata().getUid().equals(before.getMetadata().getUid())) {
             onResourceDeleted(before);
+        } else if (!active.getAsBoolean()) {
+            // A standby writes its notes when it takes over, so they must be current.
+            note(now);
         }
     }
 
@@ -159,6 +165,11 @@ public final class FormerClusters extends LifecycleSource {
         due.set(false);
         Set<String> keys = Set.copyOf(unsaved);
         if (keys.isEmpty()) {
+            return;
+        }
+        if (!active.getAsBoolean()) {
+            unsaved.retainAll(known.keySet());
+            writeIn(SAVE_SECONDS);
             return;
         }
         Map<String, Object> data = new HashMap<>();

@@ -55,7 +55,7 @@ public final class MemberEndings {
         boolean deleted = now.isMarkedForDeletion() && !before.isMarkedForDeletion();
         Optional<PodFailure> eviction = PodFailure.ofEviction(now)
                 .filter(any -> PodFailure.ofEviction(before).isEmpty());
-        if (!deleted && eviction.isEmpty()) {
+        if (!agents.holdsLease() || (!deleted && eviction.isEmpty())) {
             return;
         }
         Labels.cluster(now.getMetadata())
