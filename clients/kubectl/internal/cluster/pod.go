@@ -20,6 +20,8 @@ type Pod struct {
 	Node    string `json:"node,omitempty"`
 	Ready   bool   `json:"ready"`
 	Ending  bool   `json:"ending,omitempty"`
+	// Labels are what disruption budgets select by.
+	Labels map[string]string `json:"-"`
 	// AgentReady is true also beside a workload that is not.
 	AgentReady bool `json:"-"`
 	// Trouble says in a clause why it is not ready, where Kubernetes knows.
@@ -33,6 +35,7 @@ type Pod struct {
 // DescribePod says how a pod stands.
 func DescribePod(pod *corev1.Pod) Pod {
 	described := Pod{Name: pod.Name, UID: string(pod.UID), Cluster: cmp.Or(pod.Labels[Label], pod.Labels[PoolOfLabel]), Node: pod.Spec.NodeName, Ending: pod.DeletionTimestamp != nil}
+	described.Labels = pod.Labels
 	described.InPool = pod.Labels[PoolOfLabel] != ""
 	for _, container := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
 		if container.Name == AgentContainer {

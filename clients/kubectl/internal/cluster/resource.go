@@ -77,7 +77,7 @@ type Spec struct {
 	// AwaitReadiness is false where pods are unready on purpose; nil means true.
 	AwaitReadiness *bool `json:"awaitReadiness"`
 	// WorkloadRef is set where the members are the pods of somebody else's workload.
-	WorkloadRef *struct{} `json:"workloadRef"`
+	WorkloadRef *WorkloadRef `json:"workloadRef"`
 }
 
 // Status is what the operator says. Where no operator has looked at the resource yet, everything is empty.

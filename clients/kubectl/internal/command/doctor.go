@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 
 	"github.com/spf13/cobra"
 
@@ -22,7 +23,7 @@ func (a *app) doctor() *cobra.Command {
 	var format *output
 	var shadow bool
 	command := a.clusterCommand("doctor", "Check a cluster for problems and stage blockers",
-		`Check a cluster for problems and stage blockers: ports, clocks, disks, voter placement, memory and agent versions.
+		`Check a cluster for problems and stage blockers: the operator, ports, clocks, disks, voter placement, memory and agent versions.
 Exit code 3 if something blocks spec.stage. To check another stage, run: kubectl ringrift stage NAME STAGE --dry-run
 
 The SWIM and Raft ports can only be tested while those protocols run. At lower stages, --shadow runs them
@@ -55,6 +56,10 @@ func facts(ctx context.Context, server *kube.Server, r *cluster.Resource, stage 
 	var nodesError error
 	var group sync.WaitGroup
 	group.Go(func() { nodes, nodesError = server.Nodes(ctx) })
+	group.Go(func() { facts.Operator = findOperator(ctx, server) })
+	if r.Spec.WorkloadRef != nil {
+		group.Go(func() { facts.Budgets = findBudgets(ctx, server) })
+	}
 	facts.Agents, err = server.Ask(ctx, r, kube.Worth(r, pods), kube.Health)
 	group.Wait()
 	if err != nil {
@@ -72,6 +77,34 @@ func facts(ctx context.Context, server *kube.Server, r *cluster.Resource, stage 
 		facts.Nodes[nodes[i].Name] = describeNode(&nodes[i])
 	}
 	return facts, nil
+}
+
+func findOperator(ctx context.Context, server *kube.Server) *doctor.Operator {
+	var found doctor.Operator
+	var pods corev1.PodList
+	list, err := server.OperatorPods(ctx)
+	if err = errors.Join(err, kube.Decode(list, &pods)); err != nil {
+		found.Hidden = err.Error()
+	}
+	for _, pod := range pods.Items {
+		if server.IsWatchedBy(&pod) {
+			found.Pods = append(found.Pods, pod.Namespace+"/"+pod.Name)
+			found.Works = found.Works || server.IsActive(ctx, &pod)
+		}
+	}
+	return &found
+}
+
+func findBudgets(ctx context.Context, server *kube.Server) *doctor.Budgets {
+	var budgets policyv1.PodDisruptionBudgetList
+	list, err := server.Objects(ctx, kube.Budgets, server.Namespace, "")
+	if err == nil {
+		err = kube.Decode(list, &budgets)
+	}
+	if err != nil {
+		return &doctor.Budgets{Hidden: err.Error()}
+	}
+	return &doctor.Budgets{Items: budgets.Items}
 }
 
 func describeNode(node *corev1.Node) doctor.Node {

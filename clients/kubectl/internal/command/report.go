@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -172,15 +171,10 @@ func logs(ctx context.Context, server *kube.Server, namespace, pod, container st
 
 // operator finds the operator's pods wherever the user may look.
 func operator(ctx context.Context, server *kube.Server, files *support.Files) {
-	const label = "app.kubernetes.io/part-of=ringrift,app.kubernetes.io/component=operator"
-	pods, err := server.Objects(ctx, kube.Pods, "", label)
-	if err != nil {
-		// The namespace of the README: whoever may not look everywhere may be allowed to look there.
-		var there error
-		if pods, there = server.Objects(ctx, kube.Pods, "ringrift-system", label); there != nil {
-			files.Missing("operator", errors.Join(err, there))
-			return
-		}
+	pods, err := server.OperatorPods(ctx)
+	if err != nil && len(pods.Items) == 0 {
+		files.Missing("operator", err)
+		return
 	}
 	files.Object("operator.yaml", pods.UnstructuredContent())
 	for i := range pods.Items {

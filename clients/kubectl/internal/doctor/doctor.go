@@ -24,6 +24,9 @@ type Facts struct {
 	// Nodes by name; NodesHidden says why there are none, where they may not be listed.
 	Nodes       map[string]Node
 	NodesHidden string
+	// Operator and Budgets are nil if they were not looked up.
+	Operator *Operator
+	Budgets  *Budgets
 }
 
 // Node is a node of Kubernetes.
@@ -73,6 +76,7 @@ func Examine(facts Facts) []Finding {
 			e.answered = append(e.answered, &facts.Agents[i])
 		}
 	}
+	e.operator()
 	e.conditions()
 	e.rollout()
 	e.disruptions()
@@ -86,6 +90,7 @@ func Examine(facts Facts) []Finding {
 	e.nodes()
 	e.udp()
 	e.voters()
+	e.budget()
 	e.tcp()
 	e.disks()
 	e.memory()
@@ -479,6 +484,10 @@ func (e *examination) disks() {
 	}
 	if len(short) > 0 {
 		e.find(stage, Trouble, "disks", "Low disk space for the Raft log: "+strings.Join(short, "; "), "Expand the volumes, or delete other files on them.")
+		return
+	}
+	if e.resource.Spec.WorkloadRef != nil {
+		e.stateVolume()
 		return
 	}
 	if e.resource.Spec.Storage == nil {

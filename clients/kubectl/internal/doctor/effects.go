@@ -68,7 +68,7 @@ func QueueEffects(seen show.Snapshot) []Finding {
 
 func (e *examination) risksOfASuspension() {
 	r := e.resource
-	if r.Spec.Storage == nil && !r.Spec.Consensus.Shadow {
+	if !r.HasVolumes() && !r.Spec.Consensus.Shadow {
 		fate := "If it was ever used, rolls, scale-ins and drains wait for these pods"
 		if !r.GuardsSuspension() || r.Spec.WorkloadRef != nil && r.Status.AcceptedSpec == nil {
 			fate = "A roll or drain of these pods erases it"
