@@ -78,8 +78,8 @@ spec:
                 description: "The sidecar's image, resources and log level."
                 properties:
                   image:
-                    description: "The agent's image. Default: the image that the operator\
-                      \ had when it first saw this cluster. Upgrading the operator\
+                    description: "The agent's image. Default: the operator's image\
+                      \ when this cluster's first agent started. Upgrading the operator\
                       \ does not change it."
                     maxLength: 500
                     minLength: 1

@@ -1,15 +1,16 @@
 package io.ringrift.operator;
 
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.ringrift.operator.model.ClusterModel;
-import io.ringrift.operator.testing.SharedKubeApi;
-import io.ringrift.operator.testing.KubeApi;
-import org.junit.jupiter.api.extension.ExtendWith;
-import java.time.Duration;
-import static org.awaitility.Awaitility.await;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.testing.KubeApi;
+import io.ringrift.operator.testing.SharedKubeApi;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The image and the volume of an adopted workload's agent, on a real API server. */
 @ExtendWith(SharedKubeApi.class)
@@ -37,7 +38,8 @@ class AdoptedAgentIT {
 
     @Test
     void aMistypedVolumeChangesNothingAndTheRightOneMakesTheStateDurable(KubeApi api) {
-        try (var cluster = withWorkload(api); var _ = RunningOperator.in(api, cluster.namespace)) {
+        try (var cluster = withWorkload(api);
+                var _ = RunningOperator.in(api, cluster.namespace)) {
             cluster.create(SPEC).awaitCondition("WorkloadAccepted", "True");
             var before = cluster.workload().get().getSpec();
 
@@ -47,14 +49,16 @@ class AdoptedAgentIT {
 
             cluster.edit("{workloadRef: {stateVolume: data}}");
             cluster.awaitMessage("DataDurable", "Not all agents have started");
-            await().atMost(PATIENCE).until(() -> !cluster.workload().get().getSpec().equals(before));
+            await().atMost(PATIENCE)
+                    .until(() -> !cluster.workload().get().getSpec().equals(before));
             cluster.run(1).awaitCondition("DataDurable", "True");
         }
     }
 
     @Test
     void aStandbyRemovesTheAgentOnlyAfterItHasTakenOver(KubeApi api) {
-        try (var cluster = withWorkload(api); var operator = RunningOperator.in(api, cluster.namespace)) {
+        try (var cluster = withWorkload(api);
+                var operator = RunningOperator.in(api, cluster.namespace)) {
             cluster.create(SPEC).awaitCondition("WorkloadAccepted", "True");
             operator.holdsLease = false;
 

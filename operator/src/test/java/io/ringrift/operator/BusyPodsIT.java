@@ -87,7 +87,16 @@ class BusyPodsIT {
         queue.cordon("w-1", "operator/" + uid("w-1"));
         queue.give("w-2", "train-7");
 
-        await("the queue was read").atMost(PATIENCE).until(() -> cluster.client.pods().inNamespace(namespace).withName("w-2").get().getMetadata().getAnnotations().containsKey(KARPENTER));
+        await("the queue was read")
+                .atMost(PATIENCE)
+                .until(() -> cluster.client
+                        .pods()
+                        .inNamespace(namespace)
+                        .withName("w-2")
+                        .get()
+                        .getMetadata()
+                        .getAnnotations()
+                        .containsKey(KARPENTER));
         assertThat(queue.cordons()).containsOnlyKeys("w-1");
 
         operator.holdsLease = true;

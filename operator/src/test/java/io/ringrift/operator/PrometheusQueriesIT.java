@@ -143,8 +143,9 @@ class PrometheusQueriesIT {
     void aServerThatRefusesUnknownParametersIsAskedWithoutThem() {
         String strict = serve(request -> request.bodyHandler(body -> {
             boolean valid = body.toString().matches("query=[^&]*ALERTS[^&]*");
-            request.response().setStatusCode(valid ? 200 : 400)
-                .end(valid ? "{\"data\": {\"result\": []}}" : "{\"error\": {\"message\": \"Unknown name\"}}");
+            request.response()
+                    .setStatusCode(valid ? 200 : 400)
+                    .end(valid ? "{\"data\": {\"result\": []}}" : "{\"error\": {\"message\": \"Unknown name\"}}");
         }));
 
         assertThat(ask(strict, QUIET)).isEqualTo(Result.EMPTY);

@@ -377,15 +377,19 @@ class ReconcileIT {
 
     @Test
     void warnsWhenTheAuthorityOfARunningClusterIsDeleted() {
-        try (var cluster = cluster("lost").create("{stage: 0, replicas: 1, security: {tls: true}}").run(1)) {
+        try (var cluster = cluster("lost")
+                .create("{stage: 0, replicas: 1, security: {tls: true}}")
+                .run(1)) {
             cluster.awaitCondition("Ready", "True");
             assertThat(cluster.events("SecretLost")).isEmpty();
 
             client.secrets().inNamespace(cluster.namespace).withName("lost-ca").delete();
             cluster.edit("{agent: {logLevel: DEBUG}}");
 
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(cluster.events("SecretLost"))
-                    .anyMatch(event -> event.getType().equals("Warning") && event.getMessage().contains("lost-ca")));
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(cluster.events("SecretLost"))
+                            .anyMatch(event -> event.getType().equals("Warning")
+                                    && event.getMessage().contains("lost-ca")));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.ringrift.operator.agents;
 
-import java.util.function.BooleanSupplier;
 import io.javaoperatorsdk.operator.processing.event.Event;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.AbstractEventSource;
@@ -28,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -271,8 +271,12 @@ public final class AgentSync extends AbstractEventSource<AgentReport, RingRiftCl
     }
 
     private <T> CompletionStage<T> withLease(ResourceID cluster, Function<ClusterSync, Future<T>> request) {
-        return onLoop(cluster, sync -> holdsLease() ? request.apply(sync)
-                : Future.failedFuture(new AgentException("was not asked, because the operator's Lease is not renewed")));
+        return onLoop(
+                cluster,
+                sync -> holdsLease()
+                        ? request.apply(sync)
+                        : Future.failedFuture(
+                                new AgentException("was not asked, because the operator's Lease is not renewed")));
     }
 
     private <T> CompletionStage<T> onLoop(ResourceID cluster, Function<ClusterSync, Future<T>> request) {

@@ -1,6 +1,5 @@
 package io.ringrift.operator.agents;
 
-import java.util.function.BooleanSupplier;
 import io.ringrift.operator.logging.LoggerNames;
 import io.ringrift.operator.observation.AgentFigures;
 import io.ringrift.operator.observation.AgentReply;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**

@@ -1,6 +1,5 @@
 package io.ringrift.operator.agents;
 
-import java.util.function.BooleanSupplier;
 import io.ringrift.operator.observation.Demand;
 import io.ringrift.operator.observation.QueueObservation;
 import io.vertx.core.Future;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -45,7 +45,8 @@ final class MemberCordons {
 
     /** Never fails: a failure is an observation too. */
     Future<QueueObservation> sync(BooleanSupplier holdsLease) {
-        return queue.overview(overview -> update(overview, holdsLease.getAsBoolean()).map(done -> observation()));
+        return queue.overview(
+                overview -> update(overview, holdsLease.getAsBoolean()).map(done -> observation()));
     }
 
     /** Without the Lease it only renews cordons, because a successor may have set or lifted the others. */
@@ -64,7 +65,10 @@ final class MemberCordons {
                     .filter(member -> secondsLeft(member) < QueueClient.RENEW_BELOW.toSeconds())
                     .sorted(Comparator.comparingDouble(this::secondsLeft))
                     .toList();
-            List<String> now = due.stream().filter(member -> holdsLease || secondsLeft(member) > 0).limit(MOST_CORDONS_AT_ONCE).toList();
+            List<String> now = due.stream()
+                    .filter(member -> holdsLease || secondsLeft(member) > 0)
+                    .limit(MOST_CORDONS_AT_ONCE)
+                    .toList();
             postponed = due.stream().filter(member -> !now.contains(member)).toList();
             for (String member : now) {
                 done = done.compose(next -> cordon(member));

@@ -1,6 +1,5 @@
 package io.ringrift.operator.reconcile;
 
-import java.util.Objects;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -36,6 +35,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -93,7 +93,10 @@ final class ClusterObserver {
         boolean complete = isComplete(model);
         List<Pod> pods = pods(context);
         ClusterObservation seen = failures.explain(
-                model.namespace(), cluster.workloadName(), foreign.or(model::existing), PinnedImage.explain(members(model, pods), model, defaultAgentImage));
+                model.namespace(),
+                cluster.workloadName(),
+                foreign.or(model::existing),
+                PinnedImage.explain(members(model, pods), model, defaultAgentImage));
         return new Observation(
                 cluster,
                 accepted,
@@ -120,7 +123,9 @@ final class ClusterObserver {
     }
 
     private ClusterModel model(RingRiftCluster cluster, String image, Context<RingRiftCluster> context) {
-        return ClusterModel.of(cluster, image).withAgentImage(Objects.requireNonNullElse(cluster.getSpec().agent().image(), image))
+        return ClusterModel.of(cluster, image)
+                .withAgentImage(
+                        Objects.requireNonNullElse(cluster.getSpec().agent().image(), image))
                 .withMembers(ScaleIn.members(cluster))
                 .on(platform.get().asRecordedIn(cluster.knownStatus()))
                 .with(ownWorkload(cluster, context));
@@ -162,8 +167,10 @@ final class ClusterObserver {
         return context.getSecondaryResourcesAsStream(Pod.class).toList();
     }
 
-    private String agentImage(RingRiftCluster cluster, Optional<StatefulSet> foreign, Context<RingRiftCluster> context) {
-        return PinnedImage.of(cluster, foreign.or(() -> ownWorkload(cluster, context)), pods(context)).orElse(defaultAgentImage);
+    private String agentImage(
+            RingRiftCluster cluster, Optional<StatefulSet> foreign, Context<RingRiftCluster> context) {
+        return PinnedImage.of(cluster, foreign.or(() -> ownWorkload(cluster, context)), pods(context))
+                .orElse(defaultAgentImage);
     }
 
     /** Pods and replies of members; what others have of both is none of this cluster's. */

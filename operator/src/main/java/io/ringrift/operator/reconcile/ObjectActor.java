@@ -1,7 +1,5 @@
 package io.ringrift.operator.reconcile;
 
-import io.ringrift.operator.observation.PodObservation;
-import io.ringrift.operator.secrets.LostSecrets;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.RingRiftCluster;
@@ -14,9 +12,11 @@ import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.secrets.ClusterSecrets;
 import io.ringrift.operator.secrets.GossipAnnotation;
 import io.ringrift.operator.secrets.KnownCertificates;
+import io.ringrift.operator.secrets.LostSecrets;
 import io.ringrift.operator.secrets.TokenHolders;
 import io.ringrift.operator.storage.OrphanedPods;
 import io.ringrift.operator.storage.VolumeReport;
@@ -155,13 +155,16 @@ final class ObjectActor {
     }
 
     /** Publishes an Event for each Secret that was made or replaced, unless the API server has refused one. */
-    private void announce(Observation observed, Map<String, Secret> stored, ClusterSecrets secrets, List<Obstacle> obstacles) {
-RingRiftCluster cluster = observed.cluster();
+    private void announce(
+            Observation observed, Map<String, Secret> stored, ClusterSecrets secrets, List<Obstacle> obstacles) {
+        RingRiftCluster cluster = observed.cluster();
         if (obstacles.stream().noneMatch(obstacle -> obstacle.kind().equals("Secret") && obstacle.isRefused())) {
             secrets.changes()
                     .forEach(change -> events.publish(cluster, new Transition(false, "SecretChanged", change)));
-            if (cluster.knownStatus().stage() != null && observed.seen().pods().values().stream().anyMatch(PodObservation::everReady)) {
-                LostSecrets.warnings(observed.model(), stored, secrets).forEach(warning -> events.publish(cluster, warning));
+            if (cluster.knownStatus().stage() != null
+                    && observed.seen().pods().values().stream().anyMatch(PodObservation::everReady)) {
+                LostSecrets.warnings(observed.model(), stored, secrets)
+                        .forEach(warning -> events.publish(cluster, warning));
             }
         }
     }

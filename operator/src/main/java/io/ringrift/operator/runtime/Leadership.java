@@ -1,7 +1,5 @@
 package io.ringrift.operator.runtime;
 
-import io.ringrift.operator.kube.OneTry;
-import java.time.InstantSource;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -17,6 +15,7 @@ import io.javaoperatorsdk.operator.api.config.LeaderElectionConfiguration;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.runtime.ShutdownEvent;
+import io.ringrift.operator.kube.OneTry;
 import io.ringrift.operator.kube.Refusals;
 import io.ringrift.operator.logging.LoggerNames;
 import jakarta.annotation.Priority;
@@ -25,6 +24,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -76,7 +76,8 @@ public final class Leadership {
 
     private synchronized void acquired(String name) {
         var once = new OneTry(client, RENEW_DEADLINE);
-        leaseReader = Optional.of(validity.follow(() -> once.call(api -> api.leases().inNamespace(namespace()).withName(name).get())));
+        leaseReader = Optional.of(validity.follow(() -> once.call(
+                api -> api.leases().inNamespace(namespace()).withName(name).get())));
         leads = true;
     }
 
@@ -94,7 +95,7 @@ public final class Leadership {
     synchronized void onShutdown(@Observes @Priority(1) ShutdownEvent event) {
         ending = true;
         regaining.cancel(true);
-leaseReader.ifPresent(Thread::interrupt);
+        leaseReader.ifPresent(Thread::interrupt);
     }
 
     /** Runs after the operator has stopped: nothing is under way any more. Where it fails the lease runs out by itself. */

@@ -1,13 +1,13 @@
 package io.ringrift.operator.runtime;
 
-import java.util.function.Supplier;
-import java.util.Optional;
-import java.time.InstantSource;
-import java.time.Instant;
-import java.time.Duration;
-import io.ringrift.operator.logging.LoggerNames;
-import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
+import io.ringrift.operator.logging.LoggerNames;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Tells if no other operator can have taken the Lease. The elector cannot: it reports a missed renewal only when its

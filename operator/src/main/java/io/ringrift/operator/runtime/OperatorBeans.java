@@ -108,11 +108,13 @@ final class OperatorBeans {
 
     @Produces
     @Singleton
-    FormerClusters formerClusters(KubernetesClient client, OperatorConfig config, Leadership leadership, InstantSource clock) {
+    FormerClusters formerClusters(
+            KubernetesClient client, OperatorConfig config, Leadership leadership, InstantSource clock) {
         return new FormerClusters(
                 client,
                 config.leaseNamespace().orElse(null),
-                config.leaseName().orElse("ringrift-operator") + "-former-clusters", leadership::leads,
+                config.leaseName().orElse("ringrift-operator") + "-former-clusters",
+                leadership::leads,
                 clock);
     }
 

@@ -1,11 +1,11 @@
 package io.ringrift.operator.secrets;
 
-import java.util.Map;
-import java.util.ArrayList;
-import java.util.List;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Transition;
-import io.fabric8.kubernetes.api.model.Secret;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 
 /** Warns of keys that were deleted under running agents. Deleting the credential is a documented way to rotate it. */
 public final class LostSecrets {
@@ -16,16 +16,25 @@ public final class LostSecrets {
         var stored = new StoredSecrets(model, before);
         List<Transition> warnings = new ArrayList<>();
         if (stored.authority().isEmpty() && !decided.authority().isEmpty()) {
-            warnings.add(warning(model.authoritySecret(), "certificate authority", " Clients with a copy of ca.crt need the new one."));
+            warnings.add(warning(
+                    model.authoritySecret(),
+                    "certificate authority",
+                    " Clients with a copy of ca.crt need the new one."));
         }
-        if (decided.gossip().isPresent() && stored.text(model.gossipSecret()).getOrDefault(ClusterSecrets.GOSSIP_KEYS, "").isBlank()) {
+        if (decided.gossip().isPresent()
+                && stored.text(model.gossipSecret())
+                        .getOrDefault(ClusterSecrets.GOSSIP_KEYS, "")
+                        .isBlank()) {
             warnings.add(warning(model.gossipSecret(), "gossip key", ""));
         }
         return warnings;
     }
 
     private static Transition warning(String secret, String content, String advice) {
-        return new Transition(true, "SecretLost", "Secret " + secret + " was deleted or emptied, so the cluster has a new " + content
-                + ". Agents may not reach each other until their kubelets have delivered it." + advice);
+        return new Transition(
+                true,
+                "SecretLost",
+                "Secret " + secret + " was deleted or emptied, so the cluster has a new " + content
+                        + ". Agents may not reach each other until their kubelets have delivered it." + advice);
     }
 }

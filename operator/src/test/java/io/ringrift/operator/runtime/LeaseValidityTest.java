@@ -1,13 +1,14 @@
 package io.ringrift.operator.runtime;
 
-import io.fabric8.kubernetes.client.KubernetesClientException;
-import java.time.ZoneOffset;
-import java.time.Instant;
-import java.time.Duration;
-import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
-import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import org.junit.jupiter.api.Test;
 
 class LeaseValidityTest {
     private Instant now = Instant.EPOCH;
@@ -19,7 +20,9 @@ class LeaseValidityTest {
         assertThat(validity.holds()).isFalse();
 
         validity.read(() -> renewedBy("me"));
-        validity.read(() -> { throw new KubernetesClientException("unreachable"); });
+        validity.read(() -> {
+            throw new KubernetesClientException("unreachable");
+        });
         assertThat(validity.holds()).isTrue();
 
         now = now.plusSeconds(9);
@@ -27,6 +30,11 @@ class LeaseValidityTest {
     }
 
     private Lease renewedBy(String holder) {
-        return new LeaseBuilder().withNewSpec().withHolderIdentity(holder).withRenewTime(now.atZone(ZoneOffset.UTC)).endSpec().build();
+        return new LeaseBuilder()
+                .withNewSpec()
+                .withHolderIdentity(holder)
+                .withRenewTime(now.atZone(ZoneOffset.UTC))
+                .endSpec()
+                .build();
     }
 }

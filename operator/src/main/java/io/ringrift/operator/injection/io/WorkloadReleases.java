@@ -1,6 +1,5 @@
 package io.ringrift.operator.injection.io;
 
-import java.util.function.BooleanSupplier;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.api.RingRiftCluster;
@@ -16,6 +15,7 @@ import java.lang.System.Logger.Level;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * Takes the agent out of a workload of somebody else when its resource is deleted, and lets the resource go. The SDK hands a
@@ -28,14 +28,14 @@ public final class WorkloadReleases extends LifecycleSource {
     private final System.Logger log = System.getLogger(LoggerNames.WORKLOAD_RELEASES);
     private final SidecarInjector injector;
     private final StatusRecorder statusRecorder;
-private final BooleanSupplier holdsLease;
+    private final BooleanSupplier holdsLease;
     private final Map<ResourceID, RingRiftCluster> leaving = new ConcurrentHashMap<>();
 
     public WorkloadReleases(SidecarInjector injector, StatusRecorder statusRecorder, BooleanSupplier holdsLease) {
         super("workload-releases", LoggerNames.WORKLOAD_RELEASES);
         this.injector = injector;
         this.statusRecorder = statusRecorder;
-this.holdsLease = holdsLease;
+        this.holdsLease = holdsLease;
     }
 
     @Override

@@ -52,8 +52,9 @@ final class QueueActor {
         }
         Function<String, Duration> left = pod -> queue.cordons().getOrDefault(pod, Duration.ZERO);
         // A successor may have set or lifted any cordon, so without the Lease they are only renewed.
- boolean holdsLease = agents.holdsLease();
-        plan.release().stream().filter(any -> holdsLease)
+        boolean holdsLease = agents.holdsLease();
+        plan.release().stream()
+                .filter(any -> holdsLease)
                 .limit(PoolActor.MOST_AT_ONCE)
                 .forEach(pod -> change(view, at -> at.releasePoolPod(pod)));
         // A grace period may outlast a cordon, and a worker that ignores SIGTERM would then claim again.
@@ -63,8 +64,8 @@ final class QueueActor {
                 .filter(queue.cordons()::containsKey);
         Stream.concat(plan.draining().stream().map(ScalePlan.Drain::pod), terminating)
                 .filter(pod -> left.apply(pod).compareTo(QueueClient.RENEW_BELOW) < 0)
-.filter(pod -> holdsLease || queue.cordons().containsKey(pod))
-.sorted(Comparator.comparing(left))
+                .filter(pod -> holdsLease || queue.cordons().containsKey(pod))
+                .sorted(Comparator.comparing(left))
                 .limit(PoolActor.MOST_AT_ONCE)
                 .forEach(pod -> change(view, at -> at.cordonPoolPod(pod, false)));
     }

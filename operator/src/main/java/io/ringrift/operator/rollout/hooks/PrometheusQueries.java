@@ -82,7 +82,9 @@ public final class PrometheusQueries {
         String url = to.url() + "/api/v1/query";
         return http.postForm(url, to.headers(), query.form(true))
                 // Google's managed Prometheus refuses parameters that it does not know.
-                .compose(reply -> reply.code() == 400 ? http.postForm(url, to.headers(), query.form(false)) : Future.succeededFuture(reply))
+                .compose(reply -> reply.code() == 400
+                        ? http.postForm(url, to.headers(), query.form(false))
+                        : Future.succeededFuture(reply))
                 .map(reply -> query.read(reply.code(), reply.body()))
                 .otherwise(failure -> query.error(http.explain("Prometheus", failure)));
     }

@@ -28,7 +28,8 @@ record PrometheusQuery(String field, String expression) {
     /** The server does the counting, so the answer is small. The line break ends a comment in the expression. */
     Buffer form(boolean withOptions) {
         String counted = "topk(" + MOST_NAMES + ", count by (alertname) (" + expression + "\n))";
-        return Buffer.buffer((withOptions ? OPTIONS + "&" : "") + "query=" + URLEncoder.encode(counted, StandardCharsets.UTF_8));
+        return Buffer.buffer(
+                (withOptions ? OPTIONS + "&" : "") + "query=" + URLEncoder.encode(counted, StandardCharsets.UTF_8));
     }
 
     Result pending() {
@@ -42,7 +43,8 @@ record PrometheusQuery(String field, String expression) {
     Result read(int code, Buffer body) {
         // Other errors may quote series. The position refers to the text that was sent, not to the user's.
         if (code == 400) {
-            return error("Prometheus refused it: " + shorten(refusal(body).replaceFirst("^.*?\\d+:\\d+: ", ""), LONGEST_ERROR));
+            return error("Prometheus refused it: "
+                    + shorten(refusal(body).replaceFirst("^.*?\\d+:\\d+: ", ""), LONGEST_ERROR));
         }
         try {
             JsonObject answer = new JsonObject(body);

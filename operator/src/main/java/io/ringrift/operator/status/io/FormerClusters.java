@@ -1,6 +1,5 @@
 package io.ringrift.operator.status.io;
 
-import java.util.function.BooleanSupplier;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -26,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * Remembers what clusters leave whose resources are deleted, for the day on which a resource of the same name is made: in a ConfigMap beside the operator, so
@@ -44,7 +44,7 @@ public final class FormerClusters extends LifecycleSource {
     private final KubernetesClient client;
     private final String namespace;
     private final String name;
-private final BooleanSupplier active;
+    private final BooleanSupplier active;
     private final InstantSource clock;
     private final Map<String, FormerCluster> known = new ConcurrentHashMap<>();
     /** Those of {@link #known} whose resources are there. */
@@ -57,12 +57,13 @@ private final BooleanSupplier active;
      * @param namespace the ConfigMap's; null: the client's own
      * @param name the ConfigMap's
      */
-    public FormerClusters(KubernetesClient client, String namespace, String name, BooleanSupplier active, InstantSource clock) {
+    public FormerClusters(
+            KubernetesClient client, String namespace, String name, BooleanSupplier active, InstantSource clock) {
         super("former-clusters", LoggerNames.FORMER_CLUSTERS);
         this.client = client;
         this.namespace = namespace == null ? client.getNamespace() : namespace;
         this.name = name;
-this.active = active;
+        this.active = active;
         this.clock = clock;
     }
 
