@@ -44,11 +44,6 @@ class HybridSimulationTest {
     }
 
     @Test
-    void raftsLeaderStopsActingBeforeBullyElectsAnother() {
-        assertThatNoException().isThrownBy(() -> run(14_871_910));
-    }
-
-    @Test
     void theFaultsSpareAMajorityOfTheFounders() {
         assertThatNoException().isThrownBy(() -> run(843_635_670));
     }

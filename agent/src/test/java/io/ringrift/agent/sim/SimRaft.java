@@ -134,6 +134,15 @@ final class SimRaft {
         }
     }
 
+    /** The port's thread carries out no order and makes no report for so long, while its peer goes on. */
+    void stall(Simulation.Node node, Duration time) {
+        host(node).ordersOrdered = simulation.nanos() + time.toNanos();
+    }
+
+    boolean hasLease(Simulation.Node node) {
+        return rounds.hasLease(host(node));
+    }
+
     /** Notes who hears whom up to this moment; call it before anything changes. */
     void touch() {
         rounds.touch();
