@@ -31,14 +31,14 @@
     <quarkus.version>3.33.2</quarkus.version>
     <quarkus-operator-sdk.version>7.7.3</quarkus-operator-sdk.version>
     <vertx.version>5.2.3</vertx.version>
-    <micrometer.version>1.17.3</micrometer.version>
+    <micrometer.version>1.17.4</micrometer.version>
     <ratis.version>3.3.0</ratis.version>
     <fabric8.version>7.5.2</fabric8.version>
-    <!-- Newer than those of Quarkus 3.33.2, for their security fixes. Remove the first two when Quarkus is updated. -->
-    <operator.netty.version>4.1.140.Final</operator.netty.version>
+    <!-- Newer patch releases than Quarkus brings. Remove the first two when it has caught up. -->
+    <operator.netty.version>4.1.142.Final</operator.netty.version>
     <operator.vertx.version>4.5.36</operator.vertx.version>
     <!-- Of the operator and the Java client. -->
-    <jackson.version>2.21.8</jackson.version>
+    <jackson.version>2.21.9</jackson.version>
     <helm-java.version>0.0.21</helm-java.version>
     <prometheus.version>1.7.0</prometheus.version>
     <!-- Writes the copies of records with another value in one place. Only the compiler needs it. -->
@@ -47,10 +47,10 @@
     <junit.version>6.0.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <!-- 1.10 prints text that is no test result into the output of every test run. -->
     <jqwik.version>1.9.3</jqwik.version>
-    <elytron.version>2.6.4.Final</elytron.version>
+    <elytron.version>2.6.5.Final</elytron.version>
     <!-- For the agent's tests. -->
     <bouncycastle.version>1.82</bouncycastle.version>
 
@@ -64,12 +64,12 @@
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
 
     <compiler-plugin.version>3.14.1</compiler-plugin.version>
-    <surefire-plugin.version>3.5.4</surefire-plugin.version>
+    <surefire-plugin.version>3.5.6</surefire-plugin.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>
     <jar-plugin.version>3.4.2</jar-plugin.version>
     <dependency-plugin.version>2.8</dependency-plugin.version>
-    <shade-plugin.version>3.6.1</shade-plugin.version>
-    <build-helper-plugin.version>3.6.1</build-helper-plugin.version>
+    <shade-plugin.version>3.6.2</shade-plugin.version>
+    <build-helper-plugin.version>3.6.2</build-helper-plugin.version>
     <flatten-plugin.version>1.7.3</flatten-plugin.version>
     <antrun-plugin.version>3.2.0</antrun-plugin.version>
     <proguard.version>7.10.0</proguard.version>
