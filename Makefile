@@ -56,7 +56,7 @@ docs: ## regenerates the REST and Python references
 format: ## formats the Java sources
 	@hack/build format
 
-audit: ## lists libraries with newer versions or known vulnerabilities
+audit: ## checks the libraries, and the images' Java and base, for updates and vulnerabilities
 	@hack/audit
 
 lint: ## checks the format, and runs Error Prone and ShellCheck; make check runs the other linters too
