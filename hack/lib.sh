@@ -16,9 +16,14 @@ step() { printf '\n==> %s  (%d s since the start)\n' "$*" "$SECONDS" >&2; }
 die() { printf '%s: %s\n' "$(basename "$0")" "$*" >&2; exit 1; }
 have() { type -P "$1" >/dev/null; }                             # A function of that name does not count.
 sha256() { if have sha256sum; then sha256sum "$@"; else shasum -a 256 "$@"; fi; }
-take_lock() { ! have flock || { exec 9>"$1"; flock 9; }; }      # take_lock FILE: until descriptor 9 is closed; macOS has no flock
 last_line() { sed -n '/[^[:space:]]/h; ${x;s/^[a-z]*: //;p;}' "$@"; }          # of a log, without the name of the script that wrote it
 is_root() { [ "$(id -u)" = 0 ]; }
+
+take_lock() {                                                   # take_lock FILE: until descriptor 9 is closed
+  exec 9>"$1"
+  # macOS has Perl, but no flock. The lock belongs to the descriptor, so it outlives either program.
+  if have flock; then flock 9; else perl -MFcntl=:flock -e 'flock(STDOUT, LOCK_EX) or die "cannot lock $ARGV[0]: $!\n"' "$1" >&9; fi
+}
 
 in_background() {                                               # in_background COMMAND...: in a process group that end_groups can end
   set -m
