@@ -37,7 +37,7 @@ jobs:
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: 25, cache: maven}
       - uses: actions/setup-go@v6
-        with: {go-version: stable}
+        with: {go-version: stable, cache: false}
       - run: hack/release files
       - uses: actions/download-artifact@v8
         with: {pattern: 'images-*', path: dist, merge-multiple: true}

@@ -21,7 +21,7 @@ jobs:
           - quick
           - lint-java lint-shell lint-python lint-go simulations chart page
           - agents releases faults
-          - python
+          - unit-slow python
           - operator operator-oldest
           - pods
           - pods-oldest
@@ -43,7 +43,14 @@ jobs:
           go-version: stable
           cache: false
       # With it, Kubernetes is downloaded instead of compiled.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
+        with: {init-shell: none, post-cleanup: none}
+      # Only 14 GB are promised, and Kubernetes' build takes half of that.
+      - if: inputs.target
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
+      # e2e/kube needs this module, which the runners do not load.
+      - if: startsWith(matrix.lanes, 'pods')
+        run: sudo modprobe br_netfilter
       - uses: actions/cache/restore@v5
         id: tools
         with:
@@ -92,4 +99,5 @@ jobs:
       - uses: actions/setup-go@v6
         with: {go-version: stable, cache: false}
       - run: make demo && make demo-down
-      - run: make test
+      # macOS cannot run the tests that need Linux.
+      - run: make test STRICT=${{ runner.os == 'Linux' && '1' || '' }}
