@@ -42,12 +42,15 @@ is_long() { [ "$RINGRIFT_TIER" = full ]; }
 kubernetes_version() { if is_long; then echo "${RINGRIFT_KUBE_VERSION:-newest}"; else echo "${RINGRIFT_KUBE_VERSION:-released}"; fi; }
 can_build_images() { "$ROOT/hack/probe" kubernetes 2>/dev/null; }
 
+# For what no test runner counts: a part of a test, or a class whose @BeforeAll aborts.
+report_skip() { echo "1 skipped, because $1"; }
+
 # Helm 4, whichever Helm the machine has.
 use_clients() { local directory; directory=$("$KUBE" clients); export PATH=$directory:$PATH; }
 
 junit() {                                                       # junit EXCLUDED_TAGS ARGUMENT...
-  local options=("-DexcludedGroups=$1" -Dringrift.upgrades.seconds=120)
-  is_long || options=("-DexcludedGroups=$1,long" -Dringrift.race.edits=50 -Dringrift.sim.hybrid.seeds=1000 -Dringrift.sim.seeds=50 -Dringrift.sim.recovery.seeds=4)
+  local options=("-DexcludedGroups=$1,manual" -Dringrift.upgrades.seconds=120)
+  is_long || options=("-DexcludedGroups=$1,manual,long" -Dringrift.race.edits=50 -Dringrift.sim.hybrid.seeds=1000 -Dringrift.sim.seeds=50 -Dringrift.sim.recovery.seeds=4)
   mvn --fail-at-end -DfailIfNoTests=true "-Dringrift.seed=$RINGRIFT_SEED" "${options[@]}" "${@:2}"
 }
 
@@ -67,7 +70,7 @@ against_api_server() {                                          # against_api_se
 }
 
 choose_cluster() {                                              # Faults below Kubernetes need e2e/kube. Naming a version chooses that over kind.
-  if "$KUBE" probe 2>/dev/null; then RINGRIFT_KUBE_VERSION=$(kubernetes_version); export RINGRIFT_KUBE_VERSION; fi
+  if "$KUBE" probe; then RINGRIFT_KUBE_VERSION=$(kubernetes_version); export RINGRIFT_KUBE_VERSION; fi
 }
 
 # These are compiled and installed while Maven downloads, and while tests wait.
@@ -143,7 +146,7 @@ lane_faults() {
   { command -v cc >/dev/null && [ -f /usr/include/stdio.h ]; } || apt_install gcc libc6-dev ||
     die "the history tests need a C compiler to slow down disks (apt-get install gcc libc6-dev)"
   compgen -G '/usr/lib/*-linux-gnu*/faketime/libfaketimeMT.so.1' >/dev/null || apt_install libfaketime ||
-    say "libfaketime is missing (apt-get install libfaketime), so the history tests run without clock faults"
+    report_skip "the clock faults of the history tests need libfaketime (apt-get install libfaketime)"
   integration agent simulation -Dgroups=root -Delection.forks=1
 }
 
@@ -151,6 +154,8 @@ lane_pods() {
   use_clients
   "$ROOT/hack/plugin"
   prepare_images
+  [ -x "$ROOT/target/kubectl-ringrift" ] || report_skip "the plugin's tests need Go"
+  [ "$("$ROOT/hack/cluster" whose e2e)" = kube ] || report_skip "node faults and drains need e2e/kube; see: e2e/kube/kube probe"
   trap '[ -n "${RINGRIFT_E2E_KEEP:-}" ] || "$ROOT/hack/cluster" down e2e' EXIT
   # The tests make a cluster by hack/cluster themselves; one that is given gets the images here.
   [ "$("$ROOT/hack/cluster" whose e2e)" != given ] || "$ROOT/hack/cluster" load e2e "$ROOT"/target/images/{agent,operator,helper}.tar

@@ -11,7 +11,10 @@ import ringrift
 from .programs import Programs
 from .test_pytorch import PYTHON, SECONDS
 
-pytestmark = pytest.mark.skipif(not PYTHON, reason="TORCH_PYTHON names no Python with PyTorch; hack/python --long does")
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.skipif(not PYTHON, reason="TORCH_PYTHON names no Python with PyTorch; hack/python --long does"),
+]
 
 WORKER = str(Path(__file__).with_name("libraries_worker.py"))
 

@@ -17,7 +17,10 @@ WORKER = str(Path(__file__).with_name("torch_worker.py"))
 # Importing PyTorch takes many seconds in each process.
 SECONDS = 300
 
-pytestmark = pytest.mark.skipif(not PYTHON, reason="TORCH_PYTHON names no Python with PyTorch; hack/python --long does")
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.skipif(not PYTHON, reason="TORCH_PYTHON names no Python with PyTorch; hack/python --long does"),
+]
 
 
 def two_processes(programs: Programs) -> list[int]:

@@ -16,7 +16,10 @@ from .manual import blocks
 from .programs import Program, Programs, given_back
 from .test_pytorch import PYTHON, SECONDS
 
-pytestmark = pytest.mark.skipif(not PYTHON, reason="TORCH_PYTHON names no Python with PyTorch; hack/python --long does")
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.skipif(not PYTHON, reason="TORCH_PYTHON names no Python with PyTorch; hack/python --long does"),
+]
 
 STEPS = 200
 TRAINER, LIGHTNING = blocks("checkpoints.md", "python")

@@ -1,7 +1,5 @@
 package io.ringrift.e2e;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
@@ -83,8 +81,6 @@ final class Release implements AutoCloseable {
 
     /** Removes this version, with every cluster, and installs the operator and chart of a released one. */
     void replaceWith(Released released) {
-        String server = kubernetes.client().getKubernetesVersion().getGitVersion();
-        assumeTrue(released.installsOn(server), "Kubernetes " + server + " refuses the CRD of " + released.name());
         Path images = released.make("images");
         String hack = Tools.project("hack/cluster").toString();
         Command.run(hack, "load", "e2e", images + "/agent.tar", images + "/operator.tar")

@@ -34,11 +34,6 @@ public record Released(String name, String version) {
         return List.of(all().getFirst(), last());
     }
 
-    /** Kubernetes before 1.34 refuses the CRD of f2333b9. */
-    boolean installsOn(String kubernetesVersion) {
-        return !name.equals("f2333b9") || !kubernetesVersion.matches("v1\\.(29|3[0-3])\\..*");
-    }
-
     /** The lines of one of its lists; none if it did not have that part of the product. */
     public Set<String> lines(String list) throws IOException {
         Path file = LISTS.resolve(name).resolve(list + ".txt");

@@ -72,6 +72,7 @@ class HistoryIT {
     /** The long form: agents of both versions under every fault, each start in one of them. */
     @ParameterizedTest
     @ValueSource(strings = {"first", "last"})
+    @Tag("long")
     @EnabledIfSystemProperty(named = "ringrift.upgrades.seconds", matches = "\\d+")
     void agentsOfBothVersionsUnderFaults(String release) throws Exception {
         String seconds = System.getProperty("ringrift.upgrades.seconds");

@@ -138,6 +138,7 @@ class SwimIT {
     }
 
     @Test
+    @Tag("manual")
     @EnabledIfSystemProperty(named = "ringrift.swim.long", matches = "true")
     void garbageForAMinuteDoesNotGrowAnybody() {
         bombard(Duration.ofSeconds(10));

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,6 +74,7 @@ class FrozenStateTest {
 
     /** {@code hack/released freeze} runs this. */
     @Test
+    @Tag("manual")
     @EnabledIfSystemProperty(named = JAR, matches = ".+")
     void fixturesAreMade() throws Exception {
         Path directory = Files.createDirectories(FIXTURES.resolve(System.getProperty("ringrift.released.name")));

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -58,6 +59,7 @@ class PromisesTest {
 
     /** Makes the lists, from the tree that the property names. */
     @Test
+    @Tag("manual")
     @EnabledIfSystemProperty(named = TREE, matches = ".+")
     void listsAreMade() throws IOException {
         Path tree = Path.of(System.getProperty(TREE));

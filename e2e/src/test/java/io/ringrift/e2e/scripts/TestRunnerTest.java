@@ -65,8 +65,37 @@ class TestRunnerTest {
     @Test
     void aLaneThatCannotRunFailsOnlyAStrictRunOrOneWithoutOtherLanes() {
         assertThat(run("check", "old").ok()).endsWith("\n7 passed, 0 failed, 2 skipped\n");
-        assertThat(run("--strict", "check", "old").exit()).isOne();
+        assertThat(run("--strict", "linter", "old").exit()).isOne();
         assertThat(run("old").exit()).isOne();
+    }
+
+    @Test
+    void aSkippedTestFailsAStrictRunAlsoInTheBackground() throws IOException {
+        run("--strict", "linter", "last").ok();
+        Files.writeString(root.resolve("hack/lanes.sh"), LANES + """
+                lane_linter() { echo '[WARNING] Tests run: 2, Failures: 0, Errors: 0, Skipped: 1'; }
+                """);
+
+        Command.Result result = run("--strict", "check");
+
+        assertThat(result.exit()).isOne();
+        assertThat(result.out())
+                .containsPattern("linter +FAILED .* may skip no test")
+                .containsPattern("green +FAILED .* may skip no test");
+    }
+
+    @Test
+    void theWorkflowRunsEveryLane() throws IOException {
+        String script = ". \"$0\"; echo $QUICK_LANES; echo \"$LANE_TABLE\" | awk 'NF { print $1 }'";
+        List<String> lines = Command.run(
+                        "bash", "-c", script, Tools.project("hack/lanes.sh").toString())
+                .ok()
+                .lines()
+                .toList();
+        String workflow = Files.readString(Tools.project(".github/workflows/test.yml"));
+        String matrix = workflow.substring(workflow.indexOf("lanes:"), workflow.indexOf("exclude:"));
+
+        assertThat(matrix.replace("quick", lines.getFirst()).split("\\s+")).containsAll(lines.subList(1, lines.size()));
     }
 
     @Test

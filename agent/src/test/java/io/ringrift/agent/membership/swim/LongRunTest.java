@@ -7,6 +7,7 @@ import io.ringrift.agent.membership.MemberState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * Too long for every build: {@code -Dringrift.swim.long=true}, for the ten thousand with {@code -DargLine=-Xmx1500m}. What it printed, and under
  * which conditions, stands in docs/internals/swim.md.
  */
+@Tag("manual")
 @EnabledIfSystemProperty(named = "ringrift.swim.long", matches = "true")
 class LongRunTest {
     /** Ten thousand members in one process: three times as fast as time itself, in 1.5 GiB, and one crash is known by all. */
