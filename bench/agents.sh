@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034
-# Three agents in stage 4 as processes, for benches that source this after hack/lib.sh. DIR is where their logs go, and their disks where DISKS names no other place.
+# Three agents in stage 4 as processes, for benches that source this after hack/lib.sh. DIR is where their logs go, and their disks.
 # PORT is the first of the ports that they take, up to 22 above it: a second cluster beside them needs others, and a DIR of its own.
 
 TOKEN=bench-bench-bench-bench
@@ -60,7 +60,7 @@ agent() {                                                       # agent NAME POR
     RINGRIFT_BIND_ADDR=$HOST RINGRIFT_ADVERTISE_HOST=$HOST \
     RINGRIFT_P2P_PORT=$2 RINGRIFT_SWIM_PORT=$(($2 + 1)) RINGRIFT_RAFT_PORT=$(($2 + 2)) \
     RINGRIFT_MEMBERSHIP_MODE=swim RINGRIFT_CONSENSUS_MODE=raft RAFT_VOTERS=a,b,c RINGRIFT_CLUSTER_AUTH_TOKEN=$TOKEN \
-    RINGRIFT_DATA_DIR=${DISKS:-$DIR/agents}/$1 "${@:3}" >"$DIR/agents/$1.log" 2>&1 &
+    RINGRIFT_DATA_DIR=$DIR/agents/$1 "${@:3}" >"$DIR/agents/$1.log" 2>&1 &
   STARTED+=($!)
 }
 

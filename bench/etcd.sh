@@ -9,7 +9,7 @@ etcd_tls() {                                                    # sets ETCD_TLS 
 
 etcd_version() { echo "$("$KUBE_HOME/bin/etcd" --version | head -n 1), with TLS and otherwise its defaults"; }
 
-etcd_member() {                                                 # etcd_member N: starts or restarts one
+etcd_member() {                                                 # etcd_member N: starts one
   local cluster=m0=https://127.0.0.1:29900,m1=https://127.0.0.1:29910,m2=https://127.0.0.1:29920
   etcd_tls
   "$KUBE_HOME/bin/etcd" --name "m$1" --data-dir "$DIR/etcd/m$1" --initial-cluster $cluster --log-level error "${ETCD_TLS[@]}" \
@@ -25,13 +25,13 @@ etcd() {                                                        # starts them, a
   find_etcd_leader
 }
 
-find_etcd_leader() {                                            # sets the leader's URL ETCD, its ETCD_PID and ETCD_INDEX, and ETCD_FOLLOWERS
+find_etcd_leader() {                                            # sets the leader's URL ETCD, its ETCD_PID, and ETCD_FOLLOWERS
   local i
   for _ in $(seq 150); do
     for i in 0 1 2; do
       # Counted, not just found: grep -q leaves early, and curl's broken pipe would count as a failure.
       if [ "$(curl -sk https://127.0.0.1:299${i}1/metrics | grep -c '^etcd_server_is_leader 1')" = 1 ]; then
-        ETCD=https://127.0.0.1:299${i}1 ETCD_PID=${ETCD_PIDS[i]} ETCD_INDEX=$i
+        ETCD=https://127.0.0.1:299${i}1 ETCD_PID=${ETCD_PIDS[i]}
         ETCD_FOLLOWERS=https://127.0.0.1:299$(((i + 1) % 3))1,https://127.0.0.1:299$(((i + 2) % 3))1
         return
       fi

@@ -39,7 +39,6 @@ func main() {
 	drop := flag.String("drop", "", "the leader's ports as FIRST-LAST; packets to them are dropped from the fault on")
 	dropIn := flag.String("drop-in", "/proc/self/ns/net", "the network namespace in which they are dropped")
 	brief := flag.Bool("brief", false, "measure the first write only")
-	poll := flag.Duration("poll", 0, "the pause between a client's requests for /leader at each agent; 0 for none")
 	flag.Parse()
 	if *leader <= 0 {
 		log.Fatalf("-leader is %d: it must be a process id", *leader)
@@ -52,11 +51,6 @@ func main() {
 		writes = append(writes, connect(*target, endpoint, *token))
 	}
 	var allKnowFailed func() error
-	if *target == "agent" && *poll > 0 {
-		for _, endpoint := range strings.Split(*followers, ",") {
-			go pollLeader(endpoint, *poll)
-		}
-	}
 	if *target == "agent" && !*brief {
 		allKnowFailed = subscribe(ctx, strings.Split(*followers, ","))
 	}
@@ -95,20 +89,6 @@ func measure(since time.Time, do func() error) <-chan int64 {
 		milliseconds <- time.Since(since).Milliseconds()
 	}()
 	return milliseconds
-}
-
-func pollLeader(agent string, pause time.Duration) {
-	for {
-		response, err := observer.Get(agent + "/leader")
-		if err == nil {
-			_, err = io.Copy(io.Discard, response.Body)
-			err = errors.Join(err, response.Body.Close())
-		}
-		if err != nil {
-			log.Fatalf("polling the leader failed: %v", err)
-		}
-		time.Sleep(pause)
-	}
 }
 
 // subscribe opens the agents' event streams, because polling would take CPU from the failover that is measured.

@@ -67,10 +67,6 @@ final class WireWriter {
         position += value.length;
     }
 
-    static int varintSize(long value) {
-        return value == 0 ? 1 : (70 - Long.numberOfLeadingZeros(value)) / 7;
-    }
-
     private void reserve(int count) {
         if (count > remaining()) {
             throw new IllegalStateException("packet over its limit of " + limit + " bytes");
