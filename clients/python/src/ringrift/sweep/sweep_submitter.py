@@ -231,7 +231,10 @@ class SweepSubmitter(Submitter):
             self._warn_of_other_configs()
 
     def _warn_of_other_configs(self) -> None:
-        self._progress.warn(f"Forgotten items of {self.name} had other configs, and run with the new ones.")
+        self._progress.warn(
+            f"The sweep {self.name!r} had other configs in an earlier run. "
+            "Items that are no longer stored run again with the new configs."
+        )
 
     def _announce(self, tally: Tally, chosen: WorkFilter, others: int = 0) -> None:
         if (tally.old or others > 0) and not self._has_announced:

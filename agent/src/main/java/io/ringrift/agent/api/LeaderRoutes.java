@@ -147,7 +147,8 @@ final class LeaderRoutes {
                 .renew(taskId(request), Optional.ofNullable(task.getString("name")), grace)
                 .orElseThrow(() -> new ApiException(
                         ErrorCode.LIMIT_EXCEEDED,
-                        "This agent already has " + Succession.TASK_LIMIT + " lead tasks. Use GET /leader?lead=true."))
+                        "This agent already has " + Succession.TASK_LIMIT
+                                + " lead tasks, which is the limit. End one, or combine several."))
                 .map(held -> Reply.ok(
                         Documents.putSinceEpoch(new JsonObject(), held.answer().sinceEpoch())
                                 .put("leader", held.answer().leader().orElse(null))

@@ -50,7 +50,10 @@ final class SweepLog {
     }
 
     void hadOtherConfigs() {
-        warn("configs", "Forgotten items of the sweep '%s' had other configs. They run with the new ones.", name);
+        warn(
+                "configs",
+                "The sweep '%s' had other configs in an earlier run. Items that are no longer stored run again with the new configs.",
+                name);
     }
 
     void runsAgain(String id) {

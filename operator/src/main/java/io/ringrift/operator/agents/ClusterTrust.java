@@ -125,7 +125,7 @@ final class ClusterTrust extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        throw new CertificateException("nobody connects to this client");
+        throw new CertificateException("This trust manager checks only server certificates.");
     }
 
     @Override

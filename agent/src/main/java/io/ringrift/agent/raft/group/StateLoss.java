@@ -30,7 +30,8 @@ public final class StateLoss {
         return lost.hasLasted(PATIENCE, now)
                 ? Optional.empty()
                 : Optional.of(sentence(group.get())
-                        + " A new group is created as soon as the loss is recorded, or in a few seconds.");
+                        + " Raft starts with an empty state once the operator has recorded the loss, or after "
+                        + PATIENCE.toSeconds() + " s.");
     }
 
     /** No group is to be founded. */

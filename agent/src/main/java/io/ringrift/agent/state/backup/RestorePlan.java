@@ -85,7 +85,8 @@ public final class RestorePlan {
                 .max()
                 .orElse(0);
         if (highest >= MAX_COUNTER - millis) {
-            throw Decoder.malformed("a version or token of " + highest + ", which leaves no room below 2^53");
+            throw Decoder.malformed("a version or token of " + highest
+                    + ", which is too high: a restore raises it, and it must stay below 2^53");
         }
         // A counter is ahead of the time only if a clock is or was wrong. The jump then still grows with the time.
         return highest < millis * 1_000 ? millis * 1_000 : highest + millis;
