@@ -223,6 +223,10 @@ Where nobody can be asked (`helm template`, GitOps tools, which may well say wha
 - apiGroups: [""]
   resources: [pods]
   verbs: [get, list, watch, create, patch, delete]
+# A template changes only if the quotas have room for all of its pods.
+- apiGroups: [""]
+  resources: [resourcequotas]
+  verbs: [list]
 # Pods make way for a new template one by one, as far as disruption budgets allow.
 - apiGroups: [""]
   resources: [pods/eviction]

@@ -73,7 +73,7 @@ func (e *examination) risksOfASuspension() {
 		if !r.GuardsSuspension() || r.Spec.WorkloadRef != nil && r.Status.AcceptedSpec == nil {
 			fate = "A roll or drain of these pods erases it"
 		} else if r.Spec.WorkloadRef != nil {
-			fate = "The operator replaces none of them, but only the StatefulSet's owner can prevent the rest: a rolling update, a scale-in or a node drain erases the copies"
+			fate = "The operator starts no update of them. From 0.6.0 on, it runs Raft in the shadow while the StatefulSet replaces pods. Losing most of them at once erases the state"
 		}
 		e.find(0, Warning, "voters", "They have no volumes, so their pods have the only copies of the state. "+fate+listed(r.Voters()),
 			"spec.consensus.shadow: true keeps Raft running, so that they can be replaced.")

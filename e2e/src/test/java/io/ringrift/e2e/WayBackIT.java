@@ -132,13 +132,6 @@ class WayBackIT {
     void theRollsThatWaitedKeepTheState() {
         awaitRolledOut();
         assertNothingIsLost();
-        eventually("the owner's partition")
-                .untilAsserted(() -> assertThat(adopted.statefulSet()
-                                .getSpec()
-                                .getUpdateStrategy()
-                                .getRollingUpdate()
-                                .getPartition())
-                        .isZero());
     }
 
     /** Without {@code rollingUpdate}, Kubernetes recreates a lost pod from the template that had the agent. */

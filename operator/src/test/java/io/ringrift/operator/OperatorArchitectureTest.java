@@ -21,6 +21,7 @@ import java.util.Set;
 @AnalyzeClasses(packages = "io.ringrift.operator", importOptions = ImportOption.DoNotIncludeTests.class)
 class OperatorArchitectureTest {
     private static final String[] PURE = {
+        "io.ringrift.operator.admission",
         "io.ringrift.operator.backup",
         "io.ringrift.operator.budget",
         "io.ringrift.operator.drill",

@@ -3,13 +3,16 @@ package io.ringrift.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ManagedFieldsEntry;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.testing.KubeApi;
 import io.ringrift.operator.testing.SharedKubeApi;
 import java.time.Duration;
@@ -20,6 +23,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A workload that somebody else owns, on a real API server: two who apply, and neither takes from the other. */
 @ExtendWith(SharedKubeApi.class)
@@ -180,6 +185,114 @@ class WorkloadRefIT {
                     .atMost(PATIENCE)
                     .until(() -> containers("replaced"), List.of("ringrift-agent", "main")::equals);
         }
+    }
+
+    @Test
+    void aPodThatWouldBeRefusedLeavesTheWorkloadAsItIs() {
+        String tooLarge = "agent: {resources: {limits: {memory: 2Gi}}}";
+        var limit = client.resource("""
+                apiVersion: v1
+                kind: LimitRange
+                metadata: {name: small, namespace: %s}
+                spec: {limits: [{type: Container, max: {memory: 1Gi}}]}
+                """.formatted(namespace));
+        limit.create();
+        try (var ours = new TestCluster(client, namespace, "ours")
+                        .create("{stage: 0, replicas: 1}")
+                        .run(1);
+                var theirs = new TestCluster(client, namespace, "limited")) {
+            apply("limited", 1, "main", "app:1");
+            invite("limited", "\"limited\"");
+            theirs.create("{stage: 0, workloadRef: {name: limited}, " + tooLarge + "}");
+            ours.edit("{" + tooLarge + "}");
+            theirs.awaitCondition("WorkloadAccepted", "False");
+            for (TestCluster cluster : List.of(ours, theirs)) {
+                cluster.awaitCondition("TemplateAccepted", "False");
+                assertThat(cluster.condition("Degraded").getMessage()).containsOnlyOnce("maximum memory usage");
+                assertThat(workload(cluster.name).getMetadata().getGeneration()).isOne();
+
+                cluster.edit("{agent: {resources: {limits: {memory: 1Gi}}}}");
+                cluster.awaitCondition("TemplateAccepted", "True");
+                assertThat(workload(cluster.name).getMetadata().getGeneration()).isEqualTo(2);
+            }
+        } finally {
+            limit.delete();
+        }
+    }
+
+    @Test
+    void anAgentFromSavedYamlIsUpdatedAndRemoved() {
+        apply("saved", 1, "main", "app:1");
+        StatefulSet before = workload("saved");
+        invite("saved", "\"saved\"");
+        try (var cluster =
+                new TestCluster(client, namespace, "saved").create("{stage: 0, workloadRef: {name: saved}}")) {
+            cluster.awaitCondition("WorkloadAccepted", "True");
+            recreate("saved");
+            cluster.edit("{agent: {resources: {requests: {cpu: 50m}}}}");
+            await("no limit is left")
+                    .atMost(PATIENCE)
+                    .until(() -> ClusterModel.agentIn(workload("saved"))
+                            .orElseThrow()
+                            .getResources()
+                            .getLimits()
+                            .isEmpty());
+
+            recreate("saved");
+            cluster.resource().delete();
+            await("the resource is gone").atMost(PATIENCE).until(() -> cluster.get() == null);
+            assertThat(workload("saved").getSpec()).isEqualTo(before.getSpec());
+            assertThat(workload("saved").getMetadata().getLabels()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            defaulted | {}                    |                                 | 0
+            no-block  | {rollingUpdate: null} |                                 |
+            halted    | {}                    | {rollingUpdate: {partition: 3}} | 3
+            """)
+    void aPartitionThatAnEarlierOperatorRaisedIsGivenBack(String name, String before, String since, Integer expected) {
+        apply(name, 3, "main", "app:1");
+        patch(
+                name,
+                "owner",
+                "metadata: {annotations: {ringrift.io/inject: " + name + "}}\nspec: {updateStrategy: " + before + "}");
+        patch(
+                name,
+                null,
+                "metadata: {annotations: {ringrift.io/owners-partition: '0'}}\nspec: {updateStrategy: {rollingUpdate: {partition: 2}}}");
+        if (since != null) {
+            patch(name, "owner", "spec: {updateStrategy: " + since + "}");
+        }
+        try (var _ = new TestCluster(client, namespace, name).create("{stage: 0, workloadRef: {name: " + name + "}}")) {
+            await("the agent").atMost(PATIENCE).until(() -> containers(name).contains("ringrift-agent"));
+            StatefulSet after = workload(name);
+            var block = after.getSpec().getUpdateStrategy().getRollingUpdate();
+            assertThat(block == null ? null : block.getPartition()).isEqualTo(expected);
+            assertThat(after.getMetadata().getAnnotations()).containsOnlyKeys("ringrift.io/inject");
+            assertThat(after.getMetadata().getManagedFields())
+                    .extracting(ManagedFieldsEntry::getManager)
+                    .containsOnly("owner", "ringrift-injector");
+        }
+    }
+
+    private static void recreate(String name) {
+        StatefulSet saved = workload(name);
+        client.resource(saved).delete();
+        saved.getMetadata().setManagedFields(null);
+        saved.getMetadata().setResourceVersion(null);
+        client.resource(saved).create();
+    }
+
+    private static void patch(String name, String manager, String yaml) {
+        client.resource(workload(name))
+                .patch(
+                        new PatchContext.Builder()
+                                .withPatchType(PatchType.JSON_MERGE)
+                                .withFieldManager(manager)
+                                .build(),
+                        Serialization.unmarshal(yaml, JsonNode.class).toString());
     }
 
     private static void awaitReason(TestCluster cluster, String reason) {

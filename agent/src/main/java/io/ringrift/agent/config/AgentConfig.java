@@ -105,7 +105,12 @@ public record AgentConfig(
             long recoveryGeneration,
             KnownState known,
             boolean restoreFirst,
-            Optional<String> disksOf) {}
+            Optional<String> disksOf) {
+        /** Whether a stored state relies on that node's copy, even if Raft only runs in the shadow. */
+        public boolean keepsStateAt(String nodeId) {
+            return enabled && known.group().isPresent() && voters.contains(nodeId);
+        }
+    }
 
     /**
      * What is known of the replicated state apart from the voters' disks, which may all be lost at once.

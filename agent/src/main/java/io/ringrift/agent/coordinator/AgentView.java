@@ -70,9 +70,10 @@ public record AgentView(
             return Optional.of("This agent has not heard from Raft's leader yet; it waits "
                     + LeaderSearch.LONGEST.toSeconds() + " s at most for that.");
         }
-        boolean decides = config.consensusMode() != ConsensusMode.BULLY;
+        boolean needsLog =
+                config.consensusMode() != ConsensusMode.BULLY || config.raft().keepsStateAt(nodeId);
         return raft.peer()
-                .filter(peer -> decides && (peer.appliedIndex().isEmpty() || peer.role() == RaftRole.NONE))
+                .filter(peer -> needsLog && (peer.appliedIndex().isEmpty() || peer.role() == RaftRole.NONE))
                 .filter(peer ->
                         peer.voters().contains(nodeId) || config.raft().voters().contains(nodeId))
                 .flatMap(peer -> peer.leader()

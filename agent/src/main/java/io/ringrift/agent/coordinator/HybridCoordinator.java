@@ -331,7 +331,10 @@ public final class HybridCoordinator {
         if (search.isOver()) {
             return;
         }
-        if (config.consensusMode() == ConsensusMode.BULLY
+        if (config.consensusMode() == ConsensusMode.BULLY && raft.awaitsState()) {
+            // The shadow may have begun only with this rolling update, so its leader may be yet to come.
+            search.look(true, now);
+        } else if (config.consensusMode() == ConsensusMode.BULLY
                 || leadership.current(now).leader().isPresent()) {
             search.end();
         } else {

@@ -214,6 +214,11 @@ final class RaftSide {
                 && heard.values().stream().anyMatch(said -> said.led() || (!votersHeard && said.incarnation() > 0));
     }
 
+    /** Whether this voter has yet to get its copy of a stored state. */
+    boolean awaitsState() {
+        return config.raft().keepsStateAt(self) && (report.appliedIndex().isEmpty() || report.role() == RaftRole.NONE);
+    }
+
     /** Whether Raft takes this node for its leader. */
     boolean leads() {
         return report.role() == RaftRole.LEADER;

@@ -3,6 +3,7 @@ package io.ringrift.agent.sim;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringrift.agent.config.AgentConfig.KnownState;
 import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.config.MembershipMode;
 import java.util.List;
@@ -62,6 +63,26 @@ class ReadinessTest {
         simulation.check = any -> assertThat(notReady(member())).isEmpty();
         simulation.runFor(ofSeconds(30));
         assertThat(member().leadership().leader()).isEmpty();
+    }
+
+    @Test
+    void inTheShadowANewVoterWaitsForItsCopyOfAStoredState() {
+        var known = new KnownState(
+                leader.core.view(leader.clock()).raft().peer().orElseThrow().group(), Optional.empty());
+        simulation.settings = (node, config) -> config.modes(MembershipMode.HTTP, ConsensusMode.BULLY)
+                .raft(true, List.of("node-0", "node-1", "node-2"), 0)
+                .known(known);
+        simulation.crash(leader);
+        simulation.crash(voter(1));
+        simulation.raft.wipe(voter(1));
+        List.of(voter(2), member(), voter(1)).forEach(this::restart);
+        assertThat(notReady(voter(1))).isPresent();
+        assertThat(notReady(voter(2))).isEmpty();
+        assertThat(notReady(member())).isEmpty();
+
+        restart(leader);
+        simulation.runFor(ofSeconds(15));
+        assertThat(notReady(voter(1))).isEmpty();
     }
 
     private Simulation.Node voter(int afterLeader) {

@@ -2,8 +2,11 @@ package io.ringrift.operator.disruption;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.ringrift.operator.api.SuspensionStatus;
 import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.injection.Injection;
+import io.ringrift.operator.injection.LegacyPartition;
+import io.ringrift.operator.injection.RemovalConsent;
 import io.ringrift.operator.injection.StuckPods;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.VolumeRestore;
@@ -16,10 +19,12 @@ import io.ringrift.operator.podupdate.RollView;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Applies the holds to an adopted StatefulSet. Its controller deletes pods without asking, so the operator does not change
- * the template while a pod must stay. If its change is already rolling out, it raises the partition above that pod.
+ * the template while a pod must stay. An update that has begun is never stopped, because it may carry the owner's
+ * release too: {@link RollShadow} protects the state then.
  */
 final class AdoptedRoll {
     private final DisruptionView view;
@@ -28,7 +33,7 @@ final class AdoptedRoll {
     private final PodHolds holds;
     private final StatefulSet workload;
     private final boolean applied;
-    private final boolean stopped;
+
     /** The pods that the operator's change replaces, by name. */
     private final Map<String, Pod> affected = new HashMap<>();
 
@@ -39,12 +44,10 @@ final class AdoptedRoll {
         this.workload = workload;
         holds = new PodHolds(roll);
         applied = ForeignWorkload.isApplied(view.model(), workload);
-        stopped = Injection.ownersPartition(workload).isPresent();
+
         for (Pod pod : view.pods()) {
             RollPod member = roll.pods().get(pod.getMetadata().getName());
-            if (member != null
-                    && !member.leaving()
-                    && (!applied || member.outdated() || (stopped && !StuckPods.isUpdated(pod, workload)))) {
+            if (member != null && !member.leaving() && (!applied || member.outdated())) {
                 affected.put(member.name(), pod);
             }
         }
@@ -54,20 +57,65 @@ final class AdoptedRoll {
         if (view.estimated() || view.pods().stream().anyMatch(VolumeRestore::isUnderWay)) {
             return Optional.empty();
         }
-        if (view.invited().isEmpty()) {
-            return Injection.removal(view.model().name(), workload);
+        String cluster = view.model().name();
+        if (view.invited().isEmpty() && !RemovalConsent.isAwaited(cluster, view.status(), workload)) {
+            return Injection.removal(cluster, workload);
         }
-        Optional<Integer> partition = affected.entrySet().stream()
-                .filter(pod -> hold(roll.pods().get(pod.getKey())).isPresent())
-                .map(pod -> StuckPods.ordinal(pod.getValue()) + 1)
-                .max(Integer::compare);
-        if (partition.isPresent() && !isUnderWay()) {
-            return Optional.empty();
-        }
-        Optional<StatefulSet> template = Optional.of(workload)
-                .filter(any -> !applied && view.mountsExist())
-                .map(set -> ForeignWorkload.withAgent(view.model(), set));
-        return Optional.of(new Injection(workload, template, partition));
+        boolean due = view.invited().isPresent() && !applied && view.mountsExist() && mayChangeTemplate();
+        return LegacyPartition.release(workload)
+                .filter(any -> raisedPartition().isEmpty())
+                .or(() -> due ? Optional.of(Injection.update(view.model(), workload)) : Optional.empty());
+    }
+
+    /** Warns of a partition from 0.5.0 that cannot be lowered yet. */
+    Optional<String> raisedPartition() {
+        SuspensionStatus suspension = view.status().suspension();
+        boolean needed = roll.kept().isEmpty()
+                ? held().anyMatch(pod -> hold(pod)
+                        .filter(hold -> hold.kind() == Kind.MAJORITY || hold.kind() == Kind.STATE_COPY)
+                        .isPresent())
+                : suspension.copies().size() < Math.max(2, suspension.voters());
+        return LegacyPartition.ownersValue(workload)
+                .filter(any -> needed)
+                .map(value -> "An earlier operator raised the partition of StatefulSet "
+                        + workload.getMetadata().getName()
+                        + ", which holds back its updates. It is lowered once the state can spare a voter. To lower it now and risk the state, run "
+                        + patchCommand("{\"rollingUpdate\":{\"partition\":" + value + "}}"));
+    }
+
+    private boolean mayChangeTemplate() {
+        // After a replace from the owner's manifest, Kubernetes is already removing the agents.
+        return held().findAny().isEmpty()
+                || !ForeignWorkload.hasAgentOf(view.model().name(), workload)
+                || isRepair();
+    }
+
+    /** An update that is stuck at a broken pod needs the correction. No held pod goes before that one is ready. */
+    private boolean isRepair() {
+        boolean parallel = "Parallel".equals(workload.getSpec().getPodManagementPolicy());
+        int lowest = parallel
+                ? held().mapToInt(pod -> roll.members().indexOf(pod.name()))
+                        .max()
+                        .orElse(0)
+                : 0;
+        return isUnderWay()
+                && !roll.paused()
+                && view.model().voters().size() > 1
+                && roll.members().stream()
+                        .skip(lowest)
+                        .map(roll.pods()::get)
+                        .anyMatch(pod -> pod == null || pod.readySince().isEmpty());
+    }
+
+    private Stream<RollPod> held() {
+        return affected.keySet().stream()
+                .map(roll.pods()::get)
+                .filter(pod -> hold(pod).isPresent());
+    }
+
+    private String patchCommand(String strategy) {
+        return "`kubectl patch statefulset -n " + view.model().namespace() + " "
+                + workload.getMetadata().getName() + " -p '{\"spec\":{\"updateStrategy\":" + strategy + "}}'`";
     }
 
     /** Without the finalizer the owner has never agreed. */
@@ -92,14 +140,19 @@ final class AdoptedRoll {
                     .or(() -> Optional.of(Kind.OWNER.because(name
                             + " has the update strategy OnDelete, so its owner must delete the pods, one at a time")));
         }
+        int partition = Injection.partition(workload);
+        String how = roll.members().indexOf(pod.name()) < partition
+                ? " has the partition " + partition + ", which keeps " + pod.name() + " as it is"
+                : " replaces the pods by its own update strategy";
         return hold(pod)
+                .filter(any -> !applied || LegacyPartition.ownersValue(workload).isPresent())
                 .map(hold -> hold.equals(PodHolds.VOTERS_NOT_ASKED)
                         ? hold
                         : hold.kind()
-                                .because("the update of " + name + " waits"
-                                        + (stopped ? " behind a raised partition: " : ": ") + hold.reason()
-                                        + ". To replace the pods yourself, set its update strategy to OnDelete"))
-                .or(() -> Optional.of(Kind.OWNER.because(name + " replaces the pods by its own update strategy")));
+                                .because("the update of " + name + " waits: " + hold.reason()
+                                        + ". To replace the pods yourself, run "
+                                        + patchCommand("{\"type\":\"OnDelete\",\"rollingUpdate\":null}")))
+                .or(() -> Optional.of(Kind.OWNER.because(name + how)));
     }
 
     boolean waitsForJobs() {
@@ -109,9 +162,8 @@ final class AdoptedRoll {
 
     private boolean isUnderWay() {
         String stored = AgentImage.annotation(workload.getSpec().getTemplate().getMetadata(), Labels.TEMPLATE);
-        return stopped
-                || view.pods().stream()
-                        .anyMatch(pod -> !stored.equals(AgentImage.annotation(pod.getMetadata(), Labels.TEMPLATE)));
+        return view.pods().stream()
+                .anyMatch(pod -> !stored.equals(AgentImage.annotation(pod.getMetadata(), Labels.TEMPLATE)));
     }
 
     /** The controller cannot replace a broken pod first, so the majority is awaited only if state is at stake. */

@@ -91,12 +91,15 @@ public record AgentUpdate(RollPod pod, PodHold hold, Optional<Action> action, bo
                 .isPresent();
     }
 
-    /** In an adopted workload, one kept pod keeps the new template from all. */
+    /** In an adopted workload, one kept pod keeps the new template from all. Its rolling update needs every running voter. */
     private static boolean stays(DisruptionView view, RollView roll, RollPod pod) {
         return view.ownsWorkload()
                 ? roll.kept().containsKey(pod.name())
                         || roll.work().of(pod.name()).mayHoldAwaitedWork()
-                : !roll.kept().isEmpty();
+                : !roll.kept().isEmpty()
+                        && view.adopted()
+                                .filter(set -> RollShadow.isRolling(view, set))
+                                .isEmpty();
     }
 
     /** An earlier update has broken the agent, or its edit was undone, so that no roll would correct it. */

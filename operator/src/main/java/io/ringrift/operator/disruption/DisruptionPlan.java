@@ -3,6 +3,7 @@ package io.ringrift.operator.disruption;
 import io.ringrift.operator.api.DisruptionStatus;
 import io.ringrift.operator.injection.Injection;
 import io.ringrift.operator.injection.StuckPods;
+import io.ringrift.operator.podupdate.RollPod;
 import io.ringrift.operator.podupdate.RollProgress;
 import io.ringrift.operator.podupdate.RollStep;
 import io.ringrift.operator.podupdate.RollView;
@@ -15,9 +16,10 @@ import java.util.Optional;
  * What to do to a cluster's pods now.
  *
  * @param watchQueue whether the queue has to be polled, which also keeps the cordons of {@code drains}
- * @param step the roll's next step; it is void once a pod of {@code drains} has been evicted
+ * @param step the roll's next step
  * @param settled no member is missing, so a drained pod that two budgets select may be deleted
  * @param injection the change to an adopted workload
+ * @param warning what holds back the updates of an adopted workload
  * @param stuck the pods that block an adopted workload's rolling update
  * @param verdicts why each pod that should go is still there
  * @param recheck when to plan again if no event comes first
@@ -30,8 +32,41 @@ public record DisruptionPlan(
         boolean settled,
         Optional<AgentUpdate> update,
         Optional<Injection> injection,
+        Optional<String> warning,
         Optional<StuckPods> stuck,
         List<WorkProtection.Change> annotations,
         RollProgress progress,
         List<DisruptionStatus> verdicts,
-        Optional<Duration> recheck) {}
+        Optional<Duration> recheck) {
+
+    /** The actions that a plan consists of. */
+    public interface Effects {
+        void inject(Injection change);
+
+        /** Starts or stops polling the queue, and keeps the cordons of these drains meanwhile. */
+        void drain(DrainPlan drains, boolean watchQueue);
+
+        /** Returns whether any of the pods has gone. */
+        boolean vacate(List<RollPod> pods);
+
+        void roll(RollStep step);
+
+        void updateAgent(AgentUpdate update);
+
+        void annotate(List<WorkProtection.Change> changes);
+
+        void evictStuck(StuckPods pods);
+    }
+
+    /** Takes the actions in their order. A node drain comes first, and its eviction voids the steps that counted on that pod. */
+    public void applyTo(Effects effects) {
+        injection.ifPresent(effects::inject);
+        effects.drain(drains, watchQueue);
+        if (!effects.vacate(drains.vacate())) {
+            effects.roll(step);
+            update.ifPresent(effects::updateAgent);
+        }
+        effects.annotate(annotations);
+        stuck.ifPresent(effects::evictStuck);
+    }
+}

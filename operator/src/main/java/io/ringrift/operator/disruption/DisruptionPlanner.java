@@ -2,6 +2,7 @@ package io.ringrift.operator.disruption;
 
 import io.ringrift.operator.api.DisruptionStatus;
 import io.ringrift.operator.api.WorkSpec;
+import io.ringrift.operator.injection.Injection;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.podupdate.PodHold;
 import io.ringrift.operator.podupdate.PodHold.Kind;
@@ -87,7 +88,9 @@ public final class DisruptionPlanner {
                 Map.of(),
                 view.now()));
         annotations.addAll(AgentImage.rewrites(view));
+        Optional<Injection> injection = adopted.flatMap(AdoptedRoll::injection);
         boolean soon = !annotations.isEmpty()
+                || injection.isPresent()
                 || !drains.vacate().isEmpty()
                 || update.isPresent()
                 || verdicts.stream()
@@ -100,7 +103,8 @@ public final class DisruptionPlanner {
                 step,
                 RollPlanner.isSettled(roll, view.now()),
                 update,
-                adopted.flatMap(AdoptedRoll::injection),
+                injection,
+                adopted.flatMap(AdoptedRoll::raisedPartition),
                 adopted.flatMap(AdoptedRoll::stuck),
                 annotations,
                 progress(),

@@ -34,7 +34,8 @@ public record AgentRemoval(String cluster, StatefulSet workload, List<Pod> pods)
         }
         String name = "StatefulSet " + workload.getMetadata().getName();
         String how = Injection.rolls(workload)
-                ? "Waiting for the rolling update of " + name + "; if it has a partition, lower that to 0."
+                ? "Waiting for the rolling update of " + name
+                        + (Injection.partition(workload) > 0 ? "; lower its partition to 0." : ".")
                 : name + " has the update strategy OnDelete: delete its pods, one at a time.";
         return Optional.of(new Transition(false, "RemovingAgent", PREFIX + how));
     }

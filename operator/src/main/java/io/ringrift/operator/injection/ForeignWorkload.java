@@ -47,7 +47,8 @@ public final class ForeignWorkload {
      * @return empty: the resource refers to no workload
      */
     public static Optional<State> state(RingRiftCluster cluster, Optional<StatefulSet> found) {
-        return Optional.ofNullable(cluster.getSpec().workloadRef()).map(reference -> judged(cluster, found));
+        return Optional.ofNullable(cluster.getSpec().workloadRef())
+                .map(reference -> RemovalConsent.explain(judged(cluster, found), cluster, found));
     }
 
     private static State judged(RingRiftCluster cluster, Optional<StatefulSet> found) {
@@ -66,7 +67,7 @@ public final class ForeignWorkload {
             return new State.NotPossible(
                     "NotInvited",
                     "StatefulSet " + name
-                            + " has not enabled agent injection for this resource. To enable it, run: kubectl"
+                            + " has not enabled agent injection for this resource. To enable it, add this annotation to its manifest, or run: kubectl"
                             + " annotate statefulset -n "
                             + cluster.getMetadata().getNamespace() + " " + name + " "
                             + INVITATION + "=" + cause);
@@ -125,8 +126,11 @@ public final class ForeignWorkload {
      */
     public static StatefulSet withAgent(ClusterModel model, StatefulSet workload) {
         PodTemplateSpec template = workload.getSpec().getTemplate();
-        return new StatefulSetBuilder(without(workload))
-                .editMetadata()
+        return new StatefulSetBuilder()
+                .withNewMetadata()
+                .withNamespace(workload.getMetadata().getNamespace())
+                .withName(workload.getMetadata().getName())
+                .withUid(workload.getMetadata().getUid())
                 .addToLabels(model.selector())
                 .endMetadata()
                 .withNewSpec()
@@ -147,17 +151,6 @@ public final class ForeignWorkload {
                 .endSpec()
                 .endTemplate()
                 .endSpec()
-                .build();
-    }
-
-    /** What has to be applied by the same field manager to take it out again: nothing but the very workload's name. */
-    public static StatefulSet without(StatefulSet workload) {
-        return new StatefulSetBuilder()
-                .withNewMetadata()
-                .withNamespace(workload.getMetadata().getNamespace())
-                .withName(workload.getMetadata().getName())
-                .withUid(workload.getMetadata().getUid())
-                .endMetadata()
                 .build();
     }
 

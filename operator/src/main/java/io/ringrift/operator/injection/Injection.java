@@ -2,58 +2,49 @@ package io.ringrift.operator.injection;
 
 import io.fabric8.kubernetes.api.model.apps.RollingUpdateStatefulSetStrategy;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.ringrift.operator.model.Labels;
-import java.util.Collections;
-import java.util.Map;
+import io.ringrift.operator.model.ClusterModel;
 import java.util.Optional;
 
-/**
- * A change to an adopted StatefulSet.
- *
- * @param template what to apply to add, update or remove the agent
- * @param partition stops a rolling update that the operator has started; empty gives the partition back to the owner
- */
-public record Injection(StatefulSet workload, Optional<StatefulSet> template, Optional<Integer> partition) {
-    /** This annotation keeps the owner's partition while the operator has raised it. */
-    public static final String OWNERS_PARTITION = Labels.PREFIX + "owners-partition";
+/** One write to an adopted StatefulSet. */
+public sealed interface Injection {
+    /** The field manager of what the operator adds. */
+    String FIELD_MANAGER = "ringrift-injector";
 
-    /** Removes that cluster's agent; empty if the workload does not have it. */
-    public static Optional<Injection> removal(String cluster, StatefulSet workload) {
-        Optional<StatefulSet> template = Optional.of(ForeignWorkload.without(workload));
-        return Optional.of(new Injection(workload, template, Optional.empty()))
-                .filter(any -> ForeignWorkload.hasAgentOf(cluster, workload));
+    /** As it is stored. */
+    StatefulSet workload();
+
+    /** Adds or updates the agent by server-side apply. */
+    record Apply(StatefulSet workload, StatefulSet wanted) implements Injection {}
+
+    /** Removes the agent by a strategic merge patch. */
+    record Remove(StatefulSet workload, String patch) implements Injection {}
+
+    /** A strategic merge patch that leaves the template as it is. */
+    record CleanUp(StatefulSet workload, String patch) implements Injection {}
+
+    /** The next write that gives the workload the wanted agent. */
+    static Injection update(ClusterModel model, StatefulSet workload) {
+        return new AgentFields(workload)
+                .reclaim()
+                .orElseGet(() -> new Apply(workload, ForeignWorkload.withAgent(model, workload)));
+    }
+
+    /** The next write that removes that cluster's agent; empty if the workload does not have it. */
+    static Optional<Injection> removal(String cluster, StatefulSet workload) {
+        return ForeignWorkload.hasAgentOf(cluster, workload)
+                ? LegacyPartition.release(workload).or(() -> Optional.of(new AgentFields(workload).removal()))
+                : Optional.empty();
     }
 
     /** Whether a changed template makes Kubernetes replace the pods. */
-    public static boolean rolls(StatefulSet workload) {
+    static boolean rolls(StatefulSet workload) {
         return "RollingUpdate".equals(workload.getSpec().getUpdateStrategy().getType());
     }
 
-    /** Empty unless the operator has raised the partition. */
-    public static Optional<Integer> ownersPartition(StatefulSet workload) {
-        return Optional.ofNullable(workload.getMetadata().getAnnotations())
-                .map(annotations -> annotations.get(OWNERS_PARTITION))
-                .filter(text -> text.matches("[0-9]{1,9}"))
-                .map(Integer::valueOf);
-    }
-
-    /** The merge patch that raises or restores the partition; empty if it is right. */
-    public Optional<Map<String, Object>> partitionPatch() {
-        int present = Optional.ofNullable(workload.getSpec().getUpdateStrategy().getRollingUpdate())
+    /** A rolling update leaves the pods below this ordinal alone. */
+    static int partition(StatefulSet workload) {
+        return Optional.ofNullable(workload.getSpec().getUpdateStrategy().getRollingUpdate())
                 .map(RollingUpdateStatefulSetStrategy::getPartition)
                 .orElse(0);
-        Optional<Integer> saved = ownersPartition(workload);
-        int owners = saved.orElse(present);
-        int wanted = Math.max(owners, partition.orElse(0));
-        if (wanted == present && saved.isPresent() == (wanted > owners)) {
-            return Optional.empty();
-        }
-        return Optional.of(Map.of(
-                "metadata",
-                Map.of("annotations", Collections.singletonMap(OWNERS_PARTITION, wanted > owners ? "" + owners : null)),
-                "spec",
-                rolls(workload)
-                        ? Map.of("updateStrategy", Map.of("rollingUpdate", Map.of("partition", wanted)))
-                        : Map.of()));
     }
 }

@@ -2,7 +2,6 @@ package io.ringrift.operator.injection;
 
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.apps.RollingUpdateStatefulSetStrategy;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.model.Revisions;
 import io.ringrift.operator.model.VolumeRestore;
@@ -62,10 +61,9 @@ public record StuckPods(List<PodObservation> neverReady, List<PodObservation> cr
 
     /** Below this ordinal the controller would make a pod from the old template again. */
     static int firstUpdated(StatefulSet workload) {
-        RollingUpdateStatefulSetStrategy strategy =
-                workload.getSpec().getUpdateStrategy().getRollingUpdate();
-        return Objects.requireNonNullElse(
-                strategy == null ? workload.getStatus().getCurrentReplicas() : strategy.getPartition(), 0);
+        return workload.getSpec().getUpdateStrategy().getRollingUpdate() == null
+                ? Objects.requireNonNullElse(workload.getStatus().getCurrentReplicas(), 0)
+                : Injection.partition(workload);
     }
 
     /** Of a pod that a StatefulSet has made. */

@@ -33,7 +33,7 @@ public final class Refusals {
     private record Refused(HasMetadata wanted, String words, Instant until) {}
 
     /** Whether the API server has judged what it was sent; else it is asked again soon, for this object and all others. */
-    static boolean isRefusal(KubernetesClientException answer) {
+    public static boolean isRefusal(KubernetesClientException answer) {
         return answer.getCode() > 0 && !TROUBLE_OF_THE_SERVERS.contains(answer.getCode());
     }
 

@@ -14,6 +14,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
+import io.ringrift.operator.admission.io.PodDryRun;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.kube.ObjectApplier;
 import io.ringrift.operator.kube.ObjectWrites;
@@ -24,6 +25,7 @@ import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.model.Ownership;
 import io.ringrift.operator.storage.io.Claims;
+import io.ringrift.operator.workload.TemplateDigest;
 import java.net.HttpURLConnection;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -159,8 +161,26 @@ public final class ClusterObjects {
             }
             return applier.request(wanted, live)
                     .flatMap(request -> writes.write(
-                            wanted, () -> owner.write(model, request), now -> remember(now, live, context)));
+                            wanted,
+                            () -> {
+                                live.ifPresent(stored -> tryPods(stored, wanted));
+                                return owner.write(model, request);
+                            },
+                            now -> remember(now, live, context)));
         });
+    }
+
+    private void tryPods(HasMetadata stored, HasMetadata wanted) {
+        if (stored instanceof StatefulSet before
+                && wanted instanceof StatefulSet after
+                && TemplateDigest.differ(before, after)) {
+            new PodDryRun(oneTry)
+                    .check(oneTry.call(once -> once.resource(after)
+                            .dryRun()
+                            .fieldManager(ObjectApplier.FIELD_MANAGER)
+                            .forceConflicts()
+                            .serverSideApply()));
+        }
     }
 
     /** Changes the named keys of a user's Secret and nothing else of it. Where it has changed meanwhile the next look decides anew. */

@@ -10,6 +10,7 @@ import io.ringrift.operator.disruption.BudgetPlan;
 import io.ringrift.operator.disruption.DisruptionPlanner;
 import io.ringrift.operator.disruption.DisruptionView;
 import io.ringrift.operator.disruption.DisruptionViewBuilder;
+import io.ringrift.operator.disruption.RollShadow;
 import io.ringrift.operator.drill.DrillPlan;
 import io.ringrift.operator.drill.DrillPlanner;
 import io.ringrift.operator.drill.DrillView;
@@ -62,12 +63,18 @@ record Plan(
      * from both, and says which pods must stay.
      */
     static Plan decide(Observation observed) {
+        RingRiftClusterStatus known = remembered(observed);
+        Plan plan = decide(observed, known, observed.model().remembering(known.replicatedState()));
+        // Only a plan shows that a suspension begins, and Raft must not stop in between.
+        return RollShadow.model(plan.disruptions())
+                .map(model -> decide(observed, known, model))
+                .orElse(plan);
+    }
+
+    private static Plan decide(Observation observed, RingRiftClusterStatus known, ClusterModel model) {
         RingRiftCluster cluster = observed.cluster();
         ClusterObservation seen = observed.seen();
         Instant now = observed.now();
-        RingRiftClusterStatus known = remembered(observed);
-        ClusterModel model = observed.model().remembering(known.replicatedState());
-
         SoakInput soak = observed.soakInput();
         Decision staged = RolloutPlanner.decide(
                 cluster,

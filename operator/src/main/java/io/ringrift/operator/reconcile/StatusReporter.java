@@ -1,5 +1,6 @@
 package io.ringrift.operator.reconcile;
 
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.RingRiftCluster;
@@ -20,6 +21,7 @@ import io.ringrift.operator.status.RefusedSpec;
 import io.ringrift.operator.status.RolledOutCondition;
 import io.ringrift.operator.status.SecurityConditions;
 import io.ringrift.operator.status.StatusReport;
+import io.ringrift.operator.status.Transitions;
 import io.ringrift.operator.status.VolumeConditions;
 import io.ringrift.operator.status.io.StatusRecorder;
 import io.ringrift.operator.status.io.StatusWriter.StaleException;
@@ -64,7 +66,14 @@ final class StatusReporter {
             Outcome outcome,
             Context<RingRiftCluster> context)
             throws StaleException {
-        if (outcome.pods().isEmpty()) {
+        if (outcome.pods().isEmpty()
+                || outcome.pods()
+                        .get()
+                        .done()
+                        .obstacle()
+                        .filter(Obstacle::isWorkload)
+                        .filter(Obstacle::isUnanswered)
+                        .isPresent()) {
             return recorded;
         }
         Facts facts = facts(
@@ -92,8 +101,18 @@ final class StatusReporter {
         status = RefusedSpec.addTo(status, recorded, observed.accepted().problems(), observed.now());
         RingRiftCluster reported = statuses.write(recorded, status, context);
         metrics.silent(observed.id(), observed.seen().silent().size());
+        observed.foreign()
+                .filter(any -> SidecarInjector.isKept(recorded))
+                .ifPresent(workload -> warnOwner(workload, recorded, reported));
         acknowledgeDirective(plan, reported);
         return reported;
+    }
+
+    /** The owner of an adopted StatefulSet may never look at the resource. */
+    private void warnOwner(StatefulSet workload, RingRiftCluster before, RingRiftCluster after) {
+        Transitions.between(before.knownStatus(), after.knownStatus()).stream()
+                .filter(news -> news.reason().equals("WorkloadRefused"))
+                .forEach(news -> statuses.events().publish(workload, news));
     }
 
     private Facts facts(

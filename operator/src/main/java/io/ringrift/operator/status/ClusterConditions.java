@@ -1,6 +1,7 @@
 package io.ringrift.operator.status;
 
 import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.injection.ForeignWorkload;
@@ -88,7 +89,9 @@ final class ClusterConditions {
                 .ifPresent(words -> troubles.add(
                         new Reason("TemplateRefused", sentence(words) + " The running pods are unchanged.")));
         objectsMissing().ifPresent(troubles::add);
-        blocked().ifPresent(reason -> troubles.add(new Reason("Workload" + reason.word(), reason.sentence())));
+        blocked()
+                .filter(reason -> !reason.word().equals("TemplateRefused"))
+                .ifPresent(reason -> troubles.add(new Reason("Workload" + reason.word(), reason.sentence())));
         ForeignDisks.advice(facts.cluster(), seen)
                 .ifPresent(words -> troubles.add(new Reason(ForeignDisks.REASON, words)));
         DurabilityCondition.unwritable(facts.cluster(), seen)
@@ -372,7 +375,11 @@ final class ClusterConditions {
         return facts.workload().flatMap(state -> switch (state) {
             case ForeignWorkload.State.NotPossible(String word, String sentence) ->
                 Optional.of(new Reason(word, sentence));
-            case ForeignWorkload.State.Invited invited -> Optional.empty();
+            case ForeignWorkload.State.Invited(StatefulSet workload) ->
+                templateRefusal()
+                        .filter(any -> !ForeignWorkload.hasAgentOf(
+                                facts.cluster().getMetadata().getName(), workload))
+                        .map(words -> new Reason("TemplateRefused", sentence(words)));
         });
     }
 

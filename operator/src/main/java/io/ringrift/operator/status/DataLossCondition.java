@@ -79,7 +79,7 @@ final class DataLossCondition {
     static Optional<String> majorityGone(RingRiftCluster cluster, ClusterObservation seen) {
         Map<String, String> losses = seen.dataLoss();
         if (losses.isEmpty()) {
-            return StateCopies.majorityGone(cluster);
+            return StateCopies.majorityGone(cluster, seen);
         }
         int next = cluster.getSpec().consensus().recoveryGeneration() + 1;
         // The way out that agents name besides is that of a cluster without an operator.

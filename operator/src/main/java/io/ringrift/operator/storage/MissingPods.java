@@ -74,7 +74,8 @@ public final class MissingPods {
                 .anyMatch(claim -> !claimed.contains(claim));
     }
 
-    private static Pod pod(StatefulSet workload, String member, int ordinal) {
+    /** The pod that the controller makes from the present template. */
+    public static Pod pod(StatefulSet workload, String member, int ordinal) {
         PodTemplateSpec template = workload.getSpec().getTemplate();
         List<PersistentVolumeClaim> claims = workload.getSpec().getVolumeClaimTemplates();
         List<Volume> volumes = new ArrayList<>();
@@ -89,6 +90,7 @@ public final class MissingPods {
                 .withNewMetadata()
                 .withNamespace(workload.getMetadata().getNamespace())
                 .withName(member)
+                .withGenerateName(workload.getMetadata().getName() + "-")
                 .withAnnotations(template.getMetadata().getAnnotations())
                 .withFinalizers(template.getMetadata().getFinalizers())
                 .withLabels(template.getMetadata().getLabels())

@@ -110,14 +110,21 @@ public final class StateCopies {
     }
 
     /** Says that too few copies are left for Raft to start by itself, if so. In the shadow the agents say that. */
-    public static Optional<String> majorityGone(RingRiftCluster cluster) {
+    public static Optional<String> majorityGone(RingRiftCluster cluster, ClusterObservation seen) {
         RingRiftClusterStatus status = cluster.knownStatus();
         return Optional.ofNullable(status.suspension())
                 .filter(any ->
-                        status.holdsState() && !cluster.getSpec().consensus().shadow())
+                        status.holdsState() && !cluster.getSpec().consensus().shadow() && !haveLeader(status, seen))
                 .filter(suspension -> Cause.of(suspension) != Cause.RESUMING)
                 .filter(suspension -> 2 * suspension.copies().size() <= suspension.voters())
                 .map(suspension -> SuspensionMessages.majorityGone(cluster, suspension));
+    }
+
+    /** Whether Raft works in the shadow. It may do so with few copies, because a voter leaves the group before its pod ends. */
+    public static boolean haveLeader(RingRiftClusterStatus status, ClusterObservation seen) {
+        return seen.members().stream()
+                .flatMap(member -> peerWithLog(member, status, seen).stream())
+                .anyMatch(AgentReport.RaftPeer::available);
     }
 
     /** Whether Raft runs with the log at every voter, so that it can spare one and copy the log to its next pod. */

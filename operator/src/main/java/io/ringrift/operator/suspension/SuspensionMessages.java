@@ -59,8 +59,10 @@ public final class SuspensionMessages {
         if (cluster.getSpec().workloadRef() != null) {
             return "The state is only in the emptyDirs of "
                     + UnreachableMembers.names(kept.keySet().stream().sorted().toList())
-                    + ". The operator replaces none of them, but cannot stop the StatefulSet's owner: a rolling update,"
-                    + " a scale-in or a node drain erases their copies. Set spec.consensus.shadow to true first.";
+                    + ". The operator starts no update of them. "
+                    + (cluster.voterNames().size() > 1
+                            ? "While the StatefulSet replaces pods, Raft runs in the shadow and copies the state. Losing most of them at once erases it."
+                            : "With one voter, a rolling update or a node drain erases the state.");
         }
         boolean budget = cluster.getSpec().disruptionBudget()
                 || cluster.getSpec().knownWork().holdsDrains();

@@ -1,7 +1,9 @@
 package io.ringrift.operator.workload;
 
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.ringrift.operator.api.PortsSpec;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.PodAgent;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -51,6 +53,19 @@ public final class PodAnnotations {
                 .removeIf(entry -> items(owners.getOrDefault(entry.getKey(), entry.getValue()))
                         .equals(items(entry.getValue())));
         return wanted;
+    }
+
+    /** Whether that annotation is one of these lists, and has nothing but the agent's ports or volumes. */
+    public static boolean listsOnlyTheAgent(PodTemplateSpec template, String key) {
+        Set<String> items = items(template.getMetadata().getAnnotations().get(key));
+        List<String> ports = PodAgent.in(template.getSpec()).stream()
+                .flatMap(agent -> agent.getPorts().stream())
+                .map(port -> port.getContainerPort().toString())
+                .toList();
+        return !items.isEmpty()
+                && (key.equals(EVICTABLE_VOLUMES)
+                        ? items.stream().allMatch(AgentVolumes::isOurs)
+                        : BYPASSED_PORTS.contains(key) && ports.containsAll(items));
     }
 
     private static List<String> ports(ClusterModel model) {

@@ -1,9 +1,11 @@
 package io.ringrift.operator.workload;
 
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Digest;
+import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.ServerDefaults;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +23,15 @@ public final class TemplateDigest {
     /** Digest of everything that a resource says, but for its number of members, which an autoscaler may write all day. */
     public static String ofWish(RingRiftClusterSpec spec) {
         return Digest.ofJson(spec.withReplicas(1));
+    }
+
+    /** Whether a change from one StatefulSet to the other replaces the pods. */
+    public static boolean differ(StatefulSet one, StatefulSet other) {
+        return !Objects.equals(in(one), in(other));
+    }
+
+    private static String in(StatefulSet workload) {
+        return workload.getSpec().getTemplate().getMetadata().getAnnotations().get(Labels.TEMPLATE);
     }
 
     public static String of(ClusterModel model) {

@@ -24,6 +24,7 @@ import net.jqwik.api.Tag;
 /**
  * Random edits of stage, modes, template, image and replicas, also refused and undone ones and images that do not start.
  * Drains, a pool, jobs, operator restarts and a silent Prometheus come on top, on our StatefulSet or an adopted one.
+ * Its owner deploys releases, sets partitions and loses the annotation.
  */
 class CrossFeatureProperties {
     private static final Duration FINISH_WITHIN = Duration.ofMinutes(2);
@@ -48,6 +49,7 @@ class CrossFeatureProperties {
         private final Random random;
         private final boolean adopted;
         private final boolean volumes;
+        private final boolean parallel;
 
         /** Jobs keep most pods anyway, which would hide the lack of another hold. */
         private final boolean hasJobs;
@@ -71,6 +73,9 @@ class CrossFeatureProperties {
             this.hasJobs = random.nextInt(3) != 0;
             this.operator = new SimulatedOperator(spec());
             operator.world.oldKubelets = random.nextBoolean();
+            this.parallel = random.nextBoolean();
+            operator.world.adopted.ifPresent(
+                    set -> set.stored.getSpec().setPodManagementPolicy(parallel ? "Parallel" : "OrderedReady"));
             this.pool = new SimulatedPool(operator, FINISH_WITHIN);
         }
 
@@ -89,15 +94,24 @@ class CrossFeatureProperties {
             wrongImage = false;
             paused = false;
             operator.queries = QueryResults.NONE;
+            operator.world.adopted.ifPresent(set -> {
+                set.setPartition(0);
+                set.invite(true);
+            });
             edit();
             operator.until(() -> {
                 step();
-                return operator.isSettled() && pool.isSettled() && operator.world.jobs.isEmpty();
+                return operator.isSettled()
+                        && pool.isSettled()
+                        && operator.world.jobs.isEmpty()
+                        && operator.world.adopted.stream()
+                                .allMatch(set ->
+                                        operator.world.pods.values().stream().allMatch(set::runsLastRelease));
             });
             assertThat(operator.status().suspension()).isNull();
             assertThat(operator.status().disruptions()).isEmpty();
             assertThat(operator.world.images()).containsOnly("agent:" + image);
-            operator.world.adopted.ifPresent(set -> assertThat(set.partition()).isZero());
+
             assertThat(operator.events).doesNotContain("DataLoss");
         }
 
@@ -174,7 +188,7 @@ class CrossFeatureProperties {
 
         private void disturb() {
             List<String> alive = operator.world.alive();
-            switch (random.nextInt(19)) {
+            switch (random.nextInt(23)) {
                 case 0, 1 -> stage = random.nextInt(5);
                 case 2 -> stage = 4;
                 case 3 -> bully = !bully && random.nextBoolean();
@@ -197,11 +211,23 @@ class CrossFeatureProperties {
                 case 15 -> operator.queries = operator.queries.equals(SILENT) ? QueryResults.NONE : SILENT;
                 case 16 -> paused = !paused && random.nextBoolean();
                 case 17 -> evictAsAStranger();
+                case 18 -> operator.stalled = true;
+                case 19, 20, 21 -> operator.world.adopted.ifPresent(this::editAsTheOwner);
                 default -> operator.restart();
             }
             // The only voter of a cluster without volumes is never replaced, so such a roll would not end.
             replicas = volumes ? replicas : Math.max(3, replicas);
             edit();
+        }
+
+        private void editAsTheOwner(SimulatedStatefulSet set) {
+            // With Parallel, Kubernetes would delete a voter while another is down, and nobody could stop it.
+            boolean safe = !parallel || operator.world.pods.keySet().stream().allMatch(operator.world::isReady);
+            switch (safe ? random.nextInt(4) : 0) {
+                case 0 -> set.invite(random.nextBoolean());
+                case 1 -> set.setPartition(random.nextBoolean() ? 0 : random.nextInt(replicas + 1));
+                default -> set.deploy();
+            }
         }
 
         /** A descheduler asks only the budget. That protects a job once the operator has seen it. */

@@ -88,6 +88,9 @@ final class SimulatedCluster {
         });
         adopted.ifPresent(set -> set.control(this));
         replicate();
+        if (adopted.isPresent()) {
+            alive().forEach(member -> setReady(pods.get(member), isReady(member)));
+        }
         if (queueIsOn()) {
             jobs.values().removeIf(job -> !job.ends().isAfter(now));
             heldWhenStopped = held();
@@ -213,6 +216,15 @@ final class SimulatedCluster {
                         .getInitContainerStatuses()
                         .getFirst()
                         .getReady();
+    }
+
+    /** A voter that runs Raft is ready once it has the log. */
+    boolean isReady(String member) {
+        return runs(member)
+                && agents.containsKey(member)
+                && (logs.contains(member)
+                        || !runsRaft(member)
+                        || !agents.get(member).voters().contains(member));
     }
 
     List<String> running() {
@@ -359,7 +371,11 @@ final class SimulatedCluster {
                     .endLastState();
         }
         pod.getStatus().setInitContainerStatuses(List.of(status.build()));
-        String ready = starts ? "True" : "False";
+        setReady(pod, starts);
+    }
+
+    private void setReady(Pod pod, boolean isReady) {
+        String ready = isReady ? "True" : "False";
         if (pod.getStatus().getConditions().stream().noneMatch(condition -> ready.equals(condition.getStatus()))) {
             pod.getStatus()
                     .setConditions(List.of(new PodConditionBuilder()

@@ -17,9 +17,12 @@ import io.ringrift.operator.disruption.AgentUpdate;
 import io.ringrift.operator.disruption.DisruptionPlan;
 import io.ringrift.operator.disruption.DisruptionPlanner;
 import io.ringrift.operator.disruption.DisruptionView;
+import io.ringrift.operator.disruption.DrainPlan;
 import io.ringrift.operator.disruption.ScaleIn;
 import io.ringrift.operator.drill.ProbeResults;
 import io.ringrift.operator.injection.ForeignWorkload;
+import io.ringrift.operator.injection.Injection;
+import io.ringrift.operator.injection.StuckPods;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Clusters;
 import io.ringrift.operator.model.Transition;
@@ -30,6 +33,7 @@ import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.podupdate.RollMemory;
+import io.ringrift.operator.podupdate.RollPod;
 import io.ringrift.operator.podupdate.RollStep;
 import io.ringrift.operator.rollout.QueryResults;
 import io.ringrift.operator.rollout.Setting;
@@ -55,7 +59,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Applies the operator's plans to a simulated cluster. It fails if a pod goes before the deadline of its job. */
-final class SimulatedOperator {
+final class SimulatedOperator implements DisruptionPlan.Effects {
     final RingRiftCluster cluster;
     final SimulatedCluster world;
     final List<String> events = new ArrayList<>();
@@ -67,6 +71,10 @@ final class SimulatedOperator {
     private Optional<PodDisruptionBudget> budget = Optional.empty();
     QueryResults queries = QueryResults.NONE;
     boolean asked = true;
+
+    /** The roll has been blocked for minutes. */
+    boolean stalled;
+
     private boolean watching;
 
     SimulatedOperator(String spec) {
@@ -130,7 +138,7 @@ final class SimulatedOperator {
         Plan plan = Plan.decide(observed);
         record(plan.status());
         ClusterModel model = observed.model();
-        configureAgents(model, plan);
+        configureAgents(plan.disruptions().model(), plan);
         if (asked) {
             plan.budget()
                     .hold()
@@ -146,11 +154,11 @@ final class SimulatedOperator {
                     .with()
                     .model(plan.disruptions().model().with(world.workload))
                     .pods(List.copyOf(world.pods.values()))
-                    .memory(new RollMemory(Optional.of(Instant.EPOCH), Set.of(), Set.of(), false))
+                    .memory(new RollMemory(Optional.of(Instant.EPOCH), Set.of(), Set.of(), stalled))
                     .mountsExist(true)
                     .build();
             DisruptionPlan planned = DisruptionPlanner.plan(view, roll -> world.standings());
-            apply(planned);
+            planned.applyTo(this);
             report(observed, plan, planned);
         }
         asked = true;
@@ -272,31 +280,49 @@ final class SimulatedOperator {
                 .forEach(this::remove);
     }
 
-    private void apply(DisruptionPlan plan) {
-        plan.injection().ifPresent(change -> world.adopted.orElseThrow().apply(change));
-        watching = plan.watchQueue();
-        cordons = watching ? plan.drains().cordons() : Map.of();
-        cluster.setStatus(status().withWork(plan.drains().status().orElse(null)));
-        if (plan.drains().vacate().stream()
-                .filter(pod -> evictAsPlanned(pod.name()))
-                .toList()
-                .isEmpty()) {
-            if (plan.step() instanceof RollStep.Evict evict) {
-                evict.pods().forEach(pod -> evictAsPlanned(pod.name()));
-            }
-            plan.update().ifPresent(this::update);
+    @Override
+    public void inject(Injection change) {
+        world.adopted.orElseThrow().apply(change);
+    }
+
+    @Override
+    public void drain(DrainPlan drains, boolean watchQueue) {
+        watching = watchQueue;
+        cordons = watching ? drains.cordons() : Map.of();
+        cluster.setStatus(status().withWork(drains.status().orElse(null)));
+    }
+
+    @Override
+    public boolean vacate(List<RollPod> pods) {
+        return pods.stream().map(pod -> evictAsPlanned(pod.name())).toList().contains(true);
+    }
+
+    @Override
+    public void roll(RollStep step) {
+        stalled &= step instanceof RollStep.Wait;
+        if (step instanceof RollStep.Evict evict) {
+            evict.pods().forEach(pod -> evictAsPlanned(pod.name()));
         }
-        for (WorkProtection.Change change : plan.annotations()) {
+    }
+
+    @Override
+    public void annotate(List<WorkProtection.Change> changes) {
+        for (WorkProtection.Change change : changes) {
             change.annotations()
                     .forEach((key, value) -> change.pod()
                             .getMetadata()
                             .getAnnotations()
                             .compute(key, (same, old) -> value.orElse(null)));
         }
-        plan.stuck().ifPresent(stuck -> stuck.neverReady().forEach(pod -> evictAsPlanned(pod.name())));
     }
 
-    private void update(AgentUpdate step) {
+    @Override
+    public void evictStuck(StuckPods pods) {
+        pods.neverReady().forEach(pod -> evictAsPlanned(pod.name()));
+    }
+
+    @Override
+    public void updateAgent(AgentUpdate step) {
         if (step.action().orElse(null) instanceof AgentUpdate.SetImage set) {
             events.add("AgentUpdated");
             world.setImage(step.pod().name(), set.image(), set.annotations());

@@ -1,7 +1,7 @@
 package io.ringrift.operator.reconcile;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -14,11 +14,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** An adopted StatefulSet and Kubernetes' controller, whose rolling update waits only for the readiness of updated pods. */
+/** An adopted StatefulSet and Kubernetes' controller, which asks nobody before it deletes a pod. */
 final class SimulatedStatefulSet {
     private static final String REVISION = "controller-revision-hash";
 
+    private static final String RELEASE = "release";
+
     final StatefulSet stored;
+    private int release;
     private final Map<String, PodTemplateSpec> revisions = new HashMap<>();
 
     SimulatedStatefulSet(int replicas) {
@@ -32,25 +35,38 @@ final class SimulatedStatefulSet {
                 """.formatted(replicas), StatefulSet.class);
     }
 
-    int partition() {
-        return stored.getSpec().getUpdateStrategy().getRollingUpdate().getPartition();
+    void setPartition(int partition) {
+        stored.getSpec().getUpdateStrategy().getRollingUpdate().setPartition(partition);
+    }
+
+    void invite(boolean invited) {
+        stored.getMetadata().setAnnotations(invited ? Map.of(ForeignWorkload.INVITATION, "demo") : Map.of());
+    }
+
+    /** The owner deploys a new release. */
+    void deploy() {
+        release++;
+        setTemplate(stored.getSpec().getTemplate());
+    }
+
+    boolean runsLastRelease(Pod pod) {
+        return pod.getMetadata().getLabels().get(RELEASE).equals("" + release);
     }
 
     void apply(Injection change) {
-        change.partitionPatch().map(new ObjectMapper()::<JsonNode>valueToTree).ifPresent(patch -> {
-            String saved = patch.at("/metadata/annotations")
-                    .get(Injection.OWNERS_PARTITION)
-                    .textValue();
-            stored.getMetadata().getAnnotations().compute(Injection.OWNERS_PARTITION, (key, old) -> saved);
-            stored.getSpec()
-                    .getUpdateStrategy()
-                    .getRollingUpdate()
-                    .setPartition(patch.at("/spec/updateStrategy/rollingUpdate/partition")
-                            .intValue());
+        assertThat(change).isInstanceOfSatisfying(Injection.Apply.class, apply -> {
+            assertThat(apply.wanted().getSpec().getUpdateStrategy()).isNull();
+            setTemplate(apply.wanted().getSpec().getTemplate());
         });
-        change.template()
-                .ifPresent(
-                        wanted -> stored.getSpec().setTemplate(wanted.getSpec().getTemplate()));
+    }
+
+    private void setTemplate(PodTemplateSpec template) {
+        stored.getSpec()
+                .setTemplate(template.edit()
+                        .editMetadata()
+                        .addToLabels(RELEASE, "" + release)
+                        .endMetadata()
+                        .build());
     }
 
     /** Creates the missing pods, and deletes at most one outdated pod. */
@@ -66,7 +82,7 @@ final class SimulatedStatefulSet {
         int replicas = stored.getSpec().getReplicas();
         Set<String> before = Set.copyOf(world.pods.keySet());
         for (int ordinal = 0; ordinal < replicas; ordinal++) {
-            String revision = ordinal < partition() ? status.getCurrentRevision() : update;
+            String revision = ordinal < Injection.partition(stored) ? status.getCurrentRevision() : update;
             world.pods.computeIfAbsent("demo-" + ordinal, name -> {
                 Pod pod = world.pod(name, revisions.get(revision));
                 pod.getMetadata().getLabels().put(REVISION, revision);
@@ -74,15 +90,19 @@ final class SimulatedStatefulSet {
                 return pod;
             });
         }
+        boolean ordered = !"Parallel".equals(stored.getSpec().getPodManagementPolicy());
+        if (ordered && !world.pods.keySet().stream().allMatch(world::isReady)) {
+            return;
+        }
         for (int ordinal = replicas - 1; ordinal >= 0; ordinal--) {
             String name = "demo-" + ordinal;
             if (!update.equals(world.pods.get(name).getMetadata().getLabels().get(REVISION))) {
-                if (ordinal >= partition()) {
+                if (ordinal >= Injection.partition(stored)) {
                     world.delete(name);
                 }
                 return;
             }
-            if (!before.contains(name) || !world.runs(name)) {
+            if (!before.contains(name) || !world.isReady(name)) {
                 return;
             }
         }

@@ -2,7 +2,6 @@ package io.ringrift.operator.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringrift.operator.injection.Injection;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Clusters;
 import java.time.Duration;
@@ -91,20 +90,49 @@ class WayBackTest {
     }
 
     @Test
-    void aRollbackStopsTheAdoptedRollThatTheOperatorHasStartedAndTheOwnersPartitionReturns() {
+    void aRollbackHoldsNoReleaseBackAndRaftRunsOnlyUntilTheLastVoterHasTheLog() {
         start(ADOPTED, "");
-        adopted().stored.getSpec().getUpdateStrategy().getRollingUpdate().setPartition(1);
         edit(4, "image: faulty");
         operator.until(() -> operator.world.alive().size() == 2);
         edit(0, "image: faulty");
-        operator.steps(30);
-        assertThat(operator.world.logs).containsExactly("demo-0", "demo-1");
-        assertThat(adopted().partition()).isEqualTo(2);
+        // The second release begins while Raft is off.
+        for (int release = 0; release < 2; release++) {
+            adopted().deploy();
+            operator.steps(30);
+            assertThat(operator.world.pods.values()).allMatch(adopted()::runsLastRelease);
+            assertEveryVoterHasTheLogAndRaftIsOff();
+        }
+    }
 
-        edit(4, "image: faulty");
-        operator.steps(40);
-        assertThat(adopted().partition()).isEqualTo(1);
-        assertThat(Injection.ownersPartition(adopted().stored)).isEmpty();
+    @Test
+    void theOwnersPartitionHaltsAnUpdateOfTheAgent() {
+        start(ADOPTED, "");
+        edit(4, "resources: {limits: {memory: 1Gi}}");
+        operator.until(() -> operator.world.alive().size() == 2);
+        adopted().setPartition(3);
+        edit(0, "resources: {limits: {memory: 1Gi}}");
+        operator.steps(30);
+        assertThat(operator.condition("PodsUpdated").getMessage()).contains("has the partition 3");
+        assertEveryVoterHasTheLogAndRaftIsOff();
+    }
+
+    @Test
+    void aLostAnnotationKeepsTheAgentOfAClusterWithState() {
+        start(ADOPTED, "");
+        List<String> before = uids();
+        adopted().invite(false);
+        operator.steps(10);
+        assertThat(operator.condition("Degraded").getMessage()).contains("ringrift.io/remove-agent=demo");
+        adopted().invite(true);
+        operator.until(operator::isSettled);
+        assertThat(uids()).isEqualTo(before);
+    }
+
+    private void assertEveryVoterHasTheLogAndRaftIsOff() {
+        assertThat(operator.world.logs).hasSize(3);
+        assertThat(operator.world.agents.values())
+                .noneMatch(agent -> agent.modes().raftEnabled());
+        assertThat(operator.events).doesNotContain("DataLoss");
     }
 
     private void start(String kind, String mirror) {

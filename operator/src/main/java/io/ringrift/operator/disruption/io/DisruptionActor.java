@@ -2,17 +2,25 @@ package io.ringrift.operator.disruption.io;
 
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.ringrift.operator.api.WorkSpec;
+import io.ringrift.operator.disruption.AgentUpdate;
 import io.ringrift.operator.disruption.DisruptionPlan;
+import io.ringrift.operator.disruption.DrainPlan;
+import io.ringrift.operator.injection.Injection;
+import io.ringrift.operator.injection.StuckPods;
 import io.ringrift.operator.injection.io.SidecarInjector;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.model.Transition;
+import io.ringrift.operator.podupdate.RollPod;
 import io.ringrift.operator.podupdate.RollProgress;
+import io.ringrift.operator.podupdate.RollStep;
 import io.ringrift.operator.podupdate.io.PodRoller;
+import io.ringrift.operator.work.WorkProtection;
 import io.ringrift.operator.work.io.QueueWatcher;
 import io.ringrift.operator.work.io.QueueWatcher.Purpose;
 import io.ringrift.operator.workload.io.PodPatch;
 import io.ringrift.operator.workload.io.PodPatcher;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -33,34 +41,81 @@ public record DisruptionActor(
             RollProgress progress, Optional<Obstacle> obstacle, Optional<String> stuck, Optional<Duration> recheck) {}
 
     public Result apply(ResourceID cluster, WorkSpec work, DisruptionPlan plan, Consumer<Transition> news) {
-        Optional<Obstacle> notInjected = plan.injection().flatMap(injector::apply);
-        if (plan.watchQueue()) {
-            queues.watch(cluster, plan.drains().cordons(), purpose(work, plan), work.needsNodes());
-        } else {
-            queues.stopWatching(cluster);
+        var run = new Run(cluster, work, plan, news);
+        plan.applyTo(run);
+        return new Result(run.progress, run.obstacle, run.stuck.or(plan::warning), run.recheck);
+    }
+
+    /** Makes the requests of one plan, and collects their outcomes. */
+    private final class Run implements DisruptionPlan.Effects {
+        private final ResourceID cluster;
+        private final WorkSpec work;
+        private final DisruptionPlan plan;
+        private final Consumer<Transition> news;
+        private RollProgress progress;
+        private Optional<Duration> recheck;
+        private Optional<Obstacle> obstacle = Optional.empty();
+        private Optional<String> stuck = Optional.empty();
+
+        Run(ResourceID cluster, WorkSpec work, DisruptionPlan plan, Consumer<Transition> news) {
+            this.cluster = cluster;
+            this.work = work;
+            this.plan = plan;
+            this.news = news;
+            progress = plan.progress();
+            recheck = plan.recheck();
         }
-        plan.drains().events().forEach(news);
-        RollProgress progress = plan.progress();
-        Optional<Duration> recheck = plan.recheck();
-        if (!roller.vacate(cluster, plan.drains().vacate(), plan.settled())) {
-            PodRoller.Outcome rolled = roller.roll(cluster, plan.roll(), plan.step(), progress, news);
-            progress = plan.update()
-                    .flatMap(update -> updater.apply(cluster, update, news))
-                    .map(progress::doing)
-                    .orElse(rolled.progress());
+
+        @Override
+        public void inject(Injection change) {
+            obstacle = injector.apply(change);
+            if (obstacle.filter(Obstacle::isRefused).isPresent()) {
+                progress = progress.doing("the new template was refused; see the condition TemplateAccepted");
+            }
+        }
+
+        @Override
+        public void drain(DrainPlan drains, boolean watchQueue) {
+            if (watchQueue) {
+                queues.watch(cluster, drains.cordons(), purpose(work, plan), work.needsNodes());
+            } else {
+                queues.stopWatching(cluster);
+            }
+            drains.events().forEach(news);
+        }
+
+        @Override
+        public boolean vacate(List<RollPod> pods) {
+            return roller.vacate(cluster, pods, plan.settled());
+        }
+
+        @Override
+        public void roll(RollStep step) {
+            PodRoller.Outcome rolled = roller.roll(cluster, plan.roll(), step, progress, news);
+            progress = rolled.progress();
             recheck = Stream.concat(recheck.stream(), rolled.recheck().stream()).min(Duration::compareTo);
         }
-        Optional<Obstacle> notPatched = patcher.patch(
-                cluster.getNamespace().orElseThrow(),
-                plan.annotations().stream()
-                        .limit(MAX_PATCHES)
-                        .<PodPatch>map(change -> new PodPatch.Annotate(change.pod(), change.annotations()))
-                        .toList());
-        return new Result(
-                progress,
-                notInjected.or(() -> notPatched),
-                plan.stuck().flatMap(stuck -> injector.evictStuck(cluster, stuck, news)),
-                recheck);
+
+        @Override
+        public void updateAgent(AgentUpdate update) {
+            progress = updater.apply(cluster, update, news).map(progress::doing).orElse(progress);
+        }
+
+        @Override
+        public void annotate(List<WorkProtection.Change> changes) {
+            Optional<Obstacle> notPatched = patcher.patch(
+                    cluster.getNamespace().orElseThrow(),
+                    changes.stream()
+                            .limit(MAX_PATCHES)
+                            .<PodPatch>map(change -> new PodPatch.Annotate(change.pod(), change.annotations()))
+                            .toList());
+            obstacle = obstacle.or(() -> notPatched);
+        }
+
+        @Override
+        public void evictStuck(StuckPods pods) {
+            stuck = injector.evictStuck(cluster, pods, news);
+        }
     }
 
     private static Purpose purpose(WorkSpec work, DisruptionPlan plan) {

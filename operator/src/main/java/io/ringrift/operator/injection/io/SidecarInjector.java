@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import io.ringrift.operator.admission.io.PodDryRun;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.injection.AgentRemoval;
 import io.ringrift.operator.injection.ForeignWorkload;
@@ -22,7 +23,6 @@ import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.model.Transition;
-import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.HttpURLConnection;
@@ -34,13 +34,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Puts the agent into workloads that somebody else owns, and takes it out again, by server-side apply under a field manager that does
- * nothing else: the API server itself knows what is ours. May be called from any thread.
+ * Puts the agent into workloads that somebody else owns, and takes it out again. May be called from any thread.
  */
 public final class SidecarInjector {
-    /** Owns what was put into workloads of others, and the finalizer. */
-    static final String FIELD_MANAGER = "ringrift-injector";
-
     /** Kubernetes' own finalizer, which stays until the garbage collector has orphaned the resource's objects. */
     private static final String ORPHANING = "orphan";
 
@@ -51,7 +47,7 @@ public final class SidecarInjector {
     private final ObjectWrites writes;
     private final ResourceWrites finalizerWrites;
     private final StuckPodEvictor evictor;
-    private final PatchContext apply;
+    private final PodDryRun podDryRun;
 
     /** @param client with the rights to get and patch StatefulSets, to patch RingRiftClusters, and to list and evict pods */
     public SidecarInjector(KubernetesClient client, InstantSource clock) {
@@ -60,11 +56,7 @@ public final class SidecarInjector {
         this.writes = new ObjectWrites(clock, LOOK_AGAIN);
         this.finalizerWrites = new ResourceWrites(client, clock);
         this.evictor = new StuckPodEvictor(client, clock);
-        this.apply = new PatchContext.Builder()
-                .withPatchType(PatchType.SERVER_SIDE_APPLY)
-                .withFieldManager(FIELD_MANAGER)
-                .withForce(true)
-                .build();
+        this.podDryRun = new PodDryRun(patches);
     }
 
     /** The workload that the resource names, as it is stored; empty where it names none, or there is none. */
@@ -171,32 +163,42 @@ public final class SidecarInjector {
         return cluster.getMetadata().getFinalizers().contains(ForeignWorkload.FINALIZER);
     }
 
-    /** Returns why the change was not made. The partition is raised before the template changes, and restored after it. */
+    /** Returns why the change was not made. A removal is refused if the owner's containers use one of the agent's volumes. */
     public Optional<Obstacle> apply(Injection change) {
-        return change.partition().isPresent()
-                ? setPartition(change).or(() -> applyTemplate(change))
-                : applyTemplate(change).or(() -> setPartition(change));
+        StatefulSet subject = change instanceof Injection.Apply apply ? apply.wanted() : change.workload();
+        return writes.send(subject, () -> tryAndWrite(change))
+                .map(obstacle -> change instanceof Injection.Remove
+                        ? obstacle.prefaced("The agent cannot be removed from StatefulSet " + obstacle.name())
+                        : obstacle);
     }
 
-    private Optional<Obstacle> setPartition(Injection change) {
-        StatefulSet workload = change.workload();
-        return change.partitionPatch()
-                .map(Json::encode)
-                .flatMap(patch -> writes.send(
-                        workload,
-                        () -> patches.call(
-                                once -> once.resource(workload).patch(PatchContext.of(PatchType.JSON_MERGE), patch))));
+    private void tryAndWrite(Injection change) {
+        try {
+            if (!(change instanceof Injection.CleanUp)) {
+                podDryRun.check(write(change, List.of("All")));
+            }
+            write(change, List.of());
+        } catch (KubernetesClientException e) {
+            // After a conflict, the next reconciliation plans from the changed workload.
+            if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
+                throw e;
+            }
+        }
     }
 
-    /** The API server refuses a removal if the owner's containers use what came with the agent, such as its volumes. */
-    private Optional<Obstacle> applyTemplate(Injection change) {
-        return change.template()
-                .flatMap(wanted -> writes.send(
-                                wanted,
-                                () -> patches.call(once -> once.resource(wanted).patch(apply, wanted)))
-                        .map(obstacle -> wanted.getSpec() == null
-                                ? obstacle.prefaced("The agent cannot be removed from StatefulSet " + obstacle.name())
-                                : obstacle));
+    private StatefulSet write(Injection change, List<String> dryRun) {
+        var options = new PatchContext.Builder().withDryRun(dryRun).withPatchType(PatchType.STRATEGIC_MERGE);
+        String body = switch (change) {
+            case Injection.Remove remove -> remove.patch();
+            case Injection.CleanUp cleanUp -> cleanUp.patch();
+            case Injection.Apply apply -> {
+                options.withPatchType(PatchType.SERVER_SIDE_APPLY)
+                        .withFieldManager(Injection.FIELD_MANAGER)
+                        .withForce(true);
+                yield client.getKubernetesSerialization().asJson(apply.wanted());
+            }
+        };
+        return patches.call(once -> once.resource(change.workload()).patch(options.build(), body));
     }
 
     /**

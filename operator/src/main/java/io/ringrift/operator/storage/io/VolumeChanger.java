@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.ringrift.operator.admission.io.PodDryRun;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.kube.ObjectWrites;
 import io.ringrift.operator.kube.OneTry;
@@ -21,6 +22,7 @@ import io.ringrift.operator.storage.MissingPods;
 import io.ringrift.operator.storage.StorageOrigin;
 import io.ringrift.operator.storage.VolumeReport;
 import io.ringrift.operator.workload.DesiredStatefulSet;
+import io.ringrift.operator.workload.TemplateDigest;
 import java.net.HttpURLConnection;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -68,7 +70,7 @@ public final class VolumeChanger {
             if (!refusals.isEmpty()) {
                 return new Result(VolumeReport.refused(refusals), true);
             }
-            List<Obstacle> obstacles = obstaclesOfSuccessor(model);
+            List<Obstacle> obstacles = obstaclesOfSuccessor(model, outdated.get());
             refusals = obstacles.stream()
                     .filter(obstacle -> !obstacle.isUnanswered())
                     .map(Obstacle::sentence)
@@ -98,10 +100,19 @@ public final class VolumeChanger {
     }
 
     /** Without a StatefulSet no lost pod returns, so the old one stays until the new one is known to be accepted. */
-    private List<Obstacle> obstaclesOfSuccessor(ClusterModel model) {
+    private List<Obstacle> obstaclesOfSuccessor(ClusterModel model, StatefulSet outdated) {
         StatefulSet successor = DesiredStatefulSet.of(model.with(Optional.empty()));
         List<Obstacle> obstacles = new ArrayList<>(claims.taken(model, successor, Optional.empty()));
-        dryRuns.send(successor, () -> create(successor, true)).ifPresent(obstacles::add);
+        dryRuns.send(successor, () -> {
+                    create(successor, true);
+                    if (TemplateDigest.differ(outdated, successor)) {
+                        new PodDryRun(client)
+                                .check(outdated.edit()
+                                        .withSpec(successor.getSpec())
+                                        .build());
+                    }
+                })
+                .ifPresent(obstacles::add);
         for (PersistentVolumeClaim template : ClaimTemplates.added(model)) {
             HasMetadata claim =
                     ClaimTemplates.claimOf(model, template, model.members().getFirst());
