@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.PodAgent;
-import io.ringrift.operator.observation.Disruptions;
+import io.ringrift.operator.observation.RecentIncidents;
 import io.ringrift.operator.work.WorkProtection;
 import io.ringrift.operator.workload.TemplateDigest;
 import java.time.Instant;
@@ -16,7 +16,7 @@ import java.util.Optional;
 /** Tells which agent image a pod was asked to have. Its spec does not, because a webhook may rewrite image names. */
 final class AgentImage {
     /** When the image was last changed in place. */
-    static final String UPDATED_AT = Disruptions.AGENT_UPDATED + "-at";
+    static final String UPDATED_AT = RecentIncidents.AGENT_UPDATED + "-at";
     /** The image that the pod's template had, a space, and the name that a webhook gave it. */
     private static final String REWRITTEN = Labels.PREFIX + "agent-image";
 
@@ -59,7 +59,7 @@ final class AgentImage {
     }
 
     static String note(Pod pod) {
-        return annotation(pod.getMetadata(), Disruptions.AGENT_UPDATED);
+        return annotation(pod.getMetadata(), RecentIncidents.AGENT_UPDATED);
     }
 
     static String annotation(ObjectMeta metadata, String key) {

@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.ringrift.operator.api.SuspensionStatus;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.PodAgent;
-import io.ringrift.operator.observation.Disruptions;
+import io.ringrift.operator.observation.RecentIncidents;
 import io.ringrift.operator.podupdate.PodHold;
 import io.ringrift.operator.podupdate.PodHold.Kind;
 import io.ringrift.operator.podupdate.PodHolds;
@@ -117,7 +117,7 @@ public record AgentUpdate(RollPod pod, PodHold hold, Optional<Action> action, bo
                 pod.getStatus().getInitContainerStatuses().contains(agent),
                 AgentImage.nameFor(pod, image),
                 Map.of(
-                        Disruptions.AGENT_UPDATED,
+                        RecentIncidents.AGENT_UPDATED,
                         restarts(agent) + " " + image,
                         AgentImage.UPDATED_AT,
                         "" + now.getEpochSecond()));

@@ -12,8 +12,8 @@ import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.node.NodeView;
 import io.ringrift.operator.observation.ClusterObservation;
-import io.ringrift.operator.observation.Disruptions;
 import io.ringrift.operator.observation.QueueObservation;
+import io.ringrift.operator.observation.RecentIncidents;
 import io.ringrift.operator.observation.SuspendedWork;
 import io.ringrift.operator.rollout.HookVerdict;
 import io.ringrift.operator.rollout.QueryResults;
@@ -83,7 +83,7 @@ record Observation(
 
     SoakInput soakInput() {
         return SoakInput.of(
-                Disruptions.of(pods, seen),
+                RecentIncidents.of(pods, seen),
                 cluster.knownStatus().knownDrills(),
                 model.spec().rollout().knownMaxIncidents(),
                 now);

@@ -17,7 +17,7 @@ import io.ringrift.operator.drill.DrillView;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.observation.AgentRestarts;
 import io.ringrift.operator.observation.ClusterObservation;
-import io.ringrift.operator.observation.Disruptions;
+import io.ringrift.operator.observation.RecentIncidents;
 import io.ringrift.operator.podupdate.RollMemory;
 import io.ringrift.operator.podupdate.RollProgress;
 import io.ringrift.operator.podupdate.RollView;
@@ -125,7 +125,7 @@ record Plan(
                         RolloutRecord.write(decision, cluster.knownStatus().rollout(), now)));
 
         if (observed.complete()) {
-            boolean notCounted = Disruptions.areNotCounted(seen);
+            boolean notCounted = RecentIncidents.areNotCounted(seen);
             rollout = rollout.withForecast(
                     Forecast.next(rollout, model.spec(), decision.state().stage(), soak, notCounted, now));
         }

@@ -1,7 +1,7 @@
 package io.ringrift.operator.status;
 
 import io.ringrift.operator.api.RolloutStatus;
-import io.ringrift.operator.observation.Disruptions;
+import io.ringrift.operator.observation.RecentIncidents;
 import io.ringrift.operator.rollout.soak.SoakProgress;
 
 /** Whether the present stage has passed its soak. It is False from a restart until the new soak has passed. */
@@ -19,7 +19,7 @@ final class SoakedCondition {
             conditions.put(TYPE, true, "NoSoak", "spec.rollout.soak is 0s.");
         } else {
             String evidence = "Stage " + facts.stage() + " has soaked for "
-                    + progress.evidence(Disruptions.areNotCounted(facts.observation())) + ".";
+                    + progress.evidence(RecentIncidents.areNotCounted(facts.observation())) + ".";
             if (hasFailed(facts)) {
                 String why = ClusterConditions.sentence(rollout.soakRestarted());
                 conditions.put(TYPE, false, "Restarted", evidence + " The soak restarted: " + why);

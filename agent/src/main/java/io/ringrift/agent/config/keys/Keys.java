@@ -186,11 +186,14 @@ public final class Keys {
             "The directory for Raft's log and the storage id.");
     public static final Key<Duration> WORK_KEEP_COMPLETED = Key.live(
             "RINGRIFT_WORK_KEEP_COMPLETED",
-            KeepTimes.TYPE,
+            RetentionParser.TYPE,
             "24h",
             "How long completed and cancelled work items stay, if there is space. The value of Raft's leader applies.");
     public static final Key<Duration> WORK_KEEP_FAILED = Key.live(
-            "RINGRIFT_WORK_KEEP_FAILED", KeepTimes.TYPE, "7d", "How long failed work items stay, if there is space.");
+            "RINGRIFT_WORK_KEEP_FAILED",
+            RetentionParser.TYPE,
+            "7d",
+            "How long failed work items stay, if there is space.");
     public static final Key<Boolean> WORK_OUTPUT_ENABLED = Key.live(
             "RINGRIFT_WORK_OUTPUT_ENABLED",
             Values.BOOLEAN,

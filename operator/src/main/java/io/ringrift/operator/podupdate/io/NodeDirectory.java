@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.ringrift.operator.kube.Pages;
+import io.ringrift.operator.kube.PagedLister;
 import io.ringrift.operator.kube.Refusals;
 import io.ringrift.operator.kube.SlowRequests;
 import io.ringrift.operator.logging.LoggerNames;
@@ -119,7 +119,7 @@ final class NodeDirectory {
         Map<String, String> texts = new HashMap<>();
         Map<List<Taint>, List<Taint>> taints = new HashMap<>();
         try {
-            Pages.forEach(client.nodes(), node -> {
+            PagedLister.forEach(client.nodes(), node -> {
                 if (isSchedulable(node)) {
                     nodes.add(new Schedulable(
                             once(texts, node.getMetadata().getName()),

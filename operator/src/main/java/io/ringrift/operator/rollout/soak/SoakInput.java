@@ -3,7 +3,7 @@ package io.ringrift.operator.rollout.soak;
 import io.ringrift.operator.api.DrillStatus;
 import io.ringrift.operator.api.DrillsStatus;
 import io.ringrift.operator.model.Incident;
-import io.ringrift.operator.observation.Disruptions;
+import io.ringrift.operator.observation.RecentIncidents;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -25,17 +25,17 @@ public record SoakInput(List<Incident> incidents, List<Instant> planned, int max
     private static final Duration SETTLING = Duration.ofMinutes(1);
 
     /** A time in the future comes from a node with a wrong clock, and would hide everything before it. */
-    public static SoakInput of(Disruptions disruptions, DrillsStatus drills, int maxIncidents, Instant now) {
+    public static SoakInput of(RecentIncidents recent, DrillsStatus drills, int maxIncidents, Instant now) {
         Stream<Instant> drilled = Stream.of(drills.rollback(), drills.failover())
                 .filter(Objects::nonNull)
                 .map(DrillStatus::finished)
                 .filter(Objects::nonNull)
                 .map(Instant::parse);
         return new SoakInput(
-                disruptions.incidents().stream()
+                recent.incidents().stream()
                         .filter(incident -> !incident.time().isAfter(now))
                         .toList(),
-                Stream.concat(disruptions.planned().stream(), drilled)
+                Stream.concat(recent.planned().stream(), drilled)
                         .filter(time -> time.isBefore(now.plus(SETTLING)))
                         .toList(),
                 maxIncidents);

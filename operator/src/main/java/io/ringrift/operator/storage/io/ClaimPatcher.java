@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.ringrift.operator.kube.ObjectWrites;
 import io.ringrift.operator.kube.OneTry;
-import io.ringrift.operator.kube.Pages;
+import io.ringrift.operator.kube.PagedLister;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Digest;
 import io.ringrift.operator.model.MetadataChange;
@@ -76,7 +76,7 @@ public final class ClaimPatcher {
     private List<PersistentVolumeClaim> claims(ClusterModel model) {
         var claims = new ArrayList<PersistentVolumeClaim>();
         try {
-            Pages.forEach(
+            PagedLister.forEach(
                     client.persistentVolumeClaims()
                             .inNamespace(model.namespace())
                             .withLabels(model.selector()),

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Listable;
-import io.ringrift.operator.kube.Pages;
+import io.ringrift.operator.kube.PagedLister;
 import io.ringrift.operator.kube.Refusals;
 import io.ringrift.operator.logging.LoggerNames;
 import io.ringrift.operator.model.ClusterModel;
@@ -73,7 +73,7 @@ public final class Claims {
 
     private static void forEach(Listable<PersistentVolumeClaimList> claims, Consumer<PersistentVolumeClaim> reader) {
         try {
-            Pages.forEach(claims, reader);
+            PagedLister.forEach(claims, reader);
         } catch (KubernetesClientException e) {
             if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
                 throw e;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class DisruptionsTest {
+class RecentIncidentsTest {
     private static final Instant CREATED = Instant.parse("2026-01-01T00:00:00Z");
     private static final Instant ENDED = Instant.parse("2026-01-01T03:10:00Z");
 
@@ -33,7 +33,7 @@ class DisruptionsTest {
                 .containsExactlyInAnyOrder(CREATED, Instant.parse("2026-01-01T05:00:00Z"));
     }
 
-    private static Disruptions of(String metadata, int restarts) {
+    private static RecentIncidents of(String metadata, int restarts) {
         Pod pod = Serialization.unmarshal("""
                 metadata: {name: demo-0, creationTimestamp: '%s', %s}
                 spec: {}
@@ -42,6 +42,6 @@ class DisruptionsTest {
                   - {name: ringrift-agent, restartCount: %d, lastState: {terminated: {exitCode: 1, finishedAt: '%s'}}}
                 """.formatted(CREATED, metadata, restarts, ENDED), Pod.class);
         var seen = new ClusterObservation(List.of("demo-0"), Map.of("demo-0", PodObservation.of(pod)), Map.of());
-        return Disruptions.of(List.of(pod), seen);
+        return RecentIncidents.of(List.of(pod), seen);
     }
 }

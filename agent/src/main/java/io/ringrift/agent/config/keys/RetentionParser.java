@@ -6,15 +6,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The type of a key that says how long finished work stays. */
-final class KeepTimes {
+final class RetentionParser {
     static final ValueType<Duration> TYPE = new ValueType<>(
-            "from 1s to 365d, a whole number of seconds or with a unit (90s, 30m, 24h, 7d)", KeepTimes::parse);
+            "from 1s to 365d, a whole number of seconds or with a unit (90s, 30m, 24h, 7d)", RetentionParser::parse);
 
     private static final Pattern TIME = Pattern.compile("([0-9]{1,9})([smhd]?)");
     private static final Map<String, Long> SECONDS = Map.of("", 1L, "s", 1L, "m", 60L, "h", 3_600L, "d", 86_400L);
     private static final Duration LONGEST = Duration.ofDays(365);
 
-    private KeepTimes() {}
+    private RetentionParser() {}
 
     private static Duration parse(String text) throws InvalidValue {
         Matcher matcher = TIME.matcher(text);

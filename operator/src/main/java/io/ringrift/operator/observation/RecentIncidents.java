@@ -22,13 +22,13 @@ import java.util.Optional;
  * @param incidents in no order, and with repetitions
  * @param planned when pods were deleted, created or started, and when agents were updated in place
  */
-public record Disruptions(List<Incident> incidents, List<Instant> planned) {
+public record RecentIncidents(List<Incident> incidents, List<Instant> planned) {
     /** On a pod whose agent got another image in place: the restart count before that, a space, and the image. */
     public static final String AGENT_UPDATED = Labels.PREFIX + "agent-updated";
 
     /** @param pods all that carry the cluster's label, since a scale-in takes pods that are no members any more */
-    public static Disruptions of(List<Pod> pods, ClusterObservation seen) {
-        var found = new Disruptions(new ArrayList<>(), new ArrayList<>());
+    public static RecentIncidents of(List<Pod> pods, ClusterObservation seen) {
+        var found = new RecentIncidents(new ArrayList<>(), new ArrayList<>());
         seen.reports().stream()
                 .flatMap(report -> report.incidents().stream())
                 .forEach(reported -> found.incidents.addAll(reported.latest()));
