@@ -159,7 +159,7 @@ class ReconcileIT {
             cluster.awaitStatus("two of three", status -> status.rollout().updated() == 2);
 
             assertThat(cluster.status().summary().stage()).isEqualTo("0->1");
-            assertThat(cluster.status().rollout().message()).contains("not acknowledged yet by blocked-1");
+            cluster.awaitMessage("Progressing", "not acknowledged yet by blocked-1");
             assertThat(cluster.condition("Converged").getStatus()).isEqualTo("False");
             String generation = "" + cluster.status().rollout().generation();
             await("the touch")

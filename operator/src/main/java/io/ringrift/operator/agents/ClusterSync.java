@@ -406,6 +406,10 @@ final class ClusterSync {
             replies.put(member, told);
             attention.stirred();
             attention.led();
+            // After a rollback, no step is left whose quick polls would show that the others know the epoch too.
+            if (report.leader().equals(told.report().leader())) {
+                vertx.setTimer(GATHER_MILLIS, due -> endpoints.keySet().forEach(this::extraTurn));
+            }
         } else {
             put(member, told);
         }

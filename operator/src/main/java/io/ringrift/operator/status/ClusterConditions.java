@@ -114,7 +114,9 @@ final class ClusterConditions {
         List<String> failed = inState("FAILED");
         if (!failed.isEmpty()) {
             troubles.add(new Reason(
-                    "MembersFailed", UnreachableMembers.names(failed) + " failed, according to the other members."));
+                    "MembersFailed",
+                    (failed.size() == 1 ? "Member " : "Members ") + UnreachableMembers.names(failed)
+                            + " failed, according to the other members."));
         }
         if (!seen.silent().isEmpty()) {
             troubles.add(new Reason(
