@@ -91,7 +91,7 @@ def test_an_epoch_of_the_past_is_refused(client: ringrift.Client) -> None:
     client.with_epoch(leader.epoch).kv.put("fenced", 1)
 
     with pytest.raises(ringrift.StaleEpoch):
-        client.with_epoch(leader.epoch - 1).kv.put("fenced", 2)
+        client.with_epoch(1).kv.put("fenced", 2)
 
 
 def test_events_are_read_as_the_standard_says() -> None:

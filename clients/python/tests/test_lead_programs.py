@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 
 import ringrift
-from ringrift.lead_call import LeadCall, StopState
+from ringrift.lead_call import CallState, LeadCall
 
 from .agents import Cluster, until
 from .manual import blocks
@@ -139,7 +139,7 @@ async def exit_in_a_task(status: object) -> None:
 @pytest.mark.parametrize("start", [sys.exit, exit_in_a_task, lambda status: asyncio.to_thread(sys.exit, status)])
 def test_an_exit_with_status_0_is_a_return(start: Callable[[object], object], status: object) -> None:
     async def is_restarted() -> bool:
-        call = LeadCall(start, status, StopState())
+        call = LeadCall(start, status, CallState())
         await asyncio.wait([call._running.result])
         return call.failed.done()
 

@@ -59,6 +59,22 @@ def test_the_wait_ends_early_on_the_agents_word_or_for_a_fenced_function() -> No
     assert told.epoch(10.0 + LOST_AFTER) is None
 
 
+def test_an_unbroken_leadership_raises_the_epoch_and_does_not_restart_the_wait() -> None:
+    tenure = Tenure(GRACE)
+    for second in range(8):
+        tenure.heard(Leader("a", 4 + second, is_self=True), second, second, since_epoch=4)
+        assert tenure.epoch(second) == (4 + second if second >= tenure.settles else None)
+    assert not tenure.superseded
+
+
+@pytest.mark.parametrize(("epoch", "is_self", "since"), [(6, True, None), (6, True, 5), (6, False, 4), (2, True, 2)])
+def test_any_other_change_of_epoch_stops_the_function(epoch: int, is_self: bool, since: int | None) -> None:
+    tenure = Tenure(GRACE, fenced=True)
+    tenure.heard(Leader("a", 4, is_self=True), 0, 0, since_epoch=4)
+    tenure.heard(Leader("a", epoch, is_self=is_self), 1, 1, since_epoch=since)
+    assert tenure.superseded
+
+
 @pytest.mark.parametrize("seed", range(100))
 def test_no_two_act_at_once(seed: int) -> None:
     """Leases that never overlap, answers that take any time, agents that fall silent, and commands that use up their grace."""

@@ -12,7 +12,7 @@ from typing import Any, TypeVar
 from . import changes
 from .durations import to_seconds
 from .keys import AsyncKeys
-from .lead_call import StopState
+from .lead_call import CallState
 from .leadership import Lead
 from .locks import AsyncLock
 from .model import Leader, Member, read
@@ -37,10 +37,7 @@ GRACE_SECONDS = 25.0
 
 
 class AsyncClient:
-    """A cluster, by way of its agents. Of one event loop; to be closed, or used in an `async with`.
-
-    :ivar epoch: the leader's epoch that its requests carry, or None
-    """
+    """A cluster, by way of its agents. Of one event loop; to be closed, or used in an `async with`."""
 
     def __init__(
         self,
@@ -59,13 +56,12 @@ class AsyncClient:
         :raises ConfigurationError: one of them cannot be used
         """
         self.transport = Transport(Settings.of(url, token, node_id), tls)
-        self.epoch = self.transport.settings.epoch
         self._functions: dict[str, Handler] = {}
-        self._bind()
+        self._bind(CallState(self.transport.settings.epoch))
 
-    def _bind(self) -> None:
+    def _bind(self, state: CallState) -> None:
         self._runs = Runs()
-        self._stop_state = StopState()
+        self._call_state = state
         self.kv = AsyncKeys(self.request)
         self.work = AsyncWork(self.request)
 
@@ -107,11 +103,13 @@ class AsyncClient:
 
     def with_epoch(self, epoch: int) -> AsyncClient:
         """The same client for whoever acts for the cluster: its requests are refused (`StaleEpoch`) once another leads."""
+        return self._with_state(CallState(epoch))
+
+    def _with_state(self, state: CallState) -> AsyncClient:
         fenced = AsyncClient.__new__(AsyncClient)
         fenced.transport = self.transport
-        fenced.epoch = epoch
         fenced._functions = {}
-        fenced._bind()
+        fenced._bind(state)
         return fenced
 
     async def node_id(self) -> str:
@@ -172,23 +170,27 @@ class AsyncClient:
         :param name: of the processes in one pod that use this name, only one runs the function
         """
         seconds = to_seconds("grace", grace)
-        await Lead(self.transport, self._for_leader, on_start, on_stop, seconds, fenced, release_on_return, name).run()
+        await Lead(self.transport, self._with_state, on_start, on_stop, seconds, fenced, release_on_return, name).run()
 
-    def _for_leader(self, epoch: int, state: StopState) -> AsyncClient:
-        client = self.with_epoch(epoch)
-        client._stop_state = state
-        return client
+    @property
+    def epoch(self) -> int | None:
+        """The leader function's epoch, for fencing. It can rise while this node goes on leading. None outside `lead`."""
+        return self._call_state.epoch
+
+    @epoch.setter
+    def epoch(self, epoch: int | None) -> None:
+        self._call_state.epoch = epoch
 
     @property
     def stopping(self) -> bool:
         """Whether the leader function that got this client has to stop. Its threads and tasks should check this."""
-        return self._stop_state.requested
+        return self._call_state.stopping
 
     async def sleep(self, seconds: Seconds) -> None:
         """Like `asyncio.sleep`, but raises `CancelledError`, in any task, when the leader function is interrupted."""
-        for nap in self._stop_state.naps(to_seconds("seconds", seconds)):
+        for nap in self._call_state.naps(to_seconds("seconds", seconds)):
             await asyncio.sleep(nap)
-        if self._stop_state.interrupted:
+        if self._call_state.interrupted:
             raise asyncio.CancelledError
 
     async def cordon(

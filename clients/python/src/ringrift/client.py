@@ -17,7 +17,7 @@ from .aio import GRACE_SECONDS, AsyncClient, registering
 from .durations import to_seconds
 from .errors import Interrupted, LockLost
 from .keys import Keys
-from .lead_call import StopState
+from .lead_call import CallState
 from .model import Leader, Member
 from .portal import Blocking, Portal
 from .running import Interruptible
@@ -71,7 +71,7 @@ class Client:
             the system's CAs or those in SSL_CERT_FILE
         :raises ConfigurationError: an argument or a variable cannot be used
         """
-        self._epoch = Settings.of(url, token, node_id).epoch
+        self._call_state = CallState(Settings.of(url, token, node_id).epoch)
         self._functions: dict[str, Handler] = {}
         self._reach(Portal(partial(AsyncClient, url, token=token, node_id=node_id, tls=tls), AsyncClient.close))
 
@@ -79,7 +79,6 @@ class Client:
         self._portal = portal
         self._choose = choose
         self._runs = Runs()
-        self._stop_state = StopState()
         self.kv = Keys(Blocking(portal, partial(_part, choose, "kv")))
         self.work = WorkQueue(Blocking(portal, partial(_part, choose, "work")))
 
@@ -125,10 +124,13 @@ class Client:
 
     def with_epoch(self, epoch: int) -> Client:
         """The same client for whoever acts for the cluster: its requests are refused (`StaleEpoch`) once another leads."""
+        return self._with_state(CallState(epoch))
+
+    def _with_state(self, state: CallState) -> Client:
         fenced = Client.__new__(Client)
         fenced._functions = {}
-        fenced._epoch = epoch
-        fenced._reach(self._portal, partial(AsyncClient.with_epoch, epoch=epoch))
+        fenced._call_state = state
+        fenced._reach(self._portal, partial(AsyncClient._with_state, state=state))
         return fenced
 
     def node_id(self) -> str:
@@ -180,9 +182,7 @@ class Client:
         """
 
         def start(leader: AsyncClient) -> Any:
-            assert leader.epoch is not None
-            client = self.with_epoch(leader.epoch)
-            client._stop_state = leader._stop_state
+            client = self._with_state(leader._call_state)
             is_async = any(map(inspect.iscoroutinefunction, (on_start, type(on_start).__call__)))
             return on_start(leader if is_async else client)  # type: ignore[arg-type]
 
@@ -202,22 +202,22 @@ class Client:
 
     @property
     def epoch(self) -> int | None:
-        """The epoch under which the leader function was started, for fencing. It never changes. None outside `lead`."""
-        return self._epoch
+        """The leader function's epoch, for fencing. It can rise while this node goes on leading. None outside `lead`."""
+        return self._call_state.epoch
 
     @property
     def stopping(self) -> bool:
         """Whether the leader function that got this client has to stop. Its threads and tasks should check this."""
-        return self._stop_state.requested
+        return self._call_state.stopping
 
     def sleep(self, seconds: Seconds) -> None:
         """Like `time.sleep`, but raises `Interrupted`, in any thread, when the leader function is interrupted.
 
         It also ends if the lock of the surrounding `with` is lost.
         """
-        for nap in self._stop_state.naps(to_seconds("seconds", seconds)):
+        for nap in self._call_state.naps(to_seconds("seconds", seconds)):
             time.sleep(nap)
-        if self._stop_state.interrupted:
+        if self._call_state.interrupted:
             raise Interrupted
 
     def cordon(

@@ -29,11 +29,17 @@ _overdue: set[asyncio.Task[None]] = set()
 
 
 @dataclass
-class StopState:
-    """How far the stop of a call has come. The call's client reads it, in any thread."""
+class CallState:
+    """The epoch of a call, and how far its stop has come. The call's client reads it, in any thread."""
 
-    requested: bool = False
+    epoch: int | None = None
+    stopping: bool = False
     interrupted: bool = False
+
+    def raise_epoch(self, epoch: int) -> None:
+        """A call that has to stop keeps its epoch, so that a fence can reject what it leaves behind."""
+        if not self.stopping:
+            self.epoch = epoch
 
     def naps(self, seconds: float) -> Iterator[float]:
         """Splits a sleep into short ones, and ends early if the call is interrupted."""
@@ -50,7 +56,7 @@ class LeadCall:
     :ivar failed: is done if the function has raised an exception before it was told to stop
     """
 
-    def __init__(self, function: Callable[[Any], Any], client: object, state: StopState) -> None:
+    def __init__(self, function: Callable[[Any], Any], client: object, state: CallState) -> None:
         self._state = state
         self._began = time.monotonic()
         self._earlier = existing_delegates()
@@ -64,7 +70,7 @@ class LeadCall:
         """Calls `on_stop`, then interrupts the function. Returns whether both have ended within the grace period."""
         grace = max(grace, _SHORTEST_GRACE)
         deadline = time.monotonic() + grace
-        self._state.requested = True
+        self._state.stopping = True
         results = [self._running.result]
         if on_stop is not None:
             results.append(Running(on_stop, name="ringrift-lead-stop").result)
@@ -127,12 +133,12 @@ class LeadCall:
 
     def _on_end(self, result: asyncio.Future[Any]) -> None:
         error = asyncio.CancelledError() if result.cancelled() else result.exception()
-        if error is None or (self._state.requested and not isinstance(error, Exception)):
+        if error is None or (self._state.stopping and not isinstance(error, Exception)):
             return
         log.error("The leader function raised an exception.", exc_info=error)
         frames = [frame for frame, _ in traceback.walk_tb(error.__traceback__)]
         self._orphans = owned_processes(frames, None, self._began)
-        if not self._state.requested:
+        if not self._state.stopping:
             self.failed.set_result(None)
 
 

@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from typing import Any, Generic, TypeVar
 
 from .errors import ConfigurationError, Forbidden, InvalidRequest, LimitExceeded, NotFound, RingRiftError, Unauthorized
-from .lead_call import LeadCall, StopState
+from .lead_call import CallState, LeadCall
 from .model import Leader, read
 from .transport import Transport
 
@@ -42,7 +42,7 @@ class Tenure:
 
     :param grace: seconds that ending takes at most, the same for all who may lead
     :param fenced: the receivers of the function's writes check its epoch, so it need not wait for earlier functions
-    :ivar superseded: the agent has led, and has named another epoch since
+    :ivar superseded: the agent has led, and another one may have led since
     """
 
     def __init__(self, grace: float, fenced: bool = False) -> None:
@@ -52,8 +52,15 @@ class Tenure:
         self._start = 0.0
         self._last = 0.0
 
-    def heard(self, leader: Leader, asked: float, now: float, may_start: bool = False) -> None:
-        """:param asked: when the question was sent, in seconds of the same clock as `now`"""
+    def heard(
+        self, leader: Leader, asked: float, now: float, may_start: bool = False, since_epoch: int | None = None
+    ) -> None:
+        """
+        :param asked: when the question was sent, in seconds of the same clock as `now`
+        :param since_epoch: the first epoch of the agent's unbroken leadership, if it says so
+        """
+        if leader.is_self and since_epoch and self._epoch and since_epoch <= self._epoch <= leader.epoch:
+            self._epoch = leader.epoch
         self.superseded |= self._epoch not in (None, leader.epoch)
         if leader.is_self:
             if leader.epoch != self._epoch or asked >= self._last + LOST_AFTER:
@@ -109,15 +116,18 @@ class Watch:
     async def begin(self) -> int | None:
         """Waits until the function may start, and returns its epoch. None: the leadership moved on before that."""
         await self._until(lambda: self._tenure.superseded or self.epoch() is not None)
-        epoch = None if self._tenure.superseded else self.epoch()
+        epoch = self.epoch()
         self._may_be_running = epoch is not None
         if epoch is not None:
             log.info("Acquired leadership (epoch %d).", epoch)
         return epoch
 
-    async def lost(self, epoch: int) -> None:
-        """Waits until the function has to stop."""
-        await self._until(lambda: self.epoch() != epoch)
+    async def lost(self, epoch: int, on_rise: Callable[[int], None] = lambda _: None) -> None:
+        """Waits until the function has to stop. `on_rise` gets each higher epoch under which it goes on."""
+        while (present := await self._next_epoch(epoch)) is not None:
+            epoch = present
+            log.info("Still leading (epoch %d).", epoch)
+            on_rise(epoch)
         log.warning("Lost leadership (epoch %d).", epoch)
 
     def ended(self) -> None:
@@ -126,7 +136,11 @@ class Watch:
 
     def epoch(self) -> int | None:
         """The epoch under which the function may run now, if any."""
-        return self._tenure.epoch(asyncio.get_running_loop().time())
+        return None if self._tenure.superseded else self._tenure.epoch(asyncio.get_running_loop().time())
+
+    async def _next_epoch(self, epoch: int) -> int | None:
+        await self._until(lambda: self.epoch() != epoch)
+        return self.epoch()
 
     async def _until(self, holds: Callable[[], bool]) -> None:
         while not holds():
@@ -153,7 +167,9 @@ class Watch:
             else:
                 # The agent made the answer no earlier than this.
                 made = asked + answer.get("held_ms", 0) / 1000
-                self._tenure.heard(read(Leader, answer), made, clock(), answer.get("may_start", False))
+                self._tenure.heard(
+                    read(Leader, answer), made, clock(), answer.get("may_start", False), answer.get("since_epoch")
+                )
                 self._answered.set()
                 last_error = None
                 if answer.get("duplicates") and not told_of_duplicates:
@@ -187,11 +203,11 @@ class Watch:
 class Lead(Generic[C]):
     """Calls `on_start` whenever this node leads, and again if it raises an exception. `Client.lead` has the options.
 
-    :param make_client: makes the argument of `on_start` for an epoch
+    :param make_client: makes the argument of `on_start`
     """
 
     transport: Transport
-    make_client: Callable[[int, StopState], C]
+    make_client: Callable[[CallState], C]
     on_start: Callable[[C], Any]
     on_stop: Callable[[], Any] | None
     grace: float
@@ -209,14 +225,15 @@ class Lead(Generic[C]):
 
     async def _lead(self, watch: Watch, epoch: int) -> None:
         clock = asyncio.get_running_loop().time
-        lost = asyncio.create_task(watch.lost(epoch))
+        state = CallState(epoch)
+        lost = asyncio.create_task(watch.lost(epoch, lambda higher: state.raise_epoch(higher)))
         pause = _FIRST_PAUSE
         release = self.release_on_return
         try:
             # The watch is asked too, because `lost` may not have run since a pause of the process.
-            while not lost.done() and watch.epoch() == epoch:
-                began, state = clock(), StopState()
-                call = LeadCall(self.on_start, self.make_client(epoch, state), state)
+            while not lost.done() and (present := watch.epoch()) is not None:
+                began, state = clock(), CallState(present)
+                call = LeadCall(self.on_start, self.make_client(state), state)
                 try:
                     await asyncio.wait([lost, call.failed], return_when=asyncio.FIRST_COMPLETED)
                 finally:

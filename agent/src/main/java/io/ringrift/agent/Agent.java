@@ -13,6 +13,8 @@ import io.ringrift.agent.cpu.io.CpuWatch;
 import io.ringrift.agent.election.io.EpochStore;
 import io.ringrift.agent.faults.io.FaultMonitor;
 import io.ringrift.agent.gateway.Course;
+import io.ringrift.agent.gateway.EpochRaiser;
+import io.ringrift.agent.gateway.EpochRangeQuery;
 import io.ringrift.agent.gateway.Housekeeper;
 import io.ringrift.agent.gateway.StateGateway;
 import io.ringrift.agent.gateway.admin.RaftOperations;
@@ -269,7 +271,7 @@ final class Agent {
                         this::drain,
                         this::transfer,
                         succession,
-                        state,
+                        new EpochRaiser(state, loop::now, new EpochRangeQuery(vertx, view, forwards)::reaching),
                         output,
                         new RaftOperations(vertx, view, raft.localLog(), state, forwards),
                         incidents::incidents,

@@ -109,7 +109,7 @@ class JavaClientIT {
         client.withEpoch(epoch).keys().put("fenced", 1);
 
         assertThatExceptionOfType(ApiException.class)
-                .isThrownBy(() -> client.withEpoch(epoch - 1).keys().put("fenced", 2))
+                .isThrownBy(() -> client.withEpoch(1).keys().put("fenced", 2))
                 .satisfies(refused -> assertThat(refused.code()).isEqualTo("STALE_EPOCH"));
         assertThat(client.members()).extracting(member -> member.state()).containsOnly("ALIVE");
     }

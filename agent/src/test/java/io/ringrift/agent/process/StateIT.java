@@ -336,7 +336,7 @@ class StateIT {
         assertThat(client.get("/kv?prefix=k/").expect(200).getJsonArray("items"))
                 .isNotEmpty();
         long epoch = client.get("/leader").expect(200).getLong("epoch");
-        assertThat(client.send("PUT", "/kv/" + key, "{\"value\": 3}", "Ringrift-Epoch", Long.toString(epoch - 1))
+        assertThat(client.send("PUT", "/kv/" + key, "{\"value\": 3}", "Ringrift-Epoch", "1")
                         .expect(412)
                         .getString("code"))
                 .isEqualTo("STALE_EPOCH");

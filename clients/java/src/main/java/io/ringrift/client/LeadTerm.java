@@ -5,23 +5,25 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Threads and processes that run users' code under one epoch, and are stopped together. Thread-safe. */
+/** Threads and processes that run users' code during one unbroken leadership, and are stopped together. Thread-safe. */
 final class LeadTerm {
-    private final long epoch;
+    private final LeaderWatch watch;
     private final Set<Thread> threads = new HashSet<>();
     private final Subprocesses processes = new Subprocesses();
+    private long finalEpoch;
     private boolean over;
 
-    LeadTerm(long epoch) {
-        this.epoch = epoch;
+    LeadTerm(LeaderWatch watch) {
+        this.watch = watch;
     }
 
-    long epoch() {
-        return epoch;
+    /** A term that is over keeps its epoch, so that a fence can reject what it leaves behind. */
+    synchronized long epoch() {
+        return over ? finalEpoch : watch.latestEpoch();
     }
 
     Process start(ProcessBuilder command) throws IOException {
-        command.environment().put("RINGRIFT_EPOCH", Long.toString(epoch));
+        command.environment().put("RINGRIFT_EPOCH", Long.toString(epoch()));
         return processes.start(command);
     }
 
@@ -44,6 +46,7 @@ final class LeadTerm {
 
     /** Admits no more threads. */
     synchronized void end() {
+        finalEpoch = epoch();
         over = true;
     }
 

@@ -71,6 +71,10 @@ final class LeaderWatch {
         return tenure.epoch(System.nanoTime());
     }
 
+    synchronized long latestEpoch() {
+        return tenure.latestEpoch();
+    }
+
     /** @param taskEnded nothing of the task runs any more, so the successor may start */
     void close(boolean taskEnded) {
         asking.interrupt();
@@ -114,7 +118,9 @@ final class LeaderWatch {
 
     private synchronized void heard(JsonNode answer, long asked) {
         long made = asked + TimeUnit.MILLISECONDS.toNanos(answer.path("held_ms").asLong());
-        tenure.heard(Leader.of(answer), answer.path("may_start").asBoolean(), made, System.nanoTime());
+        Leader leader = Leader.of(answer);
+        long sinceEpoch = answer.path("since_epoch").asLong(leader.epoch());
+        tenure.heard(leader, sinceEpoch, answer.path("may_start").asBoolean(), made, System.nanoTime());
         notifyAll();
         if (answer.path("duplicates").asInt() > 0 && !warnedOfDuplicates) {
             warnedOfDuplicates = true;

@@ -188,8 +188,8 @@ public final class Leadership implements AutoCloseable {
     private boolean lead(LeaderWatch watch, long epoch) {
         Log.write(Level.INFO, "Acquired leadership (epoch " + epoch + ").");
         // Scheduled jobs have a term of their own, so that a failing task does not interrupt them.
-        LeadTerm jobs = new LeadTerm(epoch);
-        LeadCall call = startCall(epoch);
+        LeadTerm jobs = new LeadTerm(watch);
+        LeadCall call = startCall(watch);
         current = Optional.of(new Current(watch, jobs));
         boolean ended = true;
         Duration pause = FIRST_PAUSE;
@@ -203,9 +203,9 @@ public final class Leadership implements AutoCloseable {
                     break;
                 }
                 pause = Patience.shorter(pause.multipliedBy(2), LONGEST_PAUSE);
-                call = startCall(epoch);
+                call = startCall(watch);
             }
-            Log.write(Level.WARNING, "Lost leadership (epoch " + epoch + ").");
+            Log.write(Level.WARNING, "Lost leadership (epoch " + jobs.epoch() + ").");
         } catch (InterruptedException closing) {
             // The task is stopped in the same way.
         }
@@ -217,8 +217,8 @@ public final class Leadership implements AutoCloseable {
         return ended;
     }
 
-    private LeadCall startCall(long epoch) {
-        LeadTerm term = new LeadTerm(epoch);
+    private LeadCall startCall(LeaderWatch watch) {
+        LeadTerm term = new LeadTerm(watch);
         return LeadCall.start(task, clientOf.apply(term), term, onStop, grace);
     }
 

@@ -111,7 +111,7 @@ public final class RingRift {
     }
 
     /**
-     * The same client for whoever acts for the cluster: its requests are refused ({@code STALE_EPOCH}) once a leader of a higher epoch has
+     * The same client for whoever acts for the cluster: its requests are refused ({@code STALE_EPOCH}) once another leader has
      * begun to act.
      */
     public RingRift withEpoch(long epoch) {
@@ -119,12 +119,13 @@ public final class RingRift {
     }
 
     /**
-     * The epoch under which the leader task was started, for fencing. Unlike that of {@link #leader}, it never changes.
+     * The leader task's epoch, for fencing. It can rise while this node goes on leading. Unlike that of
+     * {@link #leader}, it is never a successor's.
      *
      * @throws IllegalStateException this client has no epoch
      */
     public long epoch() {
-        return api.epoch().orElseThrow(() -> notALeaderTask("epoch()"));
+        return term.map(LeadTerm::epoch).or(api::epoch).orElseThrow(() -> notALeaderTask("epoch()"));
     }
 
     /** Whether the leader task that got this client has to stop. The threads that it has started should check this. */

@@ -22,11 +22,13 @@ final class Tenure {
     }
 
     /**
+     * @param sinceEpoch the first epoch of the agent's unbroken leadership
      * @param mayStart the agent knows that all earlier tasks have ended
      * @param made the earliest time at which the agent can have made the answer
      */
-    void heard(Leader leader, boolean mayStart, long made, long now) {
-        superseded |= epoch.isPresent() && epoch.getAsLong() != leader.epoch();
+    void heard(Leader leader, long sinceEpoch, boolean mayStart, long made, long now) {
+        long lowest = leader.isSelf() ? sinceEpoch : leader.epoch();
+        superseded |= epoch.isPresent() && (epoch.getAsLong() < lowest || epoch.getAsLong() > leader.epoch());
         if (superseded || !leader.isSelf()) {
             return;
         }
@@ -45,7 +47,12 @@ final class Tenure {
         return !superseded && now - start >= 0 && now - end < 0 ? epoch : OptionalLong.empty();
     }
 
-    /** Whether the agent has led, and has named another epoch since. */
+    /** The highest epoch of this unbroken leadership, even after its end. */
+    long latestEpoch() {
+        return epoch.orElseThrow();
+    }
+
+    /** Whether the agent has led, and another one may have led since. */
     boolean isSuperseded() {
         return superseded;
     }

@@ -14,29 +14,47 @@ class TenureTest {
     @Test
     void withoutTheAgentsWordATaskWaitsForTheGraceAndThreeSeconds() {
         for (long second = 0; second <= 8; second++) {
-            tenure.heard(leader(4, true), false, second * SECOND, second * SECOND);
+            tenure.heard(leader(4, true), 4, false, second * SECOND, second * SECOND);
             assertThat(tenure.epoch(second * SECOND).isPresent()).isEqualTo(second == 8);
         }
     }
 
     @Test
     void anAnswerThatWasMadeBeforeAPauseOfTheJvmConfirmsNothing() {
-        tenure.heard(leader(4, true), true, 0, 0);
+        tenure.heard(leader(4, true), 4, true, 0, 0);
         assertThat(tenure.epoch(SECOND)).hasValue(4);
 
-        tenure.heard(leader(4, true), true, SECOND, 30 * SECOND);
+        tenure.heard(leader(4, true), 4, true, SECOND, 30 * SECOND);
         assertThat(tenure.epoch(30 * SECOND)).isEmpty();
     }
 
     @Test
     void aMomentWithoutALeaseEndsNothingAndAnotherEpochEverything() {
-        tenure.heard(leader(4, true), true, 0, 0);
-        tenure.heard(leader(4, false), false, 1, 1);
+        tenure.heard(leader(4, true), 4, true, 0, 0);
+        tenure.heard(leader(4, false), 4, false, 1, 1);
         assertThat(tenure.epoch(1)).hasValue(4);
 
-        tenure.heard(leader(6, true), true, 2, 2);
+        tenure.heard(leader(6, true), 6, true, 2, 2);
         assertThat(tenure.epoch(2)).isEmpty();
         assertThat(tenure.isSuperseded()).isTrue();
+    }
+
+    @Test
+    void anUnbrokenLeadershipRaisesTheEpochAndDoesNotRestartTheWait() {
+        for (long second = 0; second <= 9; second++) {
+            tenure.heard(leader(4 + second, true), 4, false, second * SECOND, second * SECOND);
+            assertThat(tenure.epoch(second * SECOND).orElse(0)).isEqualTo(second < 8 ? 0 : 4 + second);
+        }
+    }
+
+    @Test
+    void aTaskNeverGetsTheEpochOfASuccessor() {
+        tenure.heard(leader(4, true), 4, true, 0, 0);
+        tenure.heard(leader(6, false), 4, true, 1, 1);
+        tenure.heard(leader(8, true), 4, true, 2, 2);
+
+        assertThat(tenure.epoch(2)).isEmpty();
+        assertThat(tenure.latestEpoch()).isEqualTo(4);
     }
 
     private static Leader leader(long epoch, boolean isSelf) {
