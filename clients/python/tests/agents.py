@@ -114,11 +114,24 @@ class Agent:
             return None
 
 
+def modes(stage: int) -> dict[str, str]:
+    return {
+        "RINGRIFT_MEMBERSHIP_MODE": {0: "http", 1: "hybrid"}.get(stage, "swim"),
+        "RINGRIFT_CONSENSUS_MODE": {3: "hybrid", 4: "raft"}.get(stage, "bully"),
+    }
+
+
 class Cluster:
-    """Agents at stage 4, each a voter."""
+    """Agents, each a voter."""
 
     def __init__(
-        self, directory: Path, size: int, other_jars: Sequence[Path] = (), profile: str = "steady", name: str = "n"
+        self,
+        directory: Path,
+        size: int,
+        other_jars: Sequence[Path] = (),
+        profile: str = "steady",
+        name: str = "n",
+        stage: int = 4,
     ) -> None:
         """:param other_jars: what the last of them run instead"""
         jars = [JAR] * (size - len(other_jars)) + list(other_jars)
@@ -126,8 +139,7 @@ class Cluster:
         ports = [free_ports(3) for _ in nodes]
         shared = {
             "RINGRIFT_PEERS": ",".join(f"{node}=127.0.0.1:{own[0]}" for node, own in zip(nodes, ports, strict=True)),
-            "RINGRIFT_MEMBERSHIP_MODE": "swim",
-            "RINGRIFT_CONSENSUS_MODE": "raft",
+            **modes(stage),
             "RINGRIFT_RAFT_PROFILE": profile,
             "RAFT_VOTERS": ",".join(nodes),
             "RINGRIFT_CLUSTER_AUTH_TOKEN": TOKEN,

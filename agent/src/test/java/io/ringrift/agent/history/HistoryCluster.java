@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -35,6 +36,8 @@ final class HistoryCluster implements AutoCloseable {
     private final SlowDisks disks;
     private long generation = 1;
     private int stage = 4;
+    private volatile boolean shadow;
+    private long pushFrom = System.nanoTime();
     private volatile Set<AgentProcess> leftBehind = Set.of();
     private volatile long metAt = System.nanoTime();
 
@@ -73,16 +76,25 @@ final class HistoryCluster implements AutoCloseable {
         }
     }
 
-    private static Map<String, String> modes(int stage) {
+    private Map<String, String> modes(int stage) {
         return Map.of(
                 "RINGRIFT_SWIM_ENABLED",
                 Boolean.toString(stage > 0),
                 "RINGRIFT_MEMBERSHIP_MODE",
                 stage == 0 ? "http" : stage == 1 ? "hybrid" : "swim",
                 "RINGRIFT_RAFT_ENABLED",
-                Boolean.toString(stage > 2),
+                Boolean.toString(stage > 2 || shadow),
                 "RINGRIFT_CONSENSUS_MODE",
                 stage < 3 ? "bully" : stage == 3 ? "hybrid" : "raft");
+    }
+
+    /** Draws a jar for each start. One voter keeps the first, because there is no way back once all voters were upgraded. */
+    static Function<AgentProcess, Path> anyOf(List<Path> jars, SplittableRandom random) {
+        return agent -> {
+            synchronized (random) {
+                return jars.get(agent.nodeId().equals("n-0") ? 0 : random.nextInt(jars.size()));
+            }
+        };
     }
 
     List<AgentProcess> agents() {
@@ -163,7 +175,29 @@ final class HistoryCluster implements AutoCloseable {
     }
 
     void stage(int wanted) {
+        stage(wanted, Duration.ZERO);
+    }
+
+    /** Starts Raft in shadow mode until the next change, as the operator does before stage 3. */
+    void prepareRaft() {
         synchronized (acknowledged) {
+            stage(2);
+            shadow = true;
+        }
+    }
+
+    boolean isStageAcknowledged() {
+        synchronized (acknowledged) {
+            return generation == 1
+                    || agents.stream().allMatch(agent -> acknowledged.getOrDefault(agent, 0L) == generation);
+        }
+    }
+
+    /** @param delay until running agents are told */
+    void stage(int wanted, Duration delay) {
+        synchronized (acknowledged) {
+            shadow = false;
+            pushFrom = System.nanoTime() + delay.toNanos();
             stage = wanted;
             generation++;
         }
@@ -191,6 +225,7 @@ final class HistoryCluster implements AutoCloseable {
             synchronized (acknowledged) {
                 wanted = generation;
                 if (wanted == 1
+                        || System.nanoTime() - pushFrom < 0
                         || !agent.alive()
                         || leftBehind.contains(agent)
                         || acknowledged.getOrDefault(agent, 0L) == wanted) {

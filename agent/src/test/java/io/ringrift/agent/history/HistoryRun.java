@@ -152,20 +152,14 @@ final class HistoryRun {
         }
     }
 
-    /**
-     * Upgrades begin with the other version; else every start draws one. One voter keeps the other version, because
-     * there is no way back without a downgrade once all voters were upgraded.
-     */
+    /** Upgrades begin with the other version. */
     private Function<AgentProcess, Path> versions(SplittableRandom random) {
-        return agent -> {
-            synchronized (random) {
-                return versions.get(rounds > 0 || agent.nodeId().equals("n-0") ? 0 : random.nextInt(versions.size()));
-            }
-        };
+        return HistoryCluster.anyOf(rounds > 0 ? versions.subList(0, 1) : versions, random);
     }
 
     private Runnable nemesis(HistoryCluster cluster, Namespaces networks, SplittableRandom random) {
-        return new Nemesis(cluster, networks, random, counts, this::goesOn);
+        PlannedChanges changes = new PlannedChanges(cluster, counts, versions.size() == 1, violations::add);
+        return new Nemesis(cluster, networks, random, counts, changes, this::goesOn);
     }
 
     private Runnable replacements(HistoryCluster cluster) {

@@ -1,5 +1,6 @@
 package io.ringrift.agent.history;
 
+import io.ringrift.agent.history.programs.EpochOwners;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +14,7 @@ final class LeadershipLog {
     private final Map<Long, String> leaders = new HashMap<>();
     private final Map<String, Said> latest = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
+    private final EpochOwners owners = new EpochOwners();
     private long highestActing;
     private long highestActingSince = Long.MAX_VALUE;
 
@@ -41,6 +43,10 @@ final class LeadershipLog {
         if (said.acts) {
             noteActor(said);
         }
+    }
+
+    void noteUnbroken(String leader, long sinceEpoch, long epoch) {
+        owners.claim(leader, sinceEpoch, epoch).ifPresent(violations::add);
     }
 
     private void noteActor(Said said) {

@@ -230,6 +230,15 @@ class ModelsTest {
             assertThat(log.violations()).singleElement().asString().contains("a leads in epoch 1");
         }
 
+        @Test
+        void anUnbrokenLeadershipAcrossAnotherLeader() {
+            log.noteUnbroken("a", 1, 2);
+            log.noteUnbroken("b", 3, 3);
+            assertThat(log.violations()).isEmpty();
+            log.noteUnbroken("a", 1, 4);
+            assertThat(log.violations()).singleElement().asString().contains("but b led from epoch 3");
+        }
+
         private void say(String observer, String leader, long epoch, long call) {
             log.note(new LeadershipLog.Said(
                     observer, leader, epoch, observer.equals(leader), call * MILLI, (call + 5) * MILLI));

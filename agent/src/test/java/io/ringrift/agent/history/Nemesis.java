@@ -12,11 +12,18 @@ import java.util.function.BooleanSupplier;
 /** Breaks one thing after the other, by a seed, and mends it again. */
 final class Nemesis implements Runnable {
     private static final long MILLI = 1_000_000;
+    private static final int FAULTS_PER_ROLLOUT = 20;
+
+    // These are counts of the first cases of fault(int).
+    private static final int WITHOUT_PARTITIONS = 7;
+    private static final int WITHOUT_RAFT = 10;
+    private static final int ALL = 24;
 
     private final HistoryCluster cluster;
     private final Namespaces networks;
     private final SplittableRandom random;
     private final Counts counts;
+    private final PlannedChanges changes;
     private final BooleanSupplier goesOn;
 
     Nemesis(
@@ -24,26 +31,60 @@ final class Nemesis implements Runnable {
             Namespaces networks,
             SplittableRandom random,
             Counts counts,
+            PlannedChanges changes,
             BooleanSupplier goesOn) {
         this.cluster = cluster;
         this.networks = networks;
         this.random = random;
         this.counts = counts;
+        this.changes = changes;
         this.goesOn = goesOn;
     }
 
     @Override
     public void run() {
-        while (goesOn.getAsBoolean()) {
+        for (int step = 0; goesOn.getAsBoolean(); step++) {
             sleep(500, 3_000);
-            fault();
+            if (step % FAULTS_PER_ROLLOUT == FAULTS_PER_ROLLOUT / 2) {
+                rollBackAndOut();
+            } else {
+                fault();
+            }
         }
         mend();
     }
 
+    /** Goes to Bully and back twice: without a fault, and then with one in each direction. */
+    private void rollBackAndOut() {
+        var leader = changes.awaitRecovery();
+        changes.goTo(random.nextInt(3), leader);
+        changes.goTo(random.nextInt(3, 5), leader);
+        switchProtocolDuringFault();
+        switchProtocolDuringFault();
+    }
+
+    /** Goes from Raft to Bully, or the reverse, just before a fault begins or while it lasts. */
+    void switchProtocolDuringFault() {
+        int from = cluster.stage();
+        if (from < 3) {
+            changes.prepareRaft();
+        }
+        counts.fault("switch to " + (from < 3 ? "Raft" : "Bully") + " during a fault");
+        cluster.stage(
+                from < 3 ? 3 : random.nextInt(3), Duration.ofMillis(random.nextBoolean() ? 0 : random.nextInt(2_000)));
+        cluster.keepStageAtRestart();
+        sleep(0, 400);
+        // Lowering stage 4 during a partition allows two leaders, which leaveBehind covers.
+        fault(from == 4 ? WITHOUT_PARTITIONS : WITHOUT_RAFT);
+    }
+
     /** Below stage 3, it chooses among the first ten, which neither need Raft nor start it. */
     void fault() {
-        switch (random.nextInt(cluster.stage() > 2 ? 24 : 10)) {
+        fault(cluster.stage() > 2 ? ALL : WITHOUT_RAFT);
+    }
+
+    private void fault(int kinds) {
+        switch (random.nextInt(kinds)) {
             case 0 -> kill("kill", any());
             case 1, 2 -> kill("kill of the leader", leader());
             case 3 -> killAll();

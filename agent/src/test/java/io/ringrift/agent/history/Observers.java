@@ -36,6 +36,7 @@ final class Observers {
                             said.getBoolean("is_self") && !mayBeTwo && !cluster.mayBeTwo(),
                             call,
                             end)));
+            answer.filter(said -> said.getBoolean("is_self")).ifPresent(this::noteUnbroken);
             LockSupport.parkNanos(PAUSE);
         }
     }
@@ -43,6 +44,15 @@ final class Observers {
     private synchronized void note(LeadershipLog.Said said) {
         answers++;
         log.note(said);
+    }
+
+    /** Agents before 0.6.0 vouch only for their present epoch. */
+    static long sinceEpoch(JsonObject leader) {
+        return leader.getLong("since_epoch", leader.getLong("epoch"));
+    }
+
+    private synchronized void noteUnbroken(JsonObject said) {
+        log.noteUnbroken(said.getString("leader"), sinceEpoch(said), said.getLong("epoch"));
     }
 
     synchronized long answers() {

@@ -8,6 +8,7 @@ import io.ringrift.agent.history.programs.WitnessEntry.Write;
 import io.ringrift.agent.process.AgentProcess;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
@@ -26,14 +27,21 @@ final class ProgramSchedule {
     private final ProgramPods pods;
     private final SplittableRandom random;
     private final Counts counts;
+    private final PlannedChanges changes;
 
     ProgramSchedule(
-            HistoryCluster cluster, Namespaces networks, ProgramPods pods, SplittableRandom random, Counts counts) {
+            HistoryCluster cluster,
+            Namespaces networks,
+            ProgramPods pods,
+            SplittableRandom random,
+            Counts counts,
+            PlannedChanges changes) {
         this.cluster = cluster;
         this.networks = networks;
         this.pods = pods;
         this.random = random;
         this.counts = counts;
+        this.changes = changes;
     }
 
     /** @param length of the part with faults, which has at least one round */
@@ -89,25 +97,30 @@ final class ProgramSchedule {
         });
     }
 
-    /** Goes down in one step and up stage by stage, as the operator does. */
     private void changeStage() {
         int target = random.nextBoolean() ? 4 : random.nextInt(4);
-        while (cluster.stage() != target) {
-            int next = Math.min(target, cluster.stage() + 1);
-            if (next == 4) {
-                await(cluster::isWhole);
+        if (target == cluster.stage()) {
+            return;
+        }
+        Optional<PlannedChanges.Leader> kept = changes.awaitRecovery();
+        String step = "stage " + cluster.stage() + " to " + target;
+        pods.beginFault(step);
+        Optional<Write> before = pods.seen(Guard.LEAD).latest();
+        changes.goTo(target, kept);
+        awaitWork();
+        if (kept.filter(leader -> pods.hasCurrentClients(leader.nodeId())).isPresent()) {
+            counts.fault("change of stage that must stop no function");
+            if (!pods.seen(Guard.LEAD).latest().map(Write::run).equals(before.map(Write::run))) {
+                pods.report(
+                        "stopped at %d ms (%s): %s".formatted(pods.elapsed().toMillis(), step, before.orElse(null)));
             }
-            begin("stage " + cluster.stage() + " to " + next, "");
-            cluster.stage(next);
-            sleep(2_000);
-            awaitWork();
         }
     }
 
     private void fault() {
         Guard guard = random.nextInt(3) == 0 ? Guard.LOCK : Guard.LEAD;
         Container working = pods.container(guard, workingNode(guard));
-        switch (random.nextInt(10)) {
+        switch (random.nextInt(12)) {
             case 0 -> {
                 begin("SIGTERM under " + guard, "");
                 working.restart();
@@ -132,13 +145,21 @@ final class ProgramSchedule {
                 sleep(random.nextInt(6_000));
                 transfer(former);
             }
+            case 4, 5 -> {
+                pods.beginFault("change of stage during a fault");
+                nemesis().switchProtocolDuringFault();
+            }
             default -> {
                 pods.beginFault("fault of the agents");
                 cluster.keepStageAtRestart();
-                // A generator of its own keeps the later steps independent of how many numbers this fault draws.
-                new Nemesis(cluster, networks, random.split(), counts, () -> false).fault();
+                nemesis().fault();
             }
         }
+    }
+
+    /** A generator of its own keeps the later steps independent of how many numbers a fault draws. */
+    private Nemesis nemesis() {
+        return new Nemesis(cluster, networks, random.split(), counts, changes, () -> false);
     }
 
     private void begin(String kind, String detail, Guard... pausing) {

@@ -1,6 +1,7 @@
 package io.ringrift.agent.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ringrift.client.LeadTask;
@@ -34,6 +35,7 @@ class LeadIT {
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     private final List<Leadership> leaderships = new ArrayList<>();
     private AgentCluster cluster;
+    private int generation;
 
     @TempDir
     private Path root;
@@ -175,6 +177,65 @@ class LeadIT {
         expect("start");
         assertThat(calls).extracting(RingRift::isStopping).containsExactly(true, false);
         unblocked.complete(null);
+    }
+
+    @Test
+    void tasksRunAndWriteThroughAllStagesAndBack() throws Exception {
+        AgentProcess leader = start(
+                new AgentCluster(root, 2, Map.of("RAFT_VOTERS", "n-0,n-1", "RINGRIFT_RAFT_PROFILE", "throttled")));
+        AgentProcess follower = cluster.agent(leader.nodeId().equals("n-0") ? "n-1" : "n-0");
+        List<RingRift> calls = new CopyOnWriteArrayList<>();
+        lead(options(leader).name("plain").grace(Duration.ZERO), calls::add);
+        lead(options(leader).name("fenced").fenced(), calls::add);
+        await().atMost(AgentCluster.PATIENCE).until(() -> calls.size() == 2);
+        long first = calls.getFirst().epoch();
+        RingRift elsewhere =
+                RingRift.builder().url(follower.uri("").toString()).build().withEpoch(first);
+
+        for (int round = 0; round < 2; round++) {
+            configure("http", "bully", false);
+            configure("hybrid", "bully", false);
+            configure("swim", "bully", true);
+            configure("swim", "hybrid", true);
+            configure("swim", "raft", true);
+            long epoch = cluster.awaitLeader().getLong("epoch");
+            assertThat(epoch).isGreaterThan(first);
+            assertThat(calls).hasSize(2).noneMatch(RingRift::isStopping);
+            await().until(() -> calls.stream().allMatch(call -> call.epoch() == epoch));
+            calls.forEach(call -> call.keys().put("led", epoch));
+            elsewhere.keys().put("led", first);
+        }
+
+        long last = calls.getFirst().epoch();
+        assertThat(transfer(leader, follower.nodeId())).isEqualTo(200);
+        await().atMost(AgentCluster.PATIENCE).until(() -> calls.stream().allMatch(RingRift::isStopping));
+        assertThat(calls).extracting(RingRift::epoch).containsOnly(last);
+        for (RingRift stale : List.of(calls.getFirst(), elsewhere)) {
+            assertThatThrownBy(() -> stale.keys().put("led", 0)).hasMessageContaining("is stale");
+        }
+    }
+
+    private void configure(String membership, String consensus, boolean raft) {
+        JsonObject keys = JsonObject.of(
+                "RINGRIFT_MEMBERSHIP_MODE",
+                membership,
+                "RINGRIFT_CONSENSUS_MODE",
+                consensus,
+                "RINGRIFT_RAFT_ENABLED",
+                Boolean.toString(raft));
+        String document =
+                JsonObject.of("generation", ++generation, "keys", keys).encode();
+        cluster.agents()
+                .forEach(agent ->
+                        assertThat(agent.code("PUT", "/config", document)).isEqualTo(200));
+        String source = consensus.equals("bully") ? "bully" : "raft";
+        for (AgentProcess agent : cluster.agents()) {
+            await().atMost(AgentCluster.PATIENCE)
+                    .ignoreExceptions()
+                    .until(() ->
+                            source.equals(agent.get("/leader").orElseThrow().getString("source"))
+                                    && agent.get("/raft/status").orElseThrow().getBoolean("raft_available") == raft);
+        }
     }
 
     private AgentProcess start(AgentCluster agents) {

@@ -19,6 +19,7 @@ public final class Launcher {
     private final Path scripts;
     private final String python;
     private final Path directory;
+    private final boolean isCurrent;
     private final String classPath;
     private final Map<String, String> environment;
 
@@ -28,7 +29,8 @@ public final class Launcher {
         scripts = repository.resolve("clients/python/tests/history");
         python = System.getProperty("ringrift.python", "python3");
         String own = System.getProperty("java.class.path");
-        classPath = clients.equals(repository) ? own : compileClient(clients, directory) + File.pathSeparator + own;
+        isCurrent = clients.equals(repository);
+        classPath = isCurrent ? own : compileClient(clients, directory) + File.pathSeparator + own;
         environment = Map.of(
                 "RINGRIFT_CLUSTER_AUTH_TOKEN", credential,
                 "PYTHONPATH", clients.resolve("clients/python/src").toString(),
@@ -37,6 +39,10 @@ public final class Launcher {
                 "HISTORY_PID", Long.toString(ProcessHandle.current().pid()),
                 "GRACE", Integer.toString(GRACE_SECONDS),
                 "TTL", Integer.toString(TTL_SECONDS));
+    }
+
+    public boolean isCurrent() {
+        return isCurrent;
     }
 
     /** @param within the command that enters the node's network, where its agent has the default address */

@@ -24,6 +24,7 @@ public final class WitnessCheck {
     private final Map<String, Long> tokenOfRun = new HashMap<>();
     private final Map<Shape, Integer> runs = new EnumMap<>(Shape.class);
     private final Map<String, String> violations = new LinkedHashMap<>();
+    private final EpochOwners owners = new EpochOwners();
     private Tick tick;
     private Optional<Write> last = Optional.empty();
     private Optional<Write> lastAccepted = Optional.empty();
@@ -81,8 +82,12 @@ public final class WitnessCheck {
         boolean isNew = firstToken == null;
         if (isNew) {
             runs.merge(write.shape(), 1, Integer::sum);
-        } else if (firstToken != write.token()) {
+        } else if (guard == Guard.LEAD ? write.token() < firstToken : write.token() != firstToken) {
             report("fence passed", write.run(), write + " began with token " + firstToken);
+        }
+        if (guard == Guard.LEAD) {
+            owners.claim(write.node(), tokenOfRun.get(write.run()), write.token())
+                    .ifPresent(contradiction -> report("fence passed", write.run(), write + ": " + contradiction));
         }
         last.filter(other -> !isNew && mustExclude(write, other))
                 .ifPresent(other -> report("overlap", write.run(), write + " worked beside " + other));

@@ -37,7 +37,18 @@ class WitnessCheckTest {
     @Test
     void aFencedRunMayOverlapButNotWithItsSuccessorsEpoch() {
         assertThat(kinds(OLD, FENCED, OLD, FENCED)).isEmpty();
-        assertThat(kinds(FENCED, "write JAVA_FENCED n-1 d 3")).containsExactly("fence passed");
+        assertThat(kinds(OLD, FENCED, "write PYTHON_LOOP n-0 a 2")).containsExactly("fence passed");
+    }
+
+    @Test
+    void anEpochMayRiseButNotPastAnotherLeader() {
+        String risen = "write PYTHON_LOOP n-0 a 4";
+        assertThat(kinds(OLD, risen, risen)).isEmpty();
+        assertThat(kinds(OLD, FENCED, risen)).containsExactly("fence passed");
+        assertThat(kinds(OLD, risen, FENCED)).containsExactly("fence passed");
+        assertThat(kinds(risen, OLD)).containsExactly("fence passed");
+        assertThat(kinds("write COMMAND_LOCK n-0 a 7", "write COMMAND_LOCK n-0 a 8"))
+                .containsExactly("fence passed");
     }
 
     @Test
