@@ -13,7 +13,7 @@ public final class SimulatedTenure {
 
     public void heard(Answer answer, Duration made, Duration now) {
         Leader leader = Leader.of(Json.object().put("epoch", answer.epoch()).put("is_self", answer.leads()));
-        tenure.heard(leader, answer.mayStart(), made.toNanos(), now.toNanos());
+        tenure.heard(leader, answer.sinceEpoch(), answer.mayStart(), made.toNanos(), now.toNanos());
     }
 
     public boolean mayRun(Duration now) {

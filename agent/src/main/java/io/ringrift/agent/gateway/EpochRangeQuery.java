@@ -44,6 +44,10 @@ public final class EpochRangeQuery {
     }
 
     private Future<Optional<EpochRange>> ask(AgentView now) {
+        if (now.mayAct() && now.sinceEpoch() > 0) {
+            return Future.succeededFuture(Optional.of(
+                    new EpochRange(now.sinceEpoch(), now.leadership().epoch())));
+        }
         Optional<String> leader = now.leadership().leader();
         return leader.flatMap(nodeId -> Course.address(now, nodeId))
                 .map(address -> transport
