@@ -334,6 +334,10 @@ public final class RaftHost implements RaftPort {
         peer = null;
         if (running != null) {
             readBeforeStop = running.kinds().newestAfterStop(readBeforeStop);
+            if (plan.isEmpty()) {
+                // Closing takes seconds. If the stage is raised meanwhile, this peer must not count as the leader.
+                tell();
+            }
             running.close();
             localLog.queueMemory.freeze(running);
         }
