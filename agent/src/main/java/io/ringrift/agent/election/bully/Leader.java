@@ -82,8 +82,8 @@ final class Leader {
     }
 
     private void begin(long epoch, Source source, LeaderLease lease, Duration now) {
-        // Nobody else has led if no epoch lies in between, or if a majority's lease has excluded it.
-        boolean unbroken = acts(now) && (epoch == epoch() + 1 || (leads(Source.BULLY) && situation.needsMajority()));
+        // Nobody else has led if no epoch lies in between. Bully's lease does not exclude voters left at stage 4.
+        boolean unbroken = acts(now) && epoch == epoch() + 1;
         sinceEpoch = unbroken ? sinceEpoch : epoch;
         term = Optional.of(new Term(epoch, source, lease, now, now));
         heartbeatIfDue(now);
