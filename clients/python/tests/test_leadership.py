@@ -67,7 +67,14 @@ def test_an_unbroken_leadership_raises_the_epoch_and_does_not_restart_the_wait()
     assert not tenure.superseded
 
 
-@pytest.mark.parametrize(("epoch", "is_self", "since"), [(6, True, None), (6, True, 5), (6, False, 4), (2, True, 2)])
+def test_a_lease_that_lapses_just_as_the_epoch_rises_stops_nothing() -> None:
+    tenure = Tenure(GRACE, fenced=True)
+    tenure.heard(Leader("a", 3, is_self=True), 0, 0, since_epoch=3)
+    tenure.heard(Leader("a", 4, is_self=False), 1, 1, since_epoch=3)
+    assert (tenure.superseded, tenure.epoch(1), tenure.epoch(2)) == (False, 4, None)
+
+
+@pytest.mark.parametrize(("epoch", "is_self", "since"), [(6, True, None), (6, True, 5), (6, False, None), (2, True, 2)])
 def test_any_other_change_of_epoch_stops_the_function(epoch: int, is_self: bool, since: int | None) -> None:
     tenure = Tenure(GRACE, fenced=True)
     tenure.heard(Leader("a", 4, is_self=True), 0, 0, since_epoch=4)

@@ -59,7 +59,7 @@ class Tenure:
         :param asked: when the question was sent, in seconds of the same clock as `now`
         :param since_epoch: the first epoch of the agent's unbroken leadership, if it says so
         """
-        if leader.is_self and since_epoch and self._epoch and since_epoch <= self._epoch <= leader.epoch:
+        if since_epoch and self._epoch and since_epoch <= self._epoch <= leader.epoch:
             self._epoch = leader.epoch
         self.superseded |= self._epoch not in (None, leader.epoch)
         if leader.is_self:

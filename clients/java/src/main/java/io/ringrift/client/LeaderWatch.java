@@ -119,7 +119,7 @@ final class LeaderWatch {
     private synchronized void heard(JsonNode answer, long asked) {
         long made = asked + TimeUnit.MILLISECONDS.toNanos(answer.path("held_ms").asLong());
         Leader leader = Leader.of(answer);
-        long sinceEpoch = answer.path("since_epoch").asLong(leader.epoch());
+        long sinceEpoch = answer.path("since_epoch").asLong();
         tenure.heard(leader, sinceEpoch, answer.path("may_start").asBoolean(), made, System.nanoTime());
         notifyAll();
         if (answer.path("duplicates").asInt() > 0 && !warnedOfDuplicates) {

@@ -22,12 +22,12 @@ final class Tenure {
     }
 
     /**
-     * @param sinceEpoch the first epoch of the agent's unbroken leadership
+     * @param sinceEpoch the first epoch of the agent's unbroken leadership, or 0 if it names none
      * @param mayStart the agent knows that all earlier tasks have ended
      * @param made the earliest time at which the agent can have made the answer
      */
     void heard(Leader leader, long sinceEpoch, boolean mayStart, long made, long now) {
-        long lowest = leader.isSelf() ? sinceEpoch : leader.epoch();
+        long lowest = sinceEpoch > 0 ? sinceEpoch : leader.epoch();
         superseded |= epoch.isPresent() && (epoch.getAsLong() < lowest || epoch.getAsLong() > leader.epoch());
         if (superseded || !leader.isSelf()) {
             return;

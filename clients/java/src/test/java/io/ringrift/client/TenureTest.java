@@ -48,9 +48,18 @@ class TenureTest {
     }
 
     @Test
+    void aLeaseThatLapsesJustAsTheEpochRisesStopsNothing() {
+        tenure.heard(leader(3, true), 3, true, 0, 0);
+        tenure.heard(leader(4, false), 3, false, SECOND, SECOND);
+
+        assertThat(tenure.epoch(SECOND)).isPresent();
+        assertThat(tenure.epoch(2 * SECOND)).isEmpty();
+    }
+
+    @Test
     void aTaskNeverGetsTheEpochOfASuccessor() {
         tenure.heard(leader(4, true), 4, true, 0, 0);
-        tenure.heard(leader(6, false), 4, true, 1, 1);
+        tenure.heard(leader(6, false), 0, true, 1, 1);
         tenure.heard(leader(8, true), 4, true, 2, 2);
 
         assertThat(tenure.epoch(2)).isEmpty();
