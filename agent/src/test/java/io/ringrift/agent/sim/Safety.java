@@ -86,7 +86,6 @@ final class Safety {
         require(
                 since == 0
                         || since >= epoch
-                        || leavesBehind
                         || actorOfEpoch.subMap(since, epoch).values().stream().allMatch(run -> run == actor.instance),
                 () -> describe(actor) + " has not led without a break since epoch " + since);
     }
