@@ -51,7 +51,7 @@ public final class RollShadow {
         boolean joining = !rollout.nextVoters().isEmpty()
                 || rollout.voters().stream()
                         .map(view.seen().pods()::get)
-                        .anyMatch(pod -> pod != null && !pod.everReady());
+                        .anyMatch(pod -> pod == null || !pod.everReady());
         int copies = suspension.copies().size();
         boolean canCopy = 2 * copies > suspension.voters() || StateCopies.haveLeader(view.status(), view.seen());
         return (atRisk && (joining || isRolling(view, workload))) || (copies < suspension.voters() && canCopy);

@@ -19,11 +19,13 @@ final class AgentActor {
         this.agents = agents;
     }
 
-    /** Polls the agents often while gates judge a change by their reports. */
+    /** Polls the agents often while gates judge a change by their reports, or a rolling update moves the copies of the state. */
     void pace(Observation observed, Plan plan) {
+        boolean copying = plan.disruptions().model().spec().consensus().shadow()
+                && !observed.model().spec().consensus().shadow();
         agents.underWay(
                 observed.id(),
-                plan.decision().phase().isJudged(),
+                plan.decision().phase().isJudged() || copying,
                 plan.decision().awaitsAgents());
     }
 
