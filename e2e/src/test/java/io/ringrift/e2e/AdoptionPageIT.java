@@ -30,6 +30,7 @@ class AdoptionPageIT {
     static void remove(Kubernetes kubernetes) {
         kubernetes.kubectl("delete", "--ignore-not-found", "rrc/ring", "rrc/web-ring", "deployment/web");
         kubernetes.kubectl("delete", "--ignore-not-found", "-k", SAMPLE);
+        kubernetes.kubectl("delete", "pvc", "-l", "app=scheduler", "--wait=false");
     }
 
     @Test

@@ -43,6 +43,7 @@ class UninstallIT {
     void leavesTheTypeTheResourceAndItsPods(Kubernetes kubernetes, Release release) {
         var lives = cluster.lives();
         release.uninstall();
+        assertThat(kubernetes.plugin("doctor", "-n", "team").out()).contains("is not ready", "No operator");
 
         assertThat(kubernetes.kubectl("get", "crd", Release.TYPE).exit()).isZero();
         assertThat(kubernetes.kubectl("get", "clusterroles", "-o", "name").ok()).doesNotContain(Release.OPERATOR);
