@@ -114,6 +114,7 @@ final class Agent {
                 .ifPresent(how -> log.log(advertised.certain() ? Level.INFO : Level.WARNING, "[Agent] {0}", how));
         EpochStore.Opened stored = EpochStore.open(config.dataDir());
         stored.problem().ifPresent(problem -> log.log(Level.ERROR, "[Bully] {0}", problem));
+        RaftHost.setEarlierLogAside(config);
         Boot boot = boot(config, stored);
         cpu.start(vertx);
         Metrics metrics = new Metrics(() -> loop.view(), () -> loop.now(), version);

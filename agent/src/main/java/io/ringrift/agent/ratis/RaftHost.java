@@ -19,6 +19,7 @@ import io.ringrift.agent.raft.authority.LeaderGate;
 import io.ringrift.agent.raft.authority.Supervision;
 import io.ringrift.agent.ratis.settings.RaftTls;
 import io.ringrift.agent.ratis.storage.DamagedStateException;
+import io.ringrift.agent.ratis.storage.DataDirectory;
 import io.ringrift.agent.ratis.storage.DiskObstacle;
 import io.ringrift.agent.ratis.storage.PeerDiskStore;
 import io.ringrift.agent.ratis.storage.RaftDirectory;
@@ -149,6 +150,13 @@ public final class RaftHost implements RaftPort {
     /** The peer that the disk makes this node, where it holds a group's log. Blocks on the disk, and writes nothing. */
     public static Optional<PeerDisk> remembered(AgentConfig config) {
         return directory(config).remembered();
+    }
+
+    /** Call this before anything reads the disk. The operator itself refuses to add claims that have an earlier log. */
+    public static void setEarlierLogAside(AgentConfig config) {
+        if (DataDirectory.isOnOwnersVolume(config.dataDir())) {
+            config.raft().known().group().ifPresent(directory(config)::setAsideUnlessOf);
+        }
     }
 
     private static RaftDirectory directory(AgentConfig config) {

@@ -37,6 +37,10 @@ public enum DataDirectory {
         return fallback == null || mayHoldLog(directory) ? UNWRITABLE : FALLBACK;
     }
 
+    public static boolean isOnOwnersVolume(Path directory) {
+        return Files.isDirectory(fallbackFor(directory));
+    }
+
     public static Path fallbackFor(Path directory) {
         return Path.of(directory + SUFFIX);
     }

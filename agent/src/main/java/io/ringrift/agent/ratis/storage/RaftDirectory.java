@@ -117,6 +117,36 @@ public final class RaftDirectory {
         }
     }
 
+    /**
+     * Sets the log aside if it was founded apart from the group that is known to hold the state. An adopted workload's
+     * volume may have the log of an earlier cluster, and two such voters would replace the running cluster's state.
+     */
+    public void setAsideUnlessOf(String stateGroup) {
+        System.Logger logger = System.getLogger(LoggerNames.RAFT_DIRECTORY);
+        try {
+            DiskOwner owner = new DiskOwner(clusterName, nodeId);
+            Optional<PeerDisk> earlier = read().filter(memory -> owner.judge(memory) == DiskOwner.Verdict.GO_ON)
+                    .map(DiskOwner.Memory::disk)
+                    // Recovery decides between the logs of different incarnations.
+                    .filter(disk -> stateGroup.startsWith(disk.incarnation() + "-"))
+                    .filter(disk -> !disk.group().orElse(stateGroup).equals(stateGroup));
+            if (earlier.isPresent()) {
+                renew(earlier.get());
+                logger.log(
+                        Level.WARNING,
+                        "[Raft] The log of an earlier cluster was set aside in {0}: the state is in group {1}",
+                        root,
+                        stateGroup);
+            }
+        } catch (IOException unusable) {
+            logger.log(
+                    Level.WARNING,
+                    "[Raft] Cannot check {0} for the log of an earlier cluster: {1}",
+                    root,
+                    DiskObstacle.reason(unusable));
+        }
+    }
+
     /** Why no peer can run on this disk now, in a sentence. None of this process may. */
     public Optional<String> obstacle(PeerDisk disk) {
         return DiskObstacle.find(root, log(disk.incarnation()));

@@ -37,6 +37,20 @@ class RaftDirectoryTest {
     }
 
     @Test
+    void onlyTheLogOfAnEarlierClusterIsSetAside() throws IOException {
+        PeerDisk begun = begin("training");
+
+        directory("training").setAsideUnlessOf(begun.group().orElseThrow());
+        directory("training").setAsideUnlessOf("2-00000000");
+        directory("other").setAsideUnlessOf("1-00000000");
+        assertThat(directory("training").open()).isEqualTo(begun);
+
+        directory("training").setAsideUnlessOf("1-00000000");
+        assertThat(directory("training").open().group()).isEmpty();
+        assertThat(data.resolve("raft/set-aside-" + begun.self())).isDirectory();
+    }
+
+    @Test
     void aDiskThatDoesNotSayWhoseItIsIsKnownByItsLog() throws IOException {
         PeerDisk begun = begin("training");
         Path file = data.resolve("raft/peer.json");
