@@ -101,15 +101,14 @@ class StateVolumeIT {
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(
                                 ring.condition("DataDurable").path("message").asText())
-                        .contains("app-0", "app-1", "use emptyDirs instead", "fsGroup"));
+                        .contains("app-0", "app-1", "use emptyDirs instead", "runAsUser to 0"));
         awaitCondition("LeaderElected", "True");
 
-        deploy(kubernetes, "shared-volume", 2, "runAsUser: 999, fsGroup: 999");
+        ring.kubectl("patch", "rrc/ring", "--type=merge", "-p", "spec: {agent: {securityContext: {runAsUser: 0}}}")
+                .ok();
         awaitCondition("DataDurable", "True");
         ring.awaitReadyWith(2);
-        assertThat(inEachPod("ls /shared/.ringrift/ring/$HOSTNAME"))
-                .hasSize(2)
-                .allMatch(files -> files.contains("promise.json"));
+        assertThat(inEachPod("stat -c '%a %u' /shared")).containsExactly("700 999", "700 999");
     }
 
     private static void deploy(Kubernetes kubernetes, String namespace, int replicas, String security) {

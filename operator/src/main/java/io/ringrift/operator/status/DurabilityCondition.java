@@ -63,8 +63,9 @@ final class DurabilityCondition {
         }
         return Optional.of("The agents of " + UnreachableMembers.names(members) + " cannot write to " + place(cluster)
                 + (seen.withDataInEmptyDir().containsAll(members) ? ", and use emptyDirs instead" : "")
-                + ". Set securityContext.fsGroup in StatefulSet " + cluster.workloadName()
-                + ", or set spec.agent.securityContext.runAsUser to 0.");
+                + ". Set spec.agent.securityContext.runAsUser to 0, or chown -R that directory to the agent's user and"
+                + " restart the StatefulSet. An fsGroup helps only if pods do not share the volume, and changes the"
+                + " group of all its files.");
     }
 
     static String place(RingRiftCluster cluster) {
