@@ -52,6 +52,8 @@ class StateVolumeIT {
     @AfterEach
     void remove() {
         if (ring != null) {
+            // The finalizer needs the operator, which is uninstalled after the last test.
+            ring.kubectl("delete", "statefulset/app", "rrc/ring", "--timeout=60s");
             ring.close();
         }
     }
