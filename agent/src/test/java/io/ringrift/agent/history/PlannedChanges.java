@@ -92,7 +92,8 @@ final class PlannedChanges {
                 .allMatch(answer -> source.equals(answer.getString("source"))
                         && answer.getLong("epoch").equals(answers.getFirst().getLong("epoch")));
         return answers.stream()
-                .filter(answer -> agree && answer.getBoolean("is_self"))
+                // A lease that lapses for a moment does not change the leader.
+                .filter(answer -> agree && (answer.getBoolean("is_self") || answer.containsKey("since_epoch")))
                 .map(answer -> new Leader(answer.getString("leader"), Observers.sinceEpoch(answer)))
                 .findFirst();
     }
