@@ -28,14 +28,14 @@ import io.ringrift.agent.membership.swim.io.SwimLoop;
 import io.ringrift.agent.membership.swim.io.SwimTcp;
 import io.ringrift.agent.network.AdvertisedHost;
 import io.ringrift.agent.network.EventLoops;
-import io.ringrift.agent.network.TcpPort;
+import io.ringrift.agent.network.PortProbe;
 import io.ringrift.agent.output.io.OutputGateway;
 import io.ringrift.agent.peers.KnownPeers;
 import io.ringrift.agent.peers.MessageDropped;
 import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.ratis.RaftHost;
 import io.ringrift.agent.ratis.storage.DataDirectory;
-import io.ringrift.agent.ratis.storage.PodVolume;
+import io.ringrift.agent.ratis.storage.EmptyDirDetector;
 import io.ringrift.agent.relay.io.RelayRoute;
 import io.ringrift.agent.relay.io.RelayRouter;
 import io.ringrift.agent.security.Credential;
@@ -135,7 +135,7 @@ final class Agent {
     /** Another process may be about to end, as the one before this may. With TLS loopback is bound by itself. */
     private Future<Void> awaitPort(AgentConfig.Network network) {
         String host = tls.isPresent() ? "127.0.0.1" : network.listenHost();
-        return new TcpPort(host, network.httpPort())
+        return new PortProbe(host, network.httpPort())
                 .await(
                         vertx,
                         PORT_OF_ANOTHER,
@@ -154,7 +154,8 @@ final class Agent {
      */
     Future<Void> stop(boolean behindServices) {
         log.log(Level.INFO, "[Agent] Leaving");
-        boolean endsWithPod = PodVolume.endsWithPod(configuration.config().dataDir());
+        boolean endsWithPod =
+                EmptyDirDetector.endsWithPod(configuration.config().dataDir());
         server.drain();
         succession.observe();
         return configuration

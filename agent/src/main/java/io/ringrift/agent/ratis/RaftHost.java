@@ -6,7 +6,7 @@ import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.faults.Fault;
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.membership.Address;
-import io.ringrift.agent.network.TcpPort;
+import io.ringrift.agent.network.PortProbe;
 import io.ringrift.agent.raft.DiskUse;
 import io.ringrift.agent.raft.PeerDisk;
 import io.ringrift.agent.raft.PeerId;
@@ -130,8 +130,8 @@ public final class RaftHost implements RaftPort {
      */
     public static RaftHost of(AgentConfig config, Optional<TlsWatch> tls, Slowdown slowdown) {
         RaftDirectory directory = directory(config);
-        TcpPort port =
-                new TcpPort(config.network().listenHost(), config.network().raftPort());
+        PortProbe port =
+                new PortProbe(config.network().listenHost(), config.network().raftPort());
         Sockets sockets = tls.map(RaftTls::of).orElseGet(Sockets::plain);
         EntryClock clock = new EntryClock(System::currentTimeMillis, System::nanoTime);
         return new RaftHost(

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
 import io.ringrift.agent.cpu.Slowdown;
-import io.ringrift.agent.network.TcpPort;
+import io.ringrift.agent.network.PortProbe;
 import io.ringrift.agent.process.FreePorts;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.PeerPlan;
@@ -76,7 +76,7 @@ class TakenPortTest {
     void theHostSaysWhyAndStartsThePeerWhenItIsFree() throws IOException {
         Queue<RaftReport> reports = new ConcurrentLinkedQueue<>();
         RaftHost host = new RaftHost(
-                directory(), (plan, addresses, changed, failed) -> peer(), new TcpPort("127.0.0.1", port)::obstacle);
+                directory(), (plan, addresses, changed, failed) -> peer(), new PortProbe("127.0.0.1", port)::obstacle);
         host.follow(reports::add);
         try (ServerSocket thief = new ServerSocket()) {
             thief.bind(new InetSocketAddress("127.0.0.1", port));

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class PodVolumeTest {
+class EmptyDirDetectorTest {
     private static final List<String> MOUNTS = List.of(
             "1001 900 0:61 / / rw,relatime master:300 - overlay overlay rw,lowerdir=/a",
             "1010 1001 8:1 /var/lib/kubelet/pods/0f0f/volumes/kubernetes.io~empty-dir/data /var/lib/ringrift rw - ext4 /dev/sda1 rw",
@@ -21,10 +21,10 @@ class PodVolumeTest {
         assertThat(endsWithPod("/var/lib/ringrift-other")).isFalse();
         assertThat(endsWithPod("/kept/data")).isFalse();
         assertThat(endsWithPod("/")).isFalse();
-        assertThat(PodVolume.endsWithPod(Path.of("/not/there"))).isFalse();
+        assertThat(EmptyDirDetector.endsWithPod(Path.of("/not/there"))).isFalse();
     }
 
     private static boolean endsWithPod(String directory) {
-        return PodVolume.endsWithPod(Path.of(directory), MOUNTS);
+        return EmptyDirDetector.endsWithPod(Path.of(directory), MOUNTS);
     }
 }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  *
  * @param host a literal address or a host name of this machine
  */
-public record TcpPort(String host, int number) {
+public record PortProbe(String host, int number) {
     private static final long PAUSE_MILLIS = 250;
 
     /** Why it cannot be had now, in the system's words; empty: it can. */

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Whether a directory lies on a volume that Kubernetes deletes with the pod. */
-public final class PodVolume {
+public final class EmptyDirDetector {
     /** Where the kubelet keeps them, under the directory of the pod. */
     private static final String EMPTY_DIR = "/volumes/kubernetes.io~empty-dir/";
 
@@ -14,7 +14,7 @@ public final class PodVolume {
     private static final int ROOT = 3;
     private static final int POINT = 4;
 
-    private PodVolume() {}
+    private EmptyDirDetector() {}
 
     /** An emptyDir, as far as the system tells; false where it does not. */
     public static boolean endsWithPod(Path directory) {
