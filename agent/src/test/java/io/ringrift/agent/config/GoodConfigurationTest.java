@@ -387,11 +387,9 @@ class GoodConfigurationTest {
     }
 
     @Test
-    void aVoterThatMayStandBehindADnsNameWarns() {
+    void aVoterThatMayStandBehindADnsNameDoesNotWarn() {
         assertThat(Inputs.warnings("RINGRIFT_PEERS=demo-peers.ns.svc", "RAFT_VOTERS=host-7,b,c"))
-                .singleElement()
-                .asString()
-                .startsWith("RAFT_VOTERS: b, c: ");
+                .isEmpty();
     }
 
     @Test

@@ -118,17 +118,13 @@ final class Nodes {
         }
         List<String> strangers =
                 voters.stream().filter(voter -> !known.contains(voter)).toList();
-        if (strangers.isEmpty() || !settings.usable(Keys.PEERS, Keys.NODE_ID)) {
+        // DNS may yet find the others. If it does not, Raft's status names the voters that it waits for.
+        if (strangers.isEmpty() || !everyIdIsKnown || !settings.usable(Keys.PEERS, Keys.NODE_ID)) {
             return;
         }
         String wrong = "%s: neither a node of %s nor this node (%s)"
                 .formatted(Printable.of(String.join(", ", strangers)), Keys.PEERS.name(), fixed.nodeId());
-        if (everyIdIsKnown) {
-            wrong(Keys.RAFT_VOTERS, wrong);
-        } else {
-            findings.warn("%s: %s; ignore this if its DNS names resolve to them"
-                    .formatted(settings.name(Keys.RAFT_VOTERS), wrong));
-        }
+        wrong(Keys.RAFT_VOTERS, wrong);
     }
 
     private void wrong(Key<?> key, String wrong) {
