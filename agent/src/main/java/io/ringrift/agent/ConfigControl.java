@@ -31,6 +31,7 @@ final class ConfigControl {
     private final AdvertisedHost advertised;
     private final Credential credential;
     private final Logs logs;
+    private final Promise<Void> running = Promise.promise();
     private ConfigStatus told;
     private CoreLoop loop;
     private SwimLoop swim;
@@ -73,6 +74,7 @@ final class ConfigControl {
                     state.namedFiles(),
                     read -> apply(state.directoryChanged(read)),
                     read -> apply(state.filesChanged(read)));
+            running.complete();
         });
     }
 
@@ -88,6 +90,11 @@ final class ConfigControl {
 
     /** The operator pushed a document. From any thread; done when the cores have it. */
     Future<ConfigHandler.Outcome> push(long generation, Map<String, String> keys) {
+        // The server listens before the cores run. A document that is accepted then would never reach them.
+        return running.future().compose(started -> accept(generation, keys));
+    }
+
+    private Future<ConfigHandler.Outcome> accept(long generation, Map<String, String> keys) {
         Promise<ConfigHandler.Outcome> outcome = Promise.promise();
         context.runOnContext(here -> {
             ConfigDecision decision = state.pushed(generation, keys);

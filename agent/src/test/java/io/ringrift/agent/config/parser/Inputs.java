@@ -74,7 +74,7 @@ public final class Inputs {
                 path -> files.getOrDefault(path, new FileRead.Failed("does not exist")));
     }
 
-    static ConfigStart start(String... environment) {
+    public static ConfigStart start(String... environment) {
         return ConfigState.start(input(keys(environment), new DirectoryRead.None(), files()));
     }
 
