@@ -19,33 +19,6 @@ class StateVolumeIT {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final String SPEC =
             "{stage: %d, workloadRef: {name: app%s}, rollout: {soak: 0s, verify: 1s, steps: ['100%%']}}";
-    private static final String WORKLOAD = """
-            apiVersion: v1
-            kind: PersistentVolumeClaim
-            metadata: {name: shared}
-            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 256Mi}}}
-            ---
-            apiVersion: apps/v1
-            kind: StatefulSet
-            metadata: {name: app, annotations: {ringrift.io/inject: ring}}
-            spec:
-              replicas: %d
-              serviceName: app
-              selector: {matchLabels: {app: app}}
-              template:
-                metadata: {labels: {app: app}}
-                spec:
-                  securityContext: {%s}
-                  containers:
-                    - name: main
-                      image: "%s"
-                      command: [/bin/sh, -c, "trap 'exit 0' TERM; sleep 3600 & wait"]
-                      volumeMounts: [{name: data, mountPath: /data}, {name: shared, mountPath: /shared}]
-                  volumes: [{name: shared, persistentVolumeClaim: {claimName: shared}}]
-              volumeClaimTemplates:
-                - metadata: {name: data}
-                  spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 256Mi}}}
-            """;
 
     private RingRift ring;
 
@@ -115,13 +88,7 @@ class StateVolumeIT {
 
     private static void deploy(Kubernetes kubernetes, String namespace, int replicas, String security) {
         kubernetes
-                .kubectlWith(
-                        WORKLOAD.formatted(replicas, security, Release.image("helper")),
-                        "apply",
-                        "-n",
-                        namespace,
-                        "-f",
-                        "-")
+                .kubectlWith(workload(replicas, security), "apply", "-n", namespace, "-f", "-")
                 .ok();
     }
 
@@ -157,5 +124,35 @@ class StateVolumeIT {
                 assertThat(keys.put("written", "again")).isPositive();
             }
         });
+    }
+
+    private static String workload(int replicas, String security) {
+        return """
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            metadata: {name: shared}
+            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 256Mi}}}
+            ---
+            apiVersion: apps/v1
+            kind: StatefulSet
+            metadata: {name: app, annotations: {ringrift.io/inject: ring}}
+            spec:
+              replicas: %d
+              serviceName: app
+              selector: {matchLabels: {app: app}}
+              template:
+                metadata: {labels: {app: app}}
+                spec:
+                  securityContext: {%s}
+                  containers:
+                    - name: main
+                      image: "%s"
+                      command: [/bin/sh, -c, "trap 'exit 0' TERM; sleep 3600 & wait"]
+                      volumeMounts: [{name: data, mountPath: /data}, {name: shared, mountPath: /shared}]
+                  volumes: [{name: shared, persistentVolumeClaim: {claimName: shared}}]
+              volumeClaimTemplates:
+                - metadata: {name: data}
+                  spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 256Mi}}}
+            """.formatted(replicas, security, Release.image("helper"));
     }
 }

@@ -1,6 +1,7 @@
 package io.ringrift.operator.agents;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.operator.observation.AgentReport;
@@ -20,7 +21,7 @@ class HandoverGraceTest {
     void eachSwitchOfTheProtocolMayBeLeaderlessForAMoment() {
         assertThat(grace.defers(BY_BULLY, LEADERLESS, "hybrid", ofMillis(0))).isTrue();
         assertThat(grace.defers(BY_BULLY, BY_RAFT, "hybrid", ofMillis(300))).isFalse();
-        assertThat(grace.defers(BY_RAFT, LEADERLESS, "bully", ofMillis(5_000))).isTrue();
+        assertThat(grace.defers(BY_RAFT, LEADERLESS, "bully", ofSeconds(5))).isTrue();
         assertThat(grace.defers(BY_RAFT, LEADERLESS, "bully", ofMillis(6_500))).isFalse();
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringrift.agent.config.AgentConfig.RaftProfile;
 import io.ringrift.agent.raft.RaftTimes;
 import io.ringrift.agent.raft.failover.FormerLeases.Vote;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -109,7 +110,7 @@ class FormerLeasesTest {
     }
 
     private static RaftProfile anyProfile(Random random) {
-        return RaftProfile.values()[random.nextInt(RaftProfile.values().length)];
+        return List.of(RaftProfile.values()).get(random.nextInt(RaftProfile.values().length));
     }
 
     private static FormerLeases peer(RaftProfile profile, long started) {
