@@ -532,7 +532,7 @@ public final class RolloutEngine {
                                 ? UnreachableMembers.whoRuns(move.to(), spec)
                                 : "stage " + move.to() + " was sent, but not all agents have confirmed it")
                         + move.reason()
-                                .filter(any -> rolledBack)
+                                .filter(why -> !why.equals(RolloutRequest.editedTo(move.to())))
                                 .map(why -> " (" + why + ")")
                                 .orElse(""),
                 move.from(),

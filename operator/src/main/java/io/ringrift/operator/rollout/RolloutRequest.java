@@ -73,7 +73,11 @@ public record RolloutRequest(
 
     /** Why the cluster goes down to that stage, as a clause. */
     String whyDown(int stage) {
-        return drill ? "a drill tests the rollback" : "spec.stage is " + stage;
+        return drill ? "a drill tests the rollback" : editedTo(stage);
+    }
+
+    static String editedTo(int stage) {
+        return "spec.stage is " + stage;
     }
 
     /** The annotation {@code ringrift.io/rollout}. */
