@@ -49,6 +49,9 @@ class UnnoticedRolloutIT {
         String spec = SPEC.formatted(Release.image("worker"), TextNode.valueOf(PROGRAM));
         try (RingRift ring = RingRift.of(kubernetes, NAMESPACE, "ring", spec)) {
             ring.awaitReadyWith(5);
+            // At stage 0, members that started at different times may meet only at their next poll.
+            ring.kubectl("wait", "--for=condition=Converged", "--timeout=1m", "rrc/ring")
+                    .ok();
             String leader = ring.leader();
             awaitCurrentEpoch(ring, leader);
             await().atMost(PATIENCE).until(() -> ring.behind("ring-leader").equals(List.of(leader)));
@@ -62,18 +65,25 @@ class UnnoticedRolloutIT {
             var endpoints = new Changes<EndpointSlice>();
             var pods = kubernetes.client().pods().inNamespace(NAMESPACE);
             var slices = kubernetes.client().discovery().v1().endpointSlices().inNamespace(NAMESPACE);
-            try (var _ = pods.withLabel("ringrift.io/role", "leader").watch(labelled);
+            try (var _ = pods.withLabel("ringrift.io/role", "leader")
+                            .withResourceVersion(pods.list().getMetadata().getResourceVersion())
+                            .watch(labelled);
                     var _ = slices.withLabel("kubernetes.io/service-name", "ring-leader")
+                            .withResourceVersion(slices.list().getMetadata().getResourceVersion())
                             .watch(endpoints)) {
                 for (int stage : List.of(4, 0, 4)) {
                     changeStage(kubernetes, stage);
                     assertThat(ring.leader()).isEqualTo(leader);
                 }
                 awaitCurrentEpoch(ring, leader);
+                // This proves that the watch works.
+                ring.kubectl("annotate", "pod", leader, "example.com/watched=yes")
+                        .ok();
+                await().until(() -> labelled.seen.contains("MODIFIED " + leader));
             }
 
-            assertThat(labelled.seen).contains("ADDED " + leader).isSubsetOf("ADDED " + leader, "MODIFIED " + leader);
-            assertThat(endpoints.seen).isNotEmpty().allMatch(change -> change.startsWith("ADDED"));
+            assertThat(labelled.seen).isSubsetOf("MODIFIED " + leader);
+            assertThat(endpoints.seen).isEmpty();
             assertRanWithoutPause(log(ring, leader, "app"));
             assertQuietPods(ring, leader);
             assertQuietOperator(kubernetes, release, ring);
