@@ -4,6 +4,7 @@ import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.status.io.StatusWriter.StaleException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 
 /** The steps that follow the observation. It keeps nothing from one run to the next. Thread-safe. */
@@ -12,12 +13,14 @@ final class Reconciliation {
     private final PlanRecorder recorder;
     private final ClusterActor actor;
     private final StatusReporter reporter;
+    private final InstantSource clock;
 
-    Reconciliation(PlanRecorder recorder, ClusterActor actor, StatusReporter reporter) {
+    Reconciliation(PlanRecorder recorder, ClusterActor actor, StatusReporter reporter, InstantSource clock) {
 
         this.recorder = recorder;
         this.actor = actor;
         this.reporter = reporter;
+        this.clock = clock;
     }
 
     /** Returns when to run again if no event comes first. */
@@ -30,7 +33,7 @@ final class Reconciliation {
             }
             Outcome outcome = actor.act(observed, plan, context);
             RingRiftCluster reported = reporter.report(observed, plan, recorded.get(), outcome, context);
-            return Requeue.after(observed, plan, outcome, reported);
+            return Requeue.after(observed, plan, outcome, reported, clock.instant());
         } catch (RuntimeException failure) {
             actor.followLeader(observed, context);
             throw failure;

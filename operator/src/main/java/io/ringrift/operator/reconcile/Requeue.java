@@ -9,7 +9,9 @@ import io.ringrift.operator.rollout.hooks.PrometheusQueries;
 import io.ringrift.operator.status.StatusReport;
 import io.ringrift.operator.suspension.io.VoterPoll;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,12 +35,17 @@ final class Requeue {
     private Requeue() {}
 
     /** Returns the earliest time that anything asks for; empty if the cluster is at rest. */
-    static Optional<Duration> after(Observation observed, Plan plan, Outcome outcome, RingRiftCluster reported) {
+    static Optional<Duration> after(
+            Observation observed, Plan plan, Outcome outcome, RingRiftCluster reported, Instant now) {
         if (outcome.objects().awaitsAnswer()) {
             return Optional.of(FOR_ANSWERS);
         }
         List<Duration> due = new ArrayList<>();
-        plan.decision().recheck().ifPresent(due::add);
+        // The roll-out counts from the observation, and the writes since then would lengthen every step.
+        plan.decision()
+                .recheck()
+                .map(wait -> Duration.between(now, observed.now().plus(wait)))
+                .ifPresent(left -> due.add(Collections.max(List.of(left, FOR_NEWER_VERSION))));
         plan.drill().recheck().ifPresent(due::add);
         outcome.nextMove().ifPresent(due::add);
         plan.suspension()

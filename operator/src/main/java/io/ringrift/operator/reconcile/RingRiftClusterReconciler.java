@@ -172,7 +172,8 @@ public final class RingRiftClusterReconciler
         this.reconciliation = new Reconciliation(
                 recorder,
                 new ClusterActor(leaderActor, hooks, drills, voters, objectActor, podActor),
-                new StatusReporter(observer, statuses, metrics, hooks, client, clock));
+                new StatusReporter(observer, statuses, metrics, hooks, client, clock),
+                clock);
     }
 
     @Override
