@@ -17,6 +17,8 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes of stage as the operator makes them. Repeat a failure with {@code -Dringrift.sim.seed=N}. */
 @Tag("simulation")
@@ -32,6 +34,15 @@ class StageChangeTest {
             cluster.start();
             cluster.assertUnnoticedRoundTrips();
         });
+    }
+
+    /** In the first, a new member's abstention ends while it stores an epoch. In the second, a report of Raft is late. */
+    @ParameterizedTest
+    @ValueSource(longs = {20_361_372, 20_461_257})
+    void noOtherMemberCausesANeedlessEpoch(long seed) {
+        Cluster cluster = new Cluster(seed);
+        cluster.start();
+        cluster.assertUnnoticedRoundTrips();
     }
 
     @Test

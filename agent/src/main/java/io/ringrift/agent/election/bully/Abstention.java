@@ -82,7 +82,7 @@ final class Abstention {
     private void recall(Duration now) {
         if (voter.fresh()) {
             // Whoever was cut off from the start hears of one after the other.
-            voter.assume(situation.baseline(), firstHeard.orElse(now).plus(Bully.LEASE));
+            voter.estimate(situation.baseline(), firstHeard.orElse(now).plus(Bully.LEASE));
         }
     }
 

@@ -19,6 +19,8 @@ final class Voter {
     private long highest;
     /** What a former run may have promised that has left no memory, by what is known now. */
     private long assumed;
+
+    private boolean estimated;
     /** From then on enough is known to take a leader for overtaken. */
     private Duration assumedForGood = Duration.ZERO;
     /** What is durable of it. */
@@ -64,6 +66,13 @@ final class Voter {
     void assume(long epoch, Duration forGood) {
         assumed = epoch;
         assumedForGood = forGood;
+        estimated = false;
+    }
+
+    /** The same for a node that has stored nothing yet. Its first stored epoch replaces the estimate. */
+    void estimate(long epoch, Duration forGood) {
+        assume(epoch, forGood);
+        estimated = true;
     }
 
     /** Judges a claim. */
@@ -129,6 +138,8 @@ final class Voter {
         pending = Optional.empty();
         if (durable) {
             stored = Math.max(stored, epoch);
+            // An estimate that was made during this write would not have been made after it.
+            assumed = estimated ? Math.min(assumed, epoch) : assumed;
         }
         return promise;
     }

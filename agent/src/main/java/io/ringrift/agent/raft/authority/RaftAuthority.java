@@ -35,6 +35,7 @@ public final class RaftAuthority {
     private Optional<Reign> reign = Optional.empty();
     private Optional<Duration> readySince = Optional.empty();
     private Optional<Long> acting = Optional.empty();
+    private long handedOverTerm = -1;
 
     private record Reign(long term, long epoch, Duration begunAt) {}
 
@@ -60,6 +61,7 @@ public final class RaftAuthority {
             end(messages, now);
         }
         if (leads) {
+            handedOverTerm = duty == Duty.HAND_OVER ? report.term() : handedOverTerm;
             if (duty == Duty.RETURN_TO_BULLY) {
                 messages.addAll(bully.continueByBully(now));
             } else {
@@ -98,7 +100,7 @@ public final class RaftAuthority {
                 && bully.raftLeads() == 0
                 && !bully.raftClaimUnderWay();
         if (reign.isEmpty()
-                ? duty == Duty.TAKE_OVER || (duty == Duty.LEAD && mayTakeOver(now))
+                ? duty == Duty.TAKE_OVER || (duty == Duty.LEAD && !isReplaced(report, now) && mayTakeOver(now))
                 : overtaken || lost || bully.raftClaimRefused() || bully.raftOvertaken()) {
             long known = Math.max(Math.max(report.epoch(), bully.highestKnown()), bully.fresh() ? bully.floor() : 0);
             long epoch = Epochs.nextOfRaft(known + (followsOnALostGroup(report) ? Epochs.UNNOTICED : 0));
@@ -119,6 +121,12 @@ public final class RaftAuthority {
     private static boolean followsOnALostGroup(RaftReport report) {
         return report.holder().filter(holder -> !holder.equals(NOBODY)).isEmpty()
                 && report.disk().filter(disk -> disk.incarnation() > 1).isPresent();
+    }
+
+    /** The successor's heartbeat can overtake the report that this peer has stepped down. */
+    private boolean isReplaced(RaftReport report, Duration now) {
+        return report.term() == handedOverTerm
+                && bully.leadership(now).source().equals(Optional.of(Leadership.Source.RAFT));
     }
 
     /** At once where nobody leads; a leader of Bully's is left alone until Raft has led for a while. */
