@@ -39,14 +39,12 @@ class UnnoticedRolloutIT {
             ringrift.Client().lead(start)
             """;
 
-    private static final String SPEC = """
-            {stage: 0, replicas: 5, rollout: {soak: 0s, verify: 1s},
-             template: {spec: {containers: [{name: app, image: "%s", command: [python, -c, %s]}]}}}""";
-
     @Test
     void theFunctionStartsOnceAndNeverPauses(Kubernetes kubernetes, Release release) {
         kubernetes.loadWorkerImage();
-        String spec = SPEC.formatted(Release.image("worker"), TextNode.valueOf(PROGRAM));
+        String spec = """
+                {stage: 0, replicas: 5, rollout: {soak: 0s, verify: 1s},
+                 template: {spec: {containers: [{name: app, image: "%s", command: [python, -c, %s]}]}}}""".formatted(Release.image("worker"), TextNode.valueOf(PROGRAM));
         try (RingRift ring = RingRift.of(kubernetes, NAMESPACE, "ring", spec)) {
             ring.awaitReadyWith(5);
             // At stage 0, members that started at different times may meet only at their next poll.

@@ -1,6 +1,7 @@
 package io.ringrift.operator.agents;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
@@ -31,10 +32,10 @@ class QuickPollsTest {
     @Test
     void theyEndWhenTheGatesPassOrTheStepIsStuck() {
         polls.begin(ONE, FIVE, ofMillis(0));
-        polls.begin(ONE, FIVE, ofMillis(9_000));
-        polls.begin(OTHER, FIVE, ofMillis(9_000));
+        polls.begin(ONE, FIVE, ofSeconds(9));
+        polls.begin(OTHER, FIVE, ofSeconds(9));
         polls.end(OTHER);
 
-        assertThat(polls.next(ofMillis(10_000))).isEmpty();
+        assertThat(polls.next(ofSeconds(10))).isEmpty();
     }
 }

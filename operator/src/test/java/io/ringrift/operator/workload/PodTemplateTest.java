@@ -266,7 +266,10 @@ class PodTemplateTest {
                 .isEqualTo(existing.getSpec().getTemplate());
 
         ClusterModel newer = model("{stage: 0, agent: {image: newer}}").with(Optional.of(existing));
-        assertThat(ClusterModel.agentIn(DesiredStatefulSet.of(newer)).orElseThrow().getEnv()).doesNotContain(former);
+        assertThat(ClusterModel.agentIn(DesiredStatefulSet.of(newer))
+                        .orElseThrow()
+                        .getEnv())
+                .doesNotContain(former);
     }
 
     private static Map<String, Quantity> requests(StatefulSet workload) {
