@@ -9,12 +9,15 @@ import inspect
 import sys
 import threading
 import time
+import traceback
 from collections.abc import Callable
 from contextlib import suppress
 from types import FrameType, TracebackType
 from typing import Any
 
 from .errors import Interrupted
+from .process.delegates import existing_delegates, processes_with_delegates
+from .process.owned import Processes, owned_processes
 
 
 class Interruptible:
@@ -89,6 +92,7 @@ class Running:
     def __init__(self, function: Callable[..., Any], *arguments: Any, name: str = "ringrift") -> None:
         self._loop = asyncio.get_running_loop()
         self._inside = Interruptible()
+        self._began, self._earlier = time.monotonic(), existing_delegates()
         self.task: asyncio.Task[Any] | None = None
         self.thread: threading.Thread | None = None
         self._interrupted = False
@@ -111,6 +115,14 @@ class Running:
         else:
             self._interrupted = True
             self._inside.interrupt(kind)
+
+    def processes(self) -> Processes:
+        """The live processes that the call has started and does not share. This is also valid after its end."""
+        if not self.result.done():
+            return Processes(processes_with_delegates(self.thread, self.task, self._began, self._earlier))
+        error = None if self.result.cancelled() else self.result.exception()
+        frames = [frame for frame, _ in traceback.walk_tb(error.__traceback__)] if error is not None else []
+        return Processes(owned_processes(frames, None, self._began))
 
     def frame(self) -> FrameType | None:
         """Where its thread is at the moment. None for a coroutine, and after its end."""
