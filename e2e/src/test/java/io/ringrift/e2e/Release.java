@@ -97,6 +97,13 @@ final class Release implements AutoCloseable {
         helm("upgrade", chart, "--reset-then-reuse-values", "image.tag=", "agent.image.tag=");
     }
 
+    /** Returns to the previous revision, and waits until its operator is ready. */
+    void rollBack() {
+        kubernetes
+                .helm("rollback", NAME, "--namespace", NAMESPACE, "--wait", "--timeout", "2m")
+                .ok();
+    }
+
     /** Runs the chart's own test. */
     String test() {
         return kubernetes

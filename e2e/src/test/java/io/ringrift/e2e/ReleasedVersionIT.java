@@ -68,9 +68,7 @@ class ReleasedVersionIT {
     @Test
     @Order(3)
     void theOperatorCanGoBackAndComeAgain(Kubernetes kubernetes, Release release) {
-        kubernetes
-                .helm("rollback", Release.NAME, "--namespace", Release.NAMESPACE, "--wait", "--timeout", "2m")
-                .ok();
+        release.rollBack();
         cluster.awaitReconciliation();
         cluster.awaitReadyWith(3);
         cluster.walkTo(2);

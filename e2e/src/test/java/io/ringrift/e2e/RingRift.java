@@ -132,17 +132,22 @@ final class RingRift implements AutoCloseable {
     void replaceAgents() {
         String image = Release.image("agent");
         int replicas = pods().size();
-        kubectl("patch", "rrc", name, "--type=merge", "-p", "{\"spec\":{\"agent\":{\"image\":\"" + image + "\"}}}")
-                .ok();
+        setAgentImage(image);
         await("every pod has " + image)
                 .atMost(Duration.ofMinutes(4))
                 .pollInterval(Duration.ofMillis(500))
-                .until(
-                        this::pods,
-                        pods -> pods.size() == replicas
-                                && pods.stream()
-                                        .allMatch(
-                                                pod -> pod.getSpec().toString().contains(image)));
+                .until(() -> podsWith(image) == replicas);
+    }
+
+    void setAgentImage(String image) {
+        kubectl("patch", "rrc", name, "--type=merge", "-p", "{\"spec\":{\"agent\":{\"image\":\"" + image + "\"}}}")
+                .ok();
+    }
+
+    long podsWith(String image) {
+        return pods().stream()
+                .filter(pod -> pod.getSpec().toString().contains(image))
+                .count();
     }
 
     /** Sets the stage, and does not wait. */
