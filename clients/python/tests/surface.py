@@ -29,8 +29,8 @@ def surface() -> set[str]:
         if inspect.isclass(value):
             lines.update(f"{name} is a {base.__name__}" for base in value.__mro__[1:] if base is not object)
             lines.update(_members(name, value))
-            # Users get a Work from the library and never make one.
-            if inspect.isfunction(value.__init__) and value is not ringrift.Work:
+            # Users get a Work or a Handle from the library and never make one.
+            if inspect.isfunction(value.__init__) and value.__name__ not in ("Work", "Handle"):
                 lines.update(_function(name, value.__init__))
         elif inspect.isfunction(value):
             lines.update(_function(name, value))

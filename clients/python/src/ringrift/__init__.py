@@ -48,6 +48,7 @@ from .errors import (
     WorkFailed,
     WrongState,
 )
+from .handles import Handle
 from .keys import AsyncKeys, Keys
 from .locks import AsyncLock
 from .model import BulkResult, KeyValue, Leader, Member, PastAttempt, SweepRecord, WorkItem, WorkStatus, WorkType
@@ -72,6 +73,7 @@ __all__ = [
     "CursorExpired",
     "Forbidden",
     "GiveUp",
+    "Handle",
     "HeadersTooLarge",
     "Internal",
     "Interrupted",

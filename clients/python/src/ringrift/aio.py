@@ -9,8 +9,9 @@ from collections.abc import AsyncIterator, Callable, Mapping
 from datetime import timedelta
 from typing import Any, TypeVar
 
-from . import changes
+from . import changes, handles
 from .durations import to_seconds
+from .handles import Handle
 from .keys import AsyncKeys
 from .lead_call import CallState
 from .leadership import Lead
@@ -28,7 +29,7 @@ from .worker.execution import Handler
 from .worker.inline import InlineHandler
 from .worker.isolated import IsolatedHandler
 from .worker.startup import log_by_default, refuse_green_threads, refuse_in_child
-from .worker.stopping import Runs
+from .worker.stopping import WorkerService
 
 F = TypeVar("F", bound=Callable[[Work], Any])
 
@@ -60,7 +61,6 @@ class AsyncClient:
         self._bind(CallState(self.transport.settings.epoch))
 
     def _bind(self, state: CallState) -> None:
-        self._runs = Runs()
         self._call_state = state
         self.kv = AsyncKeys(self.request)
         self.work = AsyncWork(self.request)
@@ -76,7 +76,9 @@ class AsyncClient:
         await self.close()
 
     async def close(self) -> None:
-        """While a worker of this client runs, the connections stay open until it has ended."""
+        """Closes this client's handles, leaders and connections. `run` goes on, and so does work that calls this."""
+        for handle in handles.stop_for_close(self):
+            await handle.aclose()
         await self.transport.close()
 
     async def request(
@@ -169,8 +171,28 @@ class AsyncClient:
         :param release_on_return: no work goes on once both functions have returned, so the next leader may start then
         :param name: of the processes in one pod that use this name, only one runs the function
         """
-        seconds = to_seconds("grace", grace)
-        await Lead(self.transport, self._with_state, on_start, on_stop, seconds, fenced, release_on_return, name).run()
+        lead = Lead(self.transport, self._with_state, on_start, on_stop, grace, fenced, release_on_return, name)
+        async with self._start(lead, blocking=True) as handle:
+            await handle.wait_async()
+
+    def start_leader(
+        self,
+        start: Callable[[AsyncClient], Any],
+        on_stop: Callable[[], Any] | None = None,
+        *,
+        grace: Seconds = 5.0,
+        fenced: bool = False,
+        release_on_return: bool = False,
+        name: str | None = None,
+    ) -> Handle:
+        """Starts `lead` in the background, on the running event loop and without signal handlers."""
+        lead = Lead(self.transport, self._with_state, start, on_stop, grace, fenced, release_on_return, name)
+        return self._start(lead, blocking=False)
+
+    def _start(self, service: handles.Service, blocking: bool) -> Handle:
+        if (loop := handles.running_loop()) is None:
+            raise RuntimeError("No event loop is running: call this inside an `async def`, or use ringrift.Client.")
+        return Handle(self, service, loop, blocking)
 
     @property
     def epoch(self) -> int | None:
@@ -240,30 +262,54 @@ class AsyncClient:
         :raises WorkerStuck: a function hangs, and only the end of this process frees what it holds
         """
         log_by_default()
-        with self._runs.new() as run:
-            if (worker := await run.start(self.make_worker(at_once, grace, max_items, max_idle))) is not None:
-                with on_signals(worker.handle_signal, hangup=True):
-                    await worker.run()
+        handle = self._start(self._worker(self._functions, at_once, grace, max_items, max_idle), blocking=True)
+        with on_signals(handle._stop, hangup=True):
+            async with handle:
+                await handle.wait_async()
+
+    def start_worker(
+        self,
+        *,
+        at_once: int = 1,
+        grace: Seconds = GRACE_SECONDS,
+        max_items: int | None = None,
+        max_idle: Seconds | None = None,
+    ) -> Handle:
+        """Starts `run` in the background, on the running event loop and without signal handlers."""
+        return self._start(self._worker(self._functions, at_once, grace, max_items, max_idle), blocking=False)
 
     def stop(self) -> None:
-        """Makes `run` shut down as at SIGTERM, and returns without waiting for that. Any thread or job may call it."""
-        self._runs.stop()
+        """Stops this client's workers and leaders, and does not wait for that. Any thread or job may call it."""
+        handles.stop_all(self, bool(self._functions))
 
     async def make_worker(
         self, at_once: int, grace: Seconds, max_items: int | None = None, max_idle: Seconds | None = None
     ) -> Worker:
-        """A worker without signal handlers, for programs with their own life cycle: `run()` it, and `stop()` it."""
+        """A worker to `run()` and `stop()` on this event loop. `start_worker` is simpler."""
+        return await self._worker(self._functions, at_once, grace, max_items, max_idle).make()
+
+    def _worker(
+        self, handlers: dict[str, Handler], at_once: int, grace: Seconds, items: int | None, idle: Seconds | None
+    ) -> WorkerService:
         refuse_in_child()
         refuse_green_threads()
-        if not self._functions:
+        if not (handlers := dict(handlers)):
             raise ValueError('no worker function is registered; register one with @client.worker("TYPE")')
-        if any(isinstance(handler, IsolatedHandler) for handler in self._functions.values()):
+        if any(isinstance(handler, IsolatedHandler) for handler in handlers.values()):
             refuse_on_windows("isolate=True")
         # Nobody would start a worker again that came up during a proxy's outage.
         self.transport.outlasts_proxies = True
-        grace = to_seconds("grace", grace)
-        max_idle = None if max_idle is None else to_seconds("max_idle", max_idle)
-        return Worker(self.transport, await self.node_id(), dict(self._functions), at_once, grace, max_items, max_idle)
+        seconds = to_seconds("grace", grace)
+        max_idle = None if idle is None else to_seconds("max_idle", idle)
+        limits = ("at_once", at_once, 1), ("grace", seconds, 0), ("max_items", items, 1), ("max_idle", max_idle, 0)
+        for name, value, least in limits:
+            if value is not None and not value >= least:
+                raise ValueError(f"{name}={value}: must be {least} or more")
+
+        async def make() -> Worker:
+            return Worker(self.transport, await self.node_id(), handlers, at_once, seconds, items, max_idle)
+
+        return WorkerService(make)
 
 
 def registering(handlers: dict[str, Handler], work_type: str, isolate: bool, keep_process: bool) -> Callable[[F], F]:

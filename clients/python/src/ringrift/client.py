@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import inspect
 import ssl
 import threading
@@ -13,11 +12,14 @@ from functools import partial
 from types import TracebackType
 from typing import Any, TypeVar
 
+from . import handles
 from .aio import GRACE_SECONDS, AsyncClient, registering
 from .durations import to_seconds
 from .errors import Interrupted, LockLost
+from .handles import Handle
 from .keys import Keys
 from .lead_call import CallState
+from .leadership import Lead
 from .model import Leader, Member
 from .portal import Blocking, Portal
 from .running import Interruptible
@@ -25,10 +27,9 @@ from .settings import Settings
 from .signals import on_signals
 from .work import Seconds
 from .work_queue import WorkQueue
-from .worker import Work, Worker
+from .worker import Work
 from .worker.execution import Handler
 from .worker.startup import log_by_default, refuse_green_threads
-from .worker.stopping import Runs
 
 F = TypeVar("F", bound=Callable[[Work], Any])
 
@@ -78,7 +79,6 @@ class Client:
     def _reach(self, portal: _Portal, choose: _Choose = _itself) -> None:
         self._portal = portal
         self._choose = choose
-        self._runs = Runs()
         self.kv = Keys(Blocking(portal, partial(_part, choose, "kv")))
         self.work = WorkQueue(Blocking(portal, partial(_part, choose, "work")))
 
@@ -93,12 +93,10 @@ class Client:
         self.close()
 
     def close(self) -> None:
-        """Closes the connections. While a worker of this client runs, it does nothing: the worker still has to report.
-
-        `stop` ends a worker.
-        """
-        inside = self._portal.inside_if_started
-        if inside is None or not inside.transport.workers:
+        """Closes this client's handles, leaders and connections. `run` goes on, and so does work that calls this."""
+        for handle in handles.stop_for_close(self):
+            handle.close()
+        if self._portal.is_running and not handles.any_on(self._portal.loop):
             self._portal.close()
 
     def request(
@@ -180,25 +178,31 @@ class Client:
         :param release_on_return: no work goes on once both functions have returned, so the next leader may start then
         :param name: of the processes in one pod that use this name, only one runs the function
         """
+        self._block(self._leader(on_start, on_stop, grace, fenced, release_on_return, name))
 
-        def start(leader: AsyncClient) -> Any:
-            client = self._with_state(leader._call_state)
-            is_async = any(map(inspect.iscoroutinefunction, (on_start, type(on_start).__call__)))
-            return on_start(leader if is_async else client)  # type: ignore[arg-type]
+    def start_leader(
+        self,
+        start: Callable[[Client], Any] | Callable[[AsyncClient], Awaitable[Any]],
+        on_stop: Callable[[], Any] | None = None,
+        *,
+        grace: Seconds = 5.0,
+        fenced: bool = False,
+        release_on_return: bool = False,
+        name: str | None = None,
+    ) -> Handle:
+        """Starts `lead` in the background, without signal handlers."""
+        lead = self._leader(start, on_stop, grace, fenced, release_on_return, name)
+        return Handle(self, lead, self._portal.loop, blocking=False)
 
-        async def begin(client: AsyncClient) -> asyncio.Task[None]:
-            return asyncio.create_task(
-                client.lead(start, on_stop, grace=grace, fenced=fenced, release_on_return=release_on_return, name=name)
-            )
+    def _leader(self, start: Callable[[Any], Any], *options: Any) -> handles.Service:
+        inside = self._portal.inside
+        is_async = any(map(inspect.iscoroutinefunction, (start, type(start).__call__)))
+        return Lead(inside.transport, (inside if is_async else self)._with_state, start, *options)
 
-        async def ended(client: AsyncClient) -> None:
-            await asyncio.wait([leading])
-            if not leading.cancelled():
-                leading.result()
-
-        leading = self._portal.call(begin)
-        with on_signals(lambda _: self._portal.soon(leading.cancel)):
-            self._portal.call(ended)
+    def _block(self, service: handles.Service) -> None:
+        handle = Handle(self, service, self._portal.loop, blocking=True)
+        with on_signals(handle._stop, hangup=service.kind == "worker"), handle:
+            handle.wait()
 
     @property
     def epoch(self) -> int | None:
@@ -258,21 +262,27 @@ class Client:
         :param max_idle: return after so many seconds without work
         :raises WorkerStuck: a function hangs, and only the end of this process frees what it holds
         """
+        log_by_default()
+        self._block(self._worker(at_once, grace, max_items, max_idle))
 
-        async def make(client: AsyncClient) -> Worker:
-            client._functions.update(self._functions)
-            return await client.make_worker(at_once, grace, max_items, max_idle)
+    def start_worker(
+        self,
+        *,
+        at_once: int = 1,
+        grace: Seconds = GRACE_SECONDS,
+        max_items: int | None = None,
+        max_idle: Seconds | None = None,
+    ) -> Handle:
+        """Starts `run` in the background, without signal handlers."""
+        return Handle(self, self._worker(at_once, grace, max_items, max_idle), self._portal.loop, blocking=False)
 
-        with self._runs.new() as run:
-            refuse_green_threads()
-            log_by_default()
-            if (worker := self._portal.call(lambda it: run.start(make(it)))) is not None:
-                with on_signals(worker.handle_signal, hangup=True):
-                    self._portal.call(lambda it: worker.run())
+    def _worker(self, *options: Any) -> handles.Service:
+        refuse_green_threads()  # The portal already needs a thread.
+        return self._portal.inside._worker(self._functions, *options)
 
     def stop(self) -> None:
-        """Makes `run` shut down as at SIGTERM, and returns without waiting for that. Any thread or job may call it."""
-        self._runs.stop()
+        """Stops this client's workers and leaders, and does not wait for that. Any thread or job may call it."""
+        handles.stop_all(self, bool(self._functions))
 
 
 class Lock:

@@ -12,10 +12,12 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any, Generic, TypeVar
 
+from .durations import to_seconds
 from .errors import ConfigurationError, Forbidden, InvalidRequest, LimitExceeded, NotFound, RingRiftError, Unauthorized
 from .lead_call import CallState, LeadCall
 from .model import Leader, read
 from .transport import Transport
+from .work import Seconds
 
 log = logging.getLogger("ringrift")
 
@@ -86,12 +88,9 @@ class Watch:
     """
 
     def __init__(self, transport: Transport, grace: float, fenced: bool = False, name: str | None = None) -> None:
-        if name is not None and not _NAME.fullmatch(name):
-            raise ValueError(f"name={name!r}: must be 1 to 64 letters, digits, dots, dashes or underscores")
+        _check(transport, name)
         # The first of the agents alone: whether this node leads is known there.
         settings = transport.settings
-        if settings.kube is not None:
-            raise ConfigurationError(f"RINGRIFT_URL={settings.kube}: only a member can lead; run this in its pod")
         self._own = Transport(replace(settings, urls=settings.urls[:1]), transport.tls)
         self._grace = grace
         self._name = name
@@ -210,16 +209,31 @@ class Lead(Generic[C]):
     make_client: Callable[[CallState], C]
     on_start: Callable[[C], Any]
     on_stop: Callable[[], Any] | None
-    grace: float
+    grace: Seconds
     fenced: bool
     release_on_return: bool
     name: str | None
+    kind = "leader"
+
+    def __post_init__(self) -> None:
+        _check(self.transport, self.name)
+        for function in (self.on_start, bool if self.on_stop is None else self.on_stop):
+            if not callable(function):
+                raise TypeError(f"{function!r} is not a function: pass start and on_stop without calling them")
+        self._grace = to_seconds("grace", self.grace)
+        self._stopped = False
+        self._task: asyncio.Task[None] | None = None
+
+    def stop(self, number: int) -> None:
+        stopped, self._stopped = self._stopped, True
+        if self._task is not None and not stopped:
+            self._task.get_loop().call_soon_threadsafe(self._task.cancel)
 
     async def run(self) -> None:
-        """Runs until it is cancelled."""
         warn_of_several_agents(self.transport)
-        while True:
-            async with Watch(self.transport, self.grace, self.fenced, self.name) as watch:
+        self._task = asyncio.current_task()
+        while not self._stopped:
+            async with Watch(self.transport, self._grace, self.fenced, self.name) as watch:
                 if (epoch := await watch.begin()) is not None:
                     await self._lead(watch, epoch)
 
@@ -237,7 +251,7 @@ class Lead(Generic[C]):
                 try:
                     await asyncio.wait([lost, call.failed], return_when=asyncio.FIRST_COMPLETED)
                 finally:
-                    stop = asyncio.create_task(call.stop(self.on_stop, self.grace, self.fenced))
+                    stop = asyncio.create_task(call.stop(self.on_stop, self._grace, self.fenced))
                     try:
                         await _outlast_cancellation(stop)
                     finally:
@@ -263,6 +277,13 @@ async def _outlast_cancellation(task: asyncio.Task[Any]) -> None:
             cancelled = error
     if cancelled is not None:
         raise cancelled
+
+
+def _check(transport: Transport, name: str | None) -> None:
+    if name is not None and not _NAME.fullmatch(name):
+        raise ValueError(f"name={name!r}: must be 1 to 64 letters, digits, dots, dashes or underscores")
+    if (kube := transport.settings.kube) is not None:
+        raise ConfigurationError(f"RINGRIFT_URL={kube}: only a member can lead; run this in its pod")
 
 
 def warn_of_several_agents(transport: Transport) -> None:

@@ -90,8 +90,8 @@ class Portal(Generic[C]):
         return self._started()[1]
 
     @property
-    def inside_if_started(self) -> C | None:
-        return self._inside
+    def loop(self) -> asyncio.AbstractEventLoop:
+        return self._started()[0]
 
     @property
     def is_running(self) -> bool:

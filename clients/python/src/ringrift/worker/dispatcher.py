@@ -58,14 +58,6 @@ class Worker:
         max_items: int | None = None,
         max_idle: float | None = None,
     ) -> None:
-        for name, value, least in (
-            ("at_once", at_once, 1),
-            ("grace", grace, 0),
-            ("max_items", max_items, 1),
-            ("max_idle", max_idle, 0),
-        ):
-            if value is not None and not value >= least:
-                raise ValueError(f"{name}={value}: must be {least} or more")
         self._transport = transport
         self._request = transport.request
         self._node_id = node_id

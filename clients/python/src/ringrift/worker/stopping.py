@@ -1,61 +1,31 @@
-"""Lets any thread stop the workers of a client."""
+"""Lets any thread stop a worker, even one that still waits for its agent."""
 
 from __future__ import annotations
 
 import asyncio
-import signal
-from collections.abc import Callable, Coroutine, Iterator
-from contextlib import contextmanager, suppress
-from typing import Any
+from collections.abc import Awaitable, Callable
 
 from .dispatcher import Worker
 
 
-class Run:
-    """One call of `run`, which may be stopped before it has a worker."""
+class WorkerService:
+    kind = "worker"
 
-    def __init__(self) -> None:
+    def __init__(self, make: Callable[[], Awaitable[Worker]]) -> None:
+        self.make = make
         self._stopped = False
-        self._on_stop: Callable[[], object] = bool
+        self._on_stop: Callable[[int], object] = bool
 
-    async def start(self, make: Coroutine[Any, Any, Worker]) -> Worker | None:
-        """Makes the worker, which may wait for an agent. Returns None if the run is stopped meanwhile."""
-        loop, making = asyncio.get_running_loop(), asyncio.ensure_future(make)
-        self._on_stop = lambda: loop.call_soon_threadsafe(making.cancel)
+    async def run(self) -> None:
+        making = asyncio.ensure_future(self.make())
+        self._on_stop = lambda _: making.get_loop().call_soon_threadsafe(making.cancel)
         if self._stopped:
-            self.stop()
-        try:
-            worker = await making
-        except asyncio.CancelledError:
-            if self._stopped:
-                return None
-            raise
-        self._on_stop = lambda: worker.handle_signal(signal.SIGTERM)
-        return None if self._stopped else worker
+            making.cancel()
+        worker = await making
+        self._on_stop = worker.handle_signal
+        if not self._stopped:
+            await worker.run()
 
-    def stop(self) -> None:
+    def stop(self, number: int) -> None:
         self._stopped = True
-        with suppress(RuntimeError):  # Its loop has ended.
-            self._on_stop()
-
-
-class Runs:
-    """The calls of one client's `run` that have not returned. A copy for another process has none."""
-
-    def __init__(self) -> None:
-        self._runs: set[Run] = set()
-
-    def __reduce__(self) -> tuple[Any, ...]:
-        return Runs, ()
-
-    @contextmanager
-    def new(self) -> Iterator[Run]:
-        self._runs.add(run := Run())
-        try:
-            yield run
-        finally:
-            self._runs.discard(run)
-
-    def stop(self) -> None:
-        for run in self._runs.copy():
-            run.stop()
+        self._on_stop(number)

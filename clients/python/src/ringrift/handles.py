@@ -1,0 +1,196 @@
+"""Leaders and workers that run beside their host's own code."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import math
+import os
+import signal
+import sys
+import threading
+import time
+import traceback
+from collections.abc import Iterator
+from contextlib import suppress
+from contextvars import ContextVar
+from typing import Protocol
+
+from .durations import to_seconds
+from .exiting import before_exit
+from .work import Seconds
+
+log = logging.getLogger("ringrift")
+
+# Waiting takes no lock, because a signal handler may close a handle for which its thread already waits.
+_POLL_SECONDS = 0.05
+
+_open: set[Handle] = set()
+_enclosing: ContextVar[tuple[Handle, ...]] = ContextVar("ringrift_handles", default=())
+
+
+class Service(Protocol):
+    """A leader or a worker."""
+
+    kind: str
+
+    async def run(self) -> None:
+        """Returns when it has stopped."""
+
+    def stop(self, number: int) -> None:
+        """Begins the stop that this signal asks for. Any thread may call it, even before `run`."""
+
+
+class Handle:
+    """A running leader or worker, from `start_leader` or `start_worker`. A `with` or `async with` closes it.
+
+    It installs no signal handler, and is closed when the process exits. In a forked child it counts as ended.
+    """
+
+    _error: BaseException | None = None
+    _task: asyncio.Task[None] | None = None
+
+    def __init__(self, client: object, service: Service, loop: asyncio.AbstractEventLoop, blocking: bool) -> None:
+        self._client = client
+        self._service = service
+        self._loop = loop
+        self._caller = threading.current_thread() if blocking else None
+        _open.add(self)
+        before_exit(_close_at_exit)
+        loop.call_soon_threadsafe(self._start)
+
+    def __enter__(self) -> Handle:
+        return self
+
+    def __exit__(self, *raised: object) -> None:
+        self.close()
+
+    async def __aenter__(self) -> Handle:
+        return self
+
+    async def __aexit__(self, *raised: object) -> None:
+        await self.aclose()
+
+    @property
+    def done(self) -> bool:
+        """Whether it has ended."""
+        if self in _open and self._loop.is_closed():
+            self._end(RuntimeError("Its event loop was closed first. Use `await handle.aclose()` before that."))
+        return self not in _open
+
+    @property
+    def error(self) -> BaseException | None:
+        """The error with which it has ended, if any. It is also logged."""
+        return self._error
+
+    def close(self) -> None:
+        """Stops the work, and waits for that. Any thread or signal handler may call it, any number of times.
+
+        Inside the work itself, or on the event loop that runs it, it begins the stop and does not wait.
+        """
+        self._stop()
+        if self._can_block():
+            self._join(None)
+
+    async def aclose(self) -> None:
+        """Like `close`, on any event loop. A cancellation takes effect after the stop."""
+        self._stop()
+        cancelled = None
+        while not self.done and self not in _enclosing.get():
+            try:
+                await asyncio.sleep(_POLL_SECONDS)
+            except asyncio.CancelledError as error:
+                cancelled = error
+        if cancelled is not None:
+            raise cancelled
+
+    def wait(self, timeout: Seconds | None = None) -> bool:
+        """Waits for its end, and raises its `error`. Returns False if it still runs after `timeout` seconds."""
+        if not self.done and not self._can_block():
+            raise RuntimeError("Waiting here would block the work itself. On its event loop, use `await wait_async()`.")
+        self._join(timeout)
+        return self._result()
+
+    async def wait_async(self, timeout: Seconds | None = None) -> bool:
+        """Like `wait`, on any event loop."""
+        for pause in self._pauses(timeout):
+            await asyncio.sleep(pause)
+        return self._result()
+
+    def _start(self) -> None:
+        _enclosing.set((*_enclosing.get(), self))
+        self._task = self._loop.create_task(self._service.run())
+        self._task.add_done_callback(lambda task: self._end(None if task.cancelled() else task.exception()))
+
+    def _stop(self, number: int = signal.SIGTERM) -> None:
+        if not self.done:
+            with suppress(RuntimeError):  # Its loop has just been closed.
+                self._service.stop(number)
+
+    def _end(self, error: BaseException | None) -> None:
+        self._error = error
+        if error is not None and self._caller is None:
+            log.error("The %s has ended with an error.", self._service.kind, exc_info=error)
+        _open.discard(self)
+
+    def _result(self) -> bool:
+        if (done := self.done) and self._error is not None:
+            raise self._error
+        return done
+
+    def _can_block(self) -> bool:
+        # A signal handler may have interrupted a log call, whose lock the stop needs.
+        logs = any(frame.f_globals is vars(logging) for frame, _ in traceback.walk_stack(sys._getframe()))
+        return not logs and self not in _enclosing.get() and running_loop() is not self._loop
+
+    def _pauses(self, timeout: Seconds | None) -> Iterator[float]:
+        end = math.inf if timeout is None else time.monotonic() + to_seconds("timeout", timeout)
+        while not self.done and (left := end - time.monotonic()) > 0:
+            yield min(left, _POLL_SECONDS)
+
+    def _join(self, timeout: Seconds | None) -> None:
+        for pause in self._pauses(timeout):
+            time.sleep(pause)
+
+
+def running_loop() -> asyncio.AbstractEventLoop | None:
+    with suppress(RuntimeError):
+        return asyncio.get_running_loop()
+    return None
+
+
+def stop_all(client: object, has_jobs: bool) -> None:
+    """A leader function may run its client's worker, and `on_stop=client.stop` then means only that worker."""
+    for handle in _open.copy():
+        runs_worker = has_jobs and handle._service.kind == "leader" and handle in _enclosing.get()
+        if handle._client is client and not runs_worker:
+            handle._stop()
+
+
+def stop_for_close(client: object) -> list[Handle]:
+    """Begins to stop what ends with a client. `run` does not, and a job's `with client` ends nothing."""
+    own = [handle for handle in _open.copy() if handle._client is client]
+    if any(handle in _enclosing.get() for handle in own):
+        return []
+    ending = [handle for handle in own if handle._caller is None or handle._service.kind == "leader"]
+    for handle in ending:
+        handle._stop()
+    return ending
+
+
+def any_on(loop: asyncio.AbstractEventLoop) -> bool:
+    return any(handle._loop is loop for handle in _open.copy())
+
+
+def _close_at_exit() -> None:
+    """Python waits for a blocking call in a thread that is not a daemon, so that call goes on."""
+    main = threading.main_thread()
+    ending = [one for one in _open.copy() if one._caller is None or one._caller is main or one._caller.daemon]
+    for handle in ending:
+        handle._stop()
+    for handle in ending:
+        handle.close()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_open.clear)
