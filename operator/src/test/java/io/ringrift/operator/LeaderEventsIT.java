@@ -106,7 +106,7 @@ class LeaderEventsIT {
                             .isPresent());
             await("agreement of all that are followed")
                     .atMost(PATIENCE)
-                    .until(() -> !cluster.status().rollout().message().contains("different leaders"));
+                    .until(() -> !cluster.status().rollout().message().contains("report different"));
             assertThat(cluster.nodes.agents()).extracting(FakeAgent::drains).containsExactly(1, 0, 0);
         }
     }
