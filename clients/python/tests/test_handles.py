@@ -8,6 +8,8 @@ import pytest
 
 import ringrift
 
+from .test_lead_programs import lead
+
 pytestmark = pytest.mark.usefixtures("environment")
 
 
@@ -46,3 +48,98 @@ def test_an_async_job_runs_on_its_hosts_loop_and_may_close_its_handle(work_type)
             assert (await client.work.get(item.work_id)).result is True
 
     asyncio.run(main())
+
+
+def test_bad_arguments_raise_at_once(client):
+    client.worker("any")(print)
+    with pytest.raises(ValueError, match="at_once=0"):
+        client.start_worker(at_once=0)
+    with pytest.raises(ValueError, match="name="):
+        client.start_leader(print, name="a b")
+    with pytest.raises(TypeError, match="not a function"):
+        client.start_leader(None)
+    with pytest.raises(RuntimeError, match="No event loop"):
+        ringrift.AsyncClient().start_leader(print)
+
+
+@pytest.mark.filterwarnings("ignore:coroutine .* was never awaited")
+def test_a_plain_function_may_pass_its_calls_to_the_loop_but_not_drop_them(caplog):
+    async def main():
+        loop = asyncio.get_running_loop()
+
+        def start(cluster):
+            asyncio.run_coroutine_threadsafe(cluster.kv.put("passed", 1), loop).result()
+            cluster.sleep(10)
+
+        with pytest.raises(TypeError, match=r"sleep\(\) was never awaited"):
+            await ringrift.AsyncClient().start_leader(start, fenced=True).wait_async(10)
+
+    asyncio.run(main())
+    assert "The leader has ended with an error" in caplog.text
+
+
+def test_an_async_client_works_in_one_event_loop_after_another(programs):
+    program = programs.python("shared = ringrift.AsyncClient()\nfor _ in range(3): asyncio.run(shared.leader())")
+    assert (program.wait(30), program.output()) == (0, "")
+
+
+def test_a_function_that_holds_the_gil_goes_on(programs):
+    source = "import ctypes\ndef start(c): ctypes.PyDLL(None).sleep(3); c.sleep(1.5); client.stop()"
+    program = lead(programs, source, "fenced=True, name='stalls'")
+    assert program.wait(20) == 0
+    assert "stalled for" in program.output() and len(program.output().splitlines()) == 1
+
+
+FUNCTIONS = """
+aio = ringrift.AsyncClient()
+aio.worker("unused")(print)
+
+def start(c):
+    try:
+        mark("began")
+        c.sleep(600)
+    finally:
+        time.sleep(0.3)
+        print("cleaned")
+
+async def start_async(c):
+    try:
+        mark("began")
+        await asyncio.sleep(600)
+    finally:
+        await asyncio.sleep(0.3)
+        print("cleaned")
+
+async def host(install):
+    ending = asyncio.Event()
+    install(asyncio.get_running_loop(), ending.set)
+    handler = signal.getsignal(signal.SIGTERM)
+    tasks = [asyncio.create_task(one) for one in (aio.run(max_idle=0), aio.run(), aio.lead(start_async, fenced=True))]
+    await ending.wait()
+    await asyncio.gather(*tasks)
+    assert signal.getsignal(signal.SIGTERM) is handler
+
+async def beside():
+    await asyncio.gather(aio.lead(start_async, fenced=True, grace=1), asyncio.sleep(600))
+"""
+HOSTS = {
+    "alone": ("asyncio.run(aio.lead(start_async, fenced=True))", 0),
+    "unhandled": ("asyncio.run(beside())", -signal.SIGTERM),
+    "signal": ("asyncio.run(host(lambda _, end: signal.signal(15, lambda *_: end())))", 0),
+    "loop": ("asyncio.run(host(lambda loop, end: loop.add_signal_handler(15, end)))", 0),
+    "async exit": ("asyncio.run(host(lambda *_: signal.signal(15, lambda *_: sys.exit(7))))", 7),
+    "exit": ("signal.signal(15, lambda *_: sys.exit(7)); client.lead(start, fenced=True)", 7),
+    "close": ("signal.signal(15, lambda *_: h.close()); h = client.start_leader(start, fenced=True); h.wait()", 0),
+}
+
+
+@pytest.mark.parametrize("host", HOSTS)
+def test_sigterm_reaches_both_the_host_and_the_clean_up(programs, host):
+    source, status = HOSTS[host]
+    program = programs.python(FUNCTIONS + source, PYTHONUNBUFFERED="1")
+    programs.marked("began")
+
+    program.terminate()
+
+    assert program.wait(15) == status
+    assert "cleaned" in program.output()

@@ -82,6 +82,23 @@ def test_any_other_change_of_epoch_stops_the_function(epoch: int, is_self: bool,
     assert tenure.superseded
 
 
+@pytest.mark.parametrize(("epoch", "is_self", "goes_on"), [(4, True, True), (4, False, False), (6, True, False)])
+def test_after_a_stall_the_next_answer_decides(epoch: int, is_self: bool, goes_on: bool) -> None:
+    tenure = Tenure(GRACE)
+    tenure.heard(Leader("a", 4, is_self=True), 0, 0, may_start=True)
+    tenure.stalled(0.5, 10)
+    tenure.heard(Leader("a", epoch, is_self=is_self), 10.1, 10.1)
+    assert (tenure.epoch(10.1) == 4) == (tenure.epoch(12) == 4) == goes_on
+
+
+def test_a_stall_without_an_answer_borrows_one_second_of_the_grace() -> None:
+    tenure = Tenure(GRACE, fenced=True)
+    tenure.heard(Leader("a", 4, is_self=True), 0, 0)
+    tenure.stalled(0.5, 10)
+    tenure.stalled(10, 10.9)
+    assert (tenure.epoch(10.9), tenure.epoch(11), tenure.borrowed(11)) == (4, None, 1)
+
+
 @pytest.mark.parametrize("seed", range(100))
 def test_no_two_act_at_once(seed: int) -> None:
     """Leases that never overlap, answers that take any time, agents that fall silent, and commands that use up their grace."""

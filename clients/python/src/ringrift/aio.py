@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import inspect
 import math
 import ssl
 from collections.abc import AsyncIterator, Callable, Mapping
@@ -20,9 +21,10 @@ from .model import Leader, Member, read
 from .names import check_node
 from .process.tree import refuse_on_windows
 from .settings import Settings, host_name
-from .signals import on_signals
+from .signals import delaying_sigterm, on_signals
 from .tokens import own_node
 from .transport import Transport, segment
+from .unawaited import require_await
 from .work import AsyncWork, Seconds, newer_route
 from .worker import Work, Worker
 from .worker.execution import Handler
@@ -38,7 +40,7 @@ GRACE_SECONDS = 25.0
 
 
 class AsyncClient:
-    """A cluster, by way of its agents. Of one event loop; to be closed, or used in an `async with`."""
+    """A cluster, by way of its agents. Any event loop may use it, and gets connections of its own."""
 
     def __init__(
         self,
@@ -163,7 +165,7 @@ class AsyncClient:
         release_on_return: bool = False,
         name: str | None = None,
     ) -> None:
-        """Calls `on_start` whenever this node becomes the leader, and `on_stop` when that ends. Runs until it is cancelled.
+        """Calls `on_start` whenever this node becomes the leader, and `on_stop` when that ends. Runs until SIGTERM or a cancellation.
 
         :param on_start: gets a client with the leader's `epoch`. It is cancelled when leadership ends, and restarted if it raises
         :param grace: the longest time that stopping takes. The next leader waits for it, so use one value everywhere
@@ -171,9 +173,9 @@ class AsyncClient:
         :param release_on_return: no work goes on once both functions have returned, so the next leader may start then
         :param name: of the processes in one pod that use this name, only one runs the function
         """
-        lead = Lead(self.transport, self._with_state, on_start, on_stop, grace, fenced, release_on_return, name)
-        async with self._start(lead, blocking=True) as handle:
-            await handle.wait_async()
+        handle = self._start(self._leader(on_start, on_stop, grace, fenced, release_on_return, name), blocking=True)
+        with delaying_sigterm(handle._stop, max(1.0, to_seconds("grace", grace))):
+            await handle._await_end()
 
     def start_leader(
         self,
@@ -186,8 +188,16 @@ class AsyncClient:
         name: str | None = None,
     ) -> Handle:
         """Starts `lead` in the background, on the running event loop and without signal handlers."""
-        lead = Lead(self.transport, self._with_state, start, on_stop, grace, fenced, release_on_return, name)
-        return self._start(lead, blocking=False)
+        return self._start(self._leader(start, on_stop, grace, fenced, release_on_return, name), blocking=False)
+
+    def _leader(self, start: Callable[[AsyncClient], Any], *options: Any) -> handles.Service:
+        def make_client(state: CallState) -> AsyncClient:
+            client = self._with_state(state)
+            if not inspect.iscoroutinefunction(start):
+                require_await(client, client.kv, client.work)
+            return client
+
+        return Lead(self.transport, make_client, start, *options)
 
     def _start(self, service: handles.Service, blocking: bool) -> Handle:
         if (loop := handles.running_loop()) is None:
@@ -195,7 +205,7 @@ class AsyncClient:
         return Handle(self, service, loop, blocking)
 
     @property
-    def epoch(self) -> int | None:
+    def epoch(self) -> int | Any:  # With `Any` for None, leader functions need no check.
         """The leader function's epoch, for fencing. It can rise while this node goes on leading. None outside `lead`."""
         return self._call_state.epoch
 
@@ -264,8 +274,7 @@ class AsyncClient:
         log_by_default()
         handle = self._start(self._worker(self._functions, at_once, grace, max_items, max_idle), blocking=True)
         with on_signals(handle._stop, hangup=True):
-            async with handle:
-                await handle.wait_async()
+            await handle._await_end()
 
     def start_worker(
         self,

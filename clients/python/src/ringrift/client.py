@@ -201,11 +201,11 @@ class Client:
 
     def _block(self, service: handles.Service) -> None:
         handle = Handle(self, service, self._portal.loop, blocking=True)
-        with on_signals(handle._stop, hangup=service.kind == "worker"), handle:
+        with on_signals(handle._stop, hangup=service.kind == "worker", pass_on_later=True), handle:
             handle.wait()
 
     @property
-    def epoch(self) -> int | None:
+    def epoch(self) -> int | Any:  # With `Any` for None, leader functions need no check.
         """The leader function's epoch, for fencing. It can rise while this node goes on leading. None outside `lead`."""
         return self._call_state.epoch
 

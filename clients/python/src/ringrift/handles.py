@@ -117,6 +117,10 @@ class Handle:
             await asyncio.sleep(pause)
         return self._result()
 
+    async def _await_end(self) -> None:
+        async with self:
+            await self.wait_async()
+
     def _start(self) -> None:
         _enclosing.set((*_enclosing.get(), self))
         self._task = self._loop.create_task(self._service.run())
@@ -128,7 +132,7 @@ class Handle:
                 self._service.stop(number)
 
     def _end(self, error: BaseException | None) -> None:
-        self._error = error
+        self._error = error = self._error or error
         if error is not None and self._caller is None:
             log.error("The %s has ended with an error.", self._service.kind, exc_info=error)
         _open.discard(self)
@@ -176,6 +180,13 @@ def stop_for_close(client: object) -> list[Handle]:
     for handle in ending:
         handle._stop()
     return ending
+
+
+def fail_enclosing(error: Exception) -> None:
+    """Ends the leader or worker whose function calls this."""
+    for handle in _enclosing.get()[-1:]:
+        handle._error = handle._error or error
+        handle._stop()
 
 
 def any_on(loop: asyncio.AbstractEventLoop) -> bool:

@@ -28,6 +28,9 @@ _ASK_EVERY = 0.5
 _LOOK_EVERY = 0.1
 LOST_AFTER = 2.0
 _MARGIN = 1.0
+_STALL = 0.5
+# An agent holds a question for half of this time, unless it has news.
+_RECHECK = 1.0
 _LONGEST_GRACE = 1e9
 _FIRST_PAUSE = 1.0
 _LONGEST_PAUSE = 30.0
@@ -53,6 +56,7 @@ class Tenure:
         self._epoch: int | None = None
         self._start = 0.0
         self._last = 0.0
+        self._woke = self._recheck_until = -math.inf
 
     def heard(
         self, leader: Leader, asked: float, now: float, may_start: bool = False, since_epoch: int | None = None
@@ -65,18 +69,34 @@ class Tenure:
             self._epoch = leader.epoch
         self.superseded |= self._epoch not in (None, leader.epoch)
         if leader.is_self:
-            if leader.epoch != self._epoch or asked >= self._last + LOST_AFTER:
+            if leader.epoch != self._epoch or asked >= self._end():
                 self._epoch, self._start = leader.epoch, now + self.settles
             if may_start:
                 self._start = min(self._start, now)
             self._last = asked
         elif leader.epoch != self._epoch:
             self._epoch = None
+        else:
+            self._recheck_until = min(self._recheck_until, now)
+
+    def stalled(self, since: float, now: float) -> None:
+        """The process could not ask in that time. Its function may go on while it asks once more."""
+        if self.is_confirmed(since):
+            self._woke, self._recheck_until = now, now + _RECHECK
+
+    def is_confirmed(self, now: float) -> bool:
+        return now < self._last + LOST_AFTER
+
+    def borrowed(self, now: float) -> float:
+        """The seconds by which that question has delayed the stop. They count towards the grace period."""
+        return max(0.0, min(now, self._end()) - max(self._woke, self._last + LOST_AFTER))
 
     def epoch(self, now: float) -> int | None:
         """Under which one may act now; None: one may not."""
-        holds = now < self._last + LOST_AFTER and now >= self._start
-        return self._epoch if holds else None
+        return self._epoch if self._start <= now < self._end() else None
+
+    def _end(self) -> float:
+        return max(self._last + LOST_AFTER, self._recheck_until)
 
 
 class Watch:
@@ -85,6 +105,7 @@ class Watch:
     :param grace: see `Tenure`
     :param fenced: see `Tenure`
     :param name: the agent lets only one of its tasks with this name lead
+    :ivar outlasts_stalls: the function runs in this process, so it may be what keeps the questions from being sent
     """
 
     def __init__(self, transport: Transport, grace: float, fenced: bool = False, name: str | None = None) -> None:
@@ -94,10 +115,13 @@ class Watch:
         self._own = Transport(replace(settings, urls=settings.urls[:1]), transport.tls)
         self._grace = grace
         self._name = name
-        self._tenure = Tenure(grace, fenced)
+        self.tenure = Tenure(grace, fenced)
         self._task: str | None = f"/leader/tasks/{'fenced-' if fenced else ''}{uuid.uuid4().hex}"
         self._answered = asyncio.Event()
         self._may_be_running = False
+        self._clock = asyncio.get_running_loop().time
+        self._looked = self._woke = self._clock()
+        self.outlasts_stalls = False
 
     async def __aenter__(self) -> Watch:
         self._asking = asyncio.create_task(self._ask())
@@ -114,7 +138,7 @@ class Watch:
 
     async def begin(self) -> int | None:
         """Waits until the function may start, and returns its epoch. None: the leadership moved on before that."""
-        await self._until(lambda: self._tenure.superseded or self.epoch() is not None)
+        await self._until(lambda: self.tenure.superseded or self.epoch() is not None)
         epoch = self.epoch()
         self._may_be_running = epoch is not None
         if epoch is not None:
@@ -135,7 +159,19 @@ class Watch:
 
     def epoch(self) -> int | None:
         """The epoch under which the function may run now, if any."""
-        return None if self._tenure.superseded else self._tenure.epoch(asyncio.get_running_loop().time())
+        since, now = self._looked, self._clock()
+        self._looked = now
+        if now - since > _STALL:
+            self._woke = now
+            if self.outlasts_stalls:
+                self.tenure.stalled(since, now)
+            if self._may_be_running and not self.tenure.is_confirmed(now):
+                log.warning(
+                    "This process stalled for %.1f s, and could not confirm its leadership. "
+                    "It was paused, or a call held the GIL or blocked the event loop.",
+                    now - since,
+                )
+        return None if self.tenure.superseded else self.tenure.epoch(now)
 
     async def _next_epoch(self, epoch: int) -> int | None:
         await self._until(lambda: self.epoch() != epoch)
@@ -152,22 +188,23 @@ class Watch:
                 timer.cancel()
 
     async def _ask(self) -> None:
-        clock = asyncio.get_running_loop().time
         last_error: type | None = None
         told_of_duplicates = False
         while True:
-            asked = clock()
+            asked = self._clock()
             try:
                 answer = await self._request()
             except RingRiftError as error:
+                if asked < self._woke:  # The stall has used up the time, so the agent is not at fault.
+                    continue
                 if type(error) is not last_error:
                     log.warning("Cannot determine the leader: %s", error)
                     last_error = type(error)
             else:
                 # The agent made the answer no earlier than this.
                 made = asked + answer.get("held_ms", 0) / 1000
-                self._tenure.heard(
-                    read(Leader, answer), made, clock(), answer.get("may_start", False), answer.get("since_epoch")
+                self.tenure.heard(
+                    read(Leader, answer), made, self._clock(), answer.get("may_start", False), answer.get("since_epoch")
                 )
                 self._answered.set()
                 last_error = None
@@ -241,17 +278,20 @@ class Lead(Generic[C]):
         clock = asyncio.get_running_loop().time
         state = CallState(epoch)
         lost = asyncio.create_task(watch.lost(epoch, lambda higher: state.raise_epoch(higher)))
+        watch.outlasts_stalls = True
         pause = _FIRST_PAUSE
         release = self.release_on_return
         try:
             # The watch is asked too, because `lost` may not have run since a pause of the process.
-            while not lost.done() and (present := watch.epoch()) is not None:
+            while not lost.done() and (present := watch.epoch()) is not None and watch.tenure.is_confirmed(clock()):
                 began, state = clock(), CallState(present)
                 call = LeadCall(self.on_start, self.make_client(state), state)
                 try:
                     await asyncio.wait([lost, call.failed], return_when=asyncio.FIRST_COMPLETED)
                 finally:
-                    stop = asyncio.create_task(call.stop(self.on_stop, self._grace, self.fenced))
+                    stop = asyncio.create_task(
+                        call.stop(self.on_stop, self._grace - watch.tenure.borrowed(clock()), self.fenced)
+                    )
                     try:
                         await _outlast_cancellation(stop)
                     finally:

@@ -2,52 +2,126 @@
 
 from __future__ import annotations
 
+import asyncio
 import os
 import signal
+import sys
 import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from types import FrameType
 
-_handlers: list[Callable[[int, object], None]] = []
+_active: list[_Handler] = []
+_postponed: list[BaseException] = []
 _HANDLED = [number for number in signal.Signals if number.name in ("SIGTERM", "SIGINT", "SIGHUP")]
 _forking = threading.local()
 
 
+class _Handler:
+    """Calls an action while its block runs, and passes the signal on to the handler that it has replaced."""
+
+    def __init__(self, number: int, action: Callable[[int], object], passes_on_later: bool) -> None:
+        self.number = number
+        self.action = action
+        self.former = signal.getsignal(number)
+        self.received = False
+        self._passes_on_later = passes_on_later
+        self._process = os.getpid()
+
+    def __call__(self, number: int, frame: FrameType | None) -> None:
+        # A fork that was made in C still has this handler, and a job's own handler may call it.
+        if os.getpid() != self._process or (not _active and self.former == signal.SIG_DFL):
+            die_of(number)
+        elif not _active and callable(self.former):
+            self.former(number, frame)
+        else:
+            self.received = True
+            if self in _active:
+                self.action(number)
+            if not self._passes_on_later:
+                self.pass_on(frame)
+
+    def pass_on(self, frame: FrameType | None) -> None:
+        """Python's and asyncio's own handlers for Ctrl-C are left out, because the orderly stop replaces them."""
+        module = getattr(getattr(self.former, "func", self.former), "__module__", None)
+        if callable(self.former) and module not in ("_signal", "asyncio.runners"):
+            try:
+                self.former(self.number, frame)
+            except BaseException as error:  # noqa: BLE001 (an exit has to wait until all work has stopped)
+                _postponed.append(error)
+
+
 @contextmanager
-def on_signals(handler: Callable[[int], object], hangup: bool = False) -> Iterator[None]:
-    """Calls `handler` with the signal's number inside this block. Outside the main thread it does nothing.
+def on_signals(
+    action: Callable[[int], object], hangup: bool = False, ctrl_c: bool = True, pass_on_later: bool = False
+) -> Iterator[None]:
+    """Calls `action` with the signal's number inside this block. Outside the main thread it does nothing.
 
     :param hangup: also for SIGHUP, which a closed terminal sends, unless the program handles or ignores that
+    :param pass_on_later: earlier handlers run after the block, because they may end the process
     """
     if threading.current_thread() is not threading.main_thread():
         yield
         return
-    here = os.getpid()
-
-    def handle(number: int, frame: object) -> None:
-        if os.getpid() == here:
-            handler(number)
-        else:
-            # A fork that was made in C still has this handler, and a job's own handler may call it.
-            die_of(number)
-
-    numbers = [signal.SIGTERM, signal.SIGINT]
-    if hangup and hasattr(signal, "SIGHUP") and signal.getsignal(signal.SIGHUP) == signal.SIG_DFL:
+    numbers = [signal.SIGTERM, signal.SIGINT] if ctrl_c else [signal.SIGTERM]
+    if hangup and hasattr(signal, "SIGHUP") and _is_unhandled(signal.SIGHUP):
         numbers.append(signal.SIGHUP)
-    before = {number: signal.signal(number, handle) for number in numbers}
-    _handlers.append(handle)
+    handlers = [_Handler(number, action, pass_on_later) for number in numbers]
+    _active.extend(handlers)
+    for handler in handlers:
+        signal.signal(handler.number, handler)
     try:
         yield
     finally:
-        _handlers.remove(handle)
-        for number, former in before.items():
-            signal.signal(number, former)
+        _active[:] = [handler for handler in _active if handler not in handlers]
+        for handler in handlers:
+            # Blocks end in any order, and a handler that the host has installed meanwhile stays.
+            while isinstance(top := signal.getsignal(handler.number), _Handler) and top not in _active:
+                signal.signal(handler.number, top.former or signal.SIG_DFL)
+        for handler in handlers:
+            if handler.received and pass_on_later:
+                handler.pass_on(sys._getframe())
+        if _postponed and not _active:
+            error, _postponed[:] = _postponed[0], []
+            raise error
+
+
+@contextmanager
+def delaying_sigterm(action: Callable[[int], object], seconds: float) -> Iterator[None]:
+    """Like `on_signals`, for a task that must not keep SIGTERM from ending a program that does not handle it.
+
+    The signal takes effect if the event loop still runs so many seconds after that task's end.
+    """
+    loop, task = asyncio.get_running_loop(), asyncio.current_task()
+
+    def die() -> None:
+        if _active:
+            loop.call_later(seconds, die)
+        else:
+            die_of(signal.SIGTERM)
+
+    def handle(number: int) -> None:
+        action(number)
+        # A block that also handles Ctrl-C is a worker's, whose return ends the program.
+        if task is not None and _is_unhandled(number) and all(other.number == number for other in _active):
+            task.add_done_callback(lambda _: loop.call_later(seconds, die))
+
+    with on_signals(handle, ctrl_c=False):
+        yield
+
+
+def _is_unhandled(number: int) -> bool:
+    handler = signal.getsignal(number)
+    while isinstance(handler, _Handler):
+        handler = handler.former
+    return handler == signal.SIG_DFL
 
 
 def pass_on_sigterm() -> None:
-    """Calls the handler of the innermost `on_signals`, for a SIGTERM that another handler has received in its place."""
-    for handle in _handlers[-1:]:
-        handle(signal.SIGTERM, None)
+    """Calls the actions of `on_signals`, for a SIGTERM that another handler has received in their place."""
+    for handler in _active:
+        if handler.number == signal.SIGTERM:
+            handler.action(signal.SIGTERM)
 
 
 def die_of(number: int) -> None:
@@ -73,6 +147,8 @@ def _unblock_after_fork() -> None:
 
 def _reset_in_fork() -> None:
     """A handler in Python runs only between bytecodes, so a child in C code would miss a pool's one SIGTERM."""
+    _active.clear()
+    _postponed.clear()
     for number in _HANDLED:
         if is_our_handler(signal.getsignal(number)):
             signal.signal(number, signal.default_int_handler if number == signal.SIGINT else signal.SIG_DFL)

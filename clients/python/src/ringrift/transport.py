@@ -63,14 +63,10 @@ _TOO_LARGE = (413, 414, 431)
 _TRANSIENT = (AgentUnreachable, NoQuorum, NotReady, OutcomeUnknown, Overloaded, TooManyRequests)
 
 
-_sessions: weakref.WeakKeyDictionary[aiohttp.ClientSession, asyncio.AbstractEventLoop] = weakref.WeakKeyDictionary()
-
-
-async def close_connections() -> None:
-    """Closes the connections of all clients on this event loop, before a loop that their user did not make ends."""
-    for session, loop in list(_sessions.items()):
-        if loop is asyncio.get_running_loop():
-            await session.close()
+async def _close_with_loop(session: aiohttp.ClientSession) -> AsyncIterator[None]:
+    """An event loop closes its suspended generators before it ends."""
+    async with session:
+        yield
 
 
 @functools.cache
@@ -96,7 +92,7 @@ def path_of_key(key: str) -> str:
 
 
 class Transport:
-    """Speaks to the agents of one cluster. Of one event loop.
+    """Speaks to the agents of one cluster. Each event loop gets its own connections.
 
     :ivar workers: how many workers are running with it
     :ivar outlasts_proxies: an agent has answered or a worker runs, so any answer that is not an agent's counts as an outage
@@ -105,11 +101,11 @@ class Transport:
     def __init__(self, settings: Settings, tls: ssl.SSLContext | None = None, outlasts_proxies: bool = False) -> None:
         self.settings = settings
         self.tls = tls
-        self._session: aiohttp.ClientSession | None = None
+        self._sessions: dict[asyncio.AbstractEventLoop, tuple[aiohttp.ClientSession, AsyncIterator[None]]] = {}
         self.endpoints = Endpoints(settings)
         self.workers = 0
         self.outlasts_proxies = outlasts_proxies
-        self._large_bodies = asyncio.Semaphore(_LARGE_AT_ONCE)
+        self._large_bodies: weakref.WeakValueDictionary[object, asyncio.Semaphore] = weakref.WeakValueDictionary()
         self._close_wanted = False
         self.parse_float: Callable[[str], float] = float
 
@@ -120,8 +116,8 @@ class Transport:
         self._close_wanted = self.workers > 0
         if not self._close_wanted:
             self.endpoints.close()
-            if self._session is not None:
-                await self._session.close()
+            if opened := self._sessions.pop(asyncio.get_running_loop(), None):
+                await anext(opened[1], None)
 
     @asynccontextmanager
     async def kept_open(self) -> AsyncIterator[None]:
@@ -181,7 +177,7 @@ class Transport:
             left = math.inf if until is None else max(0.05, until - clock())
             is_sent = False
             try:
-                async with self._large_bodies if size > _LARGE_BYTES and until is None else nullcontext():
+                async with self._large_turn() if size > _LARGE_BYTES and until is None else nullcontext():
                     if size > _LARGE_BYTES and ask_room is not None:
                         await self._require_room(*ask_room, size)
                     is_sent = True
@@ -224,6 +220,9 @@ class Transport:
                     log.warning("%s %s: succeeded after retrying.", method, path)
                 return answer
 
+    def _large_turn(self) -> asyncio.Semaphore:
+        return self._large_bodies.setdefault(asyncio.get_running_loop(), asyncio.Semaphore(_LARGE_AT_ONCE))
+
     async def _require_room(self, path: str, node_id: str, size: int) -> None:
         """Raises only what passes. An older agent or a proxy may not know the route, and then the body is sent."""
         try:
@@ -240,7 +239,7 @@ class Transport:
         limits = aiohttp.ClientTimeout(total=None, sock_connect=_CONNECT_SECONDS, sock_read=silence)
         url = await self.endpoints.url()
         try:
-            response = await self._open().get(url + path, headers=headers, timeout=limits, **self._route())
+            response = await (await self._open()).get(url + path, headers=headers, timeout=limits, **self._route())
             if response.status == 200 and response.content_type not in ("text/html", "application/json"):
                 return response
             async with response:
@@ -270,17 +269,21 @@ class Transport:
         is_foreign = isinstance(error, ApiError) and has_no_code(error) and error.status not in _TOO_LARGE
         return is_from_proxy(error) or (is_foreign and self.outlasts_proxies)
 
-    def _open(self) -> aiohttp.ClientSession:
-        if self._session is None:
+    async def _open(self) -> aiohttp.ClientSession:
+        loop = asyncio.get_running_loop()
+        if loop not in self._sessions or self._sessions[loop][0].closed:
+            for ended in [other for other in self._sessions.copy() if other.is_closed()]:
+                self._sessions.pop(ended, None)
             tls = self.tls or self.settings.trust.context()
             connector = aiohttp.TCPConnector(limit=0, keepalive_timeout=_IDLE_SECONDS, ssl=tls or True)
-            self._session = aiohttp.ClientSession(
+            session = aiohttp.ClientSession(
                 connector=connector, cookie_jar=aiohttp.DummyCookieJar(), headers={"Content-Type": "application/json"}
             )
             # aiohttp would repeat PUT and DELETE by itself, even those that have no Idempotency-Key.
-            self._session._retry_connection = False
-            _sessions[self._session] = asyncio.get_running_loop()
-        return self._session
+            session._retry_connection = False
+            await anext(closing := _close_with_loop(session))
+            self._sessions[loop] = session, closing
+        return self._sessions[loop][0]
 
     async def _attempt(
         self, method: str, target: str, headers: dict[str, str], data: bytes | None, within: float
@@ -290,7 +293,7 @@ class Transport:
         sent = {**headers, "Authorization": f"Bearer {token}"} if token else headers
         limits = aiohttp.ClientTimeout(total=within, sock_connect=_CONNECT_SECONDS)
         try:
-            async with self._open().request(
+            async with (await self._open()).request(
                 method,
                 yarl.URL(url + target, encoded=True),
                 data=data,

@@ -24,7 +24,7 @@ log = logging.getLogger("ringrift")
 
 
 class Tunnel:
-    """Opens the port-forward when it is needed, and to another member after a failure. It belongs to one event loop."""
+    """Opens the port-forward when it is needed, and to another member after a failure."""
 
     def __init__(self, address: KubeAddress) -> None:
         self.address = address
@@ -41,6 +41,7 @@ class Tunnel:
     async def port(self) -> int:
         """The local port that leads to an agent."""
         if self._forward is None or not self._forward.is_open:
+            self._closed = False
             await self._opening.result()
         assert self._forward is not None
         return self._forward.port
@@ -124,7 +125,7 @@ class _SharedCall:
         self._running: asyncio.Future[None] | None = None
 
     def start(self) -> asyncio.Future[None]:
-        if self._running is None or self._running.done():
+        if self._running is None or self._running.done() or self._running.get_loop() is not asyncio.get_running_loop():
             self._running = Running(self._function, name="ringrift-kubectl").result
             # Whoever asked may have been cancelled, and asyncio would then log the exception.
             self._running.add_done_callback(lambda done: done.cancelled() or done.exception())

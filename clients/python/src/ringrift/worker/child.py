@@ -25,7 +25,7 @@ import threading
 import time
 import traceback
 import types
-from collections.abc import Awaitable, Callable, Iterable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import Any
 
@@ -33,7 +33,6 @@ from ..errors import Interrupted
 from ..model import WorkItem, read
 from ..process.awaited import awaited_process
 from ..signals import die_of
-from ..transport import close_connections
 from ..values import encode
 from . import inherited
 from .execution import COLLECT_AFTER_SECONDS
@@ -110,7 +109,7 @@ class IsolatedWork(Work):
                 signal.signal(signal.SIGTERM, self._on_sigterm)
                 value = function(self)
                 if inspect.iscoroutine(value):
-                    value = asyncio.run(_await_and_disconnect(value))
+                    value = asyncio.run(value)
             finally:
                 self._ended = True
         except BaseException as error:
@@ -202,13 +201,6 @@ def _serve(function: Callable[[Work], Any], assignment: dict[str, Any], channel:
 def find(module: object, qualified_name: str) -> Any:
     """The object with this name in a module, or None."""
     return functools.reduce(lambda outer, name: getattr(outer, name, None), qualified_name.split("."), module)
-
-
-async def _await_and_disconnect(coroutine: Awaitable[Any]) -> Any:
-    try:
-        return await coroutine
-    finally:
-        await close_connections()
 
 
 def _import_main(preparation: dict[str, Any]) -> None:
