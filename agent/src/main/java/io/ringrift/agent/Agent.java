@@ -36,6 +36,8 @@ import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.ratis.RaftHost;
 import io.ringrift.agent.ratis.storage.DataDirectory;
 import io.ringrift.agent.ratis.storage.EmptyDirDetector;
+import io.ringrift.agent.relay.ViewTopology;
+import io.ringrift.agent.relay.io.HealthChecks;
 import io.ringrift.agent.relay.io.RelayRoute;
 import io.ringrift.agent.relay.io.RelayRouter;
 import io.ringrift.agent.security.Credential;
@@ -292,9 +294,10 @@ final class Agent {
     }
 
     private RelayRoute startRelay(EventLoops loops, FaultMonitor faults) {
-        RelayRouter router = new RelayRouter(loops.rest(), loop::view, loop::now, cpu, relays);
+        HealthChecks checks = new HealthChecks(forwards, new ViewTopology(loop::view, cpu)::isPaced);
+        RelayRouter router = new RelayRouter(loops.rest(), loop::view, loop::now, cpu, relays, checks);
         List.of(transport, forwards, outputs).forEach(routed -> routed.routeBy(router));
-        RelayRoute route = new RelayRoute(loop::view, loop::now, relays);
+        RelayRoute route = new RelayRoute(loop::view, loop::now, relays, checks);
         faults.add(router::faults);
         faults.add(route::faults);
         return route;

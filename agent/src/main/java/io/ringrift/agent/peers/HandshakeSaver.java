@@ -21,9 +21,6 @@ import java.util.function.Supplier;
 final class HandshakeSaver {
     static final HandshakeSaver OFF = new HandshakeSaver(Slowdown.NONE, Duration.ZERO);
 
-    /** Requests to a lost host hold their connections for this long, and delay its return if they hold all. */
-    private static final Duration KEPT = Duration.ofSeconds(6);
-
     /** About the CPU time that a new process spends until its first request is answered. */
     private static final Duration REQUEST_CPU = Duration.ofMillis(500);
 
@@ -45,7 +42,7 @@ final class HandshakeSaver {
     }
 
     static HandshakeSaver on(Slowdown slowdown) {
-        return new HandshakeSaver(slowdown, KEPT);
+        return new HandshakeSaver(slowdown, PeerTransport.LATE_ANSWER_WAIT);
     }
 
     /** How long the caller waits for an answer. */

@@ -49,6 +49,9 @@ public final class PeerTransport {
     /** The largest message in bytes. */
     public static final int MAX_BYTES = 1 << 20;
 
+    /** Requests to a lost host hold their connections for this long, and delay its return if they hold all. */
+    public static final Duration LATE_ANSWER_WAIT = Duration.ofSeconds(6);
+
     private static final int CONNECT_MILLIS = 3_000;
     private static final int IDLE_SECONDS = 60;
 
@@ -191,6 +194,11 @@ public final class PeerTransport {
     /** Asks; fails where there is no whole answer in time, with {@link NotSent} or a failed connection where nothing was sent. */
     public Future<Answer> exchange(Address to, Ask ask, Duration timeout) {
         return exchange(new PeerRouter.Call(to, Optional.empty(), ask, timeout), ask.uri());
+    }
+
+    /** Like {@link #exchange(Address, Ask, Duration)}, but never through a relay. */
+    public Future<Answer> exchangeDirectly(Address to, Ask ask, Duration timeout) {
+        return exchange(to, ask, ask.uri(), timeout);
     }
 
     private Future<Answer> exchange(PeerRouter.Call call, String kind) {

@@ -170,7 +170,7 @@ public final class Routing {
                 link.enter(Phase.SEARCHING, now.plus(PROBE_TIMEOUT).minus(GRACE));
                 Collections.shuffle(relays, random);
                 Stream<Probe> relayed =
-                        relays.stream().limit(RELAYS_PER_SEARCH).map(relay -> new Probe(peer, Optional.of(relay)));
+                        relays.stream().limit(relaysPerSearch(link)).map(relay -> new Probe(peer, Optional.of(relay)));
                 // The first direct probe times out before these, which would favour a relay after a pause.
                 yield Stream.concat(Stream.of(direct), relayed).toList();
             }
@@ -192,6 +192,11 @@ public final class Routing {
                 yield List.of(direct, new Probe(peer, link.relay));
             }
         };
+    }
+
+    /** Each relay costs a handshake, and all members of a large cluster search at once if their leader is slow. */
+    private int relaysPerSearch(Link link) {
+        return topology.isPaced() ? Math.min(1 + link.failedSearches, RELAYS_PER_SEARCH) : RELAYS_PER_SEARCH;
     }
 
     private boolean hasRoom() {

@@ -11,6 +11,9 @@ public interface Topology {
     /** The members that may relay to this peer. */
     List<String> relays(String peer);
 
+    /** Whether the cluster is so large that new connections are paced. */
+    boolean isPaced();
+
     /** How long an answer may take before the link is probed. */
     Duration overdue();
 

@@ -6,6 +6,7 @@ import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
+import io.ringrift.agent.membership.pacing.ConnectionPacer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +20,9 @@ public final class ViewTopology implements Topology {
     static final Duration OVERDUE = Duration.ofMillis(400);
 
     static final Duration QUIET = Duration.ofMillis(800);
+
+    /** A new leader finishes about this many handshakes within {@link #OVERDUE}. */
+    private static final int MEMBERS_PER_STEP = 25;
 
     private static final Duration HANDSHAKE_CPU = Duration.ofMillis(200);
 
@@ -59,18 +63,23 @@ public final class ViewTopology implements Topology {
     }
 
     @Override
+    public boolean isPaced() {
+        return view.get().members().size() - 1 > ConnectionPacer.UNPACED_PEERS;
+    }
+
+    @Override
     public Duration overdue() {
-        return scaled(OVERDUE, 100);
+        return scaled(OVERDUE);
     }
 
     @Override
     public Duration quiet() {
-        return scaled(QUIET, 25);
+        return scaled(QUIET);
     }
 
     /** Larger clusters and starved agents probe later, so that probes do not add to the load that delays answers. */
-    private Duration scaled(Duration time, int membersPerStep) {
-        int factor = Math.clamp(view.get().members().size() / membersPerStep, 1, 5);
+    private Duration scaled(Duration time) {
+        int factor = Math.clamp(view.get().members().size() / MEMBERS_PER_STEP, 1, 5);
         return time.multipliedBy(factor).plus(slowdown.timeFor(HANDSHAKE_CPU));
     }
 

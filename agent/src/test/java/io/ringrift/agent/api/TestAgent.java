@@ -26,6 +26,7 @@ import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.output.io.OutputGateway;
 import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.ratis.RaftHost;
+import io.ringrift.agent.relay.io.HealthChecks;
 import io.ringrift.agent.relay.io.RelayRoute;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsWatch;
@@ -141,7 +142,7 @@ final class TestAgent implements AutoCloseable {
                 new RaftOperations(vertx, view::get, raft.localLog(), state, peers()),
                 () -> Incidents.NONE,
                 List::of,
-                new RelayRoute(view::get, now::get, peers()),
+                new RelayRoute(view::get, now::get, peers(), new HealthChecks(peers(), () -> true)),
                 Optional::empty,
                 metrics,
                 "writable");

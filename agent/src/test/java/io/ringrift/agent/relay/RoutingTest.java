@@ -105,6 +105,21 @@ class RoutingTest {
     }
 
     @Test
+    void aLargeClusterTriesOneRelayFirstAndMoreIfThatFails() {
+        forEachSeed(network -> {
+            network.paced = true;
+            network.cut.addAll(Set.of(LEADER, "a", "b"));
+            network.run(1_400);
+            assertThat(network.probes)
+                    .filteredOn(probe -> probe.relay().isPresent())
+                    .hasSize(1);
+
+            network.run(5_000);
+            assertThat(network.routing.relay(LEADER)).contains("c");
+        });
+    }
+
+    @Test
     void promptAnswersCostNoProbes() {
         Network network = new Network(0);
         network.request(LEADER, false);
@@ -150,6 +165,7 @@ class RoutingTest {
         private long pausedUntil;
         private boolean alive = true;
         private boolean suspected;
+        private boolean paced;
         private int reroutes;
 
         private record Event(long at, Runnable action) {}
@@ -217,6 +233,11 @@ class RoutingTest {
         @Override
         public List<String> relays(String peer) {
             return suspected ? List.of() : List.of("a", "b", "c");
+        }
+
+        @Override
+        public boolean isPaced() {
+            return paced;
         }
 
         @Override

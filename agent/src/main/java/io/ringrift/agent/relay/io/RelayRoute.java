@@ -45,13 +45,16 @@ public final class RelayRoute {
     private final Supplier<Duration> clock;
     private final ViewTopology topology;
     private final PeerTransport transport;
+    private final HealthChecks healthChecks;
     private final Map<Fault, Duration> reportedUntil = new ConcurrentHashMap<>();
 
     /** @param transport with {@link #LIMITS} and without a router, so that a request takes only one hop */
-    public RelayRoute(Supplier<AgentView> view, Supplier<Duration> clock, PeerTransport transport) {
+    public RelayRoute(
+            Supplier<AgentView> view, Supplier<Duration> clock, PeerTransport transport, HealthChecks healthChecks) {
         this.clock = clock;
         this.topology = new ViewTopology(view, Slowdown.NONE);
         this.transport = transport;
+        this.healthChecks = healthChecks;
     }
 
     /** @param broken the sender, if the relay is to report its link as broken */
@@ -110,11 +113,14 @@ public final class RelayRoute {
         Ask ask = kind == RequestKind.READ ? Ask.get(uri) : Ask.post(uri, type, (Buffer) request.body());
         Future<Reply> reply = kind == RequestKind.DOWNLOAD
                 ? stream(address, ask, timeout)
-                : transport
-                        .exchange(address, ask, timeout)
+                : exchange(address, ask, timeout)
                         .map(answer -> new Reply.Document(answer.status(), BYTES, answer.body()));
         return reply.recover(failure -> Future.failedFuture(
                 new ApiException(NO_ANSWER, to + " did not answer the relay; the request may have taken effect.")));
+    }
+
+    private Future<PeerTransport.Answer> exchange(Address to, Ask ask, Duration timeout) {
+        return ask.equals(HealthChecks.PROBE) ? healthChecks.check(to, timeout) : transport.exchange(to, ask, timeout);
     }
 
     private Future<Reply> stream(Address to, Ask ask, Duration timeout) {

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -29,12 +30,12 @@ import java.util.random.RandomGenerator;
  * completed under the lock.
  */
 public final class RelayRouter implements PeerRouter {
-    private static final Ask PROBE = Ask.get("/health/live");
 
     private final ContextInternal loop;
     private final Supplier<AgentView> view;
     private final Supplier<Duration> clock;
     private final PeerTransport transport;
+    private final HealthChecks healthChecks;
     private final ViewTopology topology;
     private final Routing routing;
     private final Set<Pending> pending = new HashSet<>();
@@ -47,17 +48,19 @@ public final class RelayRouter implements PeerRouter {
         private static final long serialVersionUID = 1L;
     }
 
-    /** @param transport for probes and relayed requests, used on {@code loop}; it must not have a router itself */
+    /** @param transport for relayed requests, used on {@code loop}; it must not have a router itself */
     public RelayRouter(
             ContextInternal loop,
             Supplier<AgentView> view,
             Supplier<Duration> clock,
             Slowdown slowdown,
-            PeerTransport transport) {
+            PeerTransport transport,
+            HealthChecks healthChecks) {
         this.loop = loop;
         this.view = view;
         this.clock = clock;
         this.transport = transport;
+        this.healthChecks = healthChecks;
         this.topology = new ViewTopology(view, slowdown);
         this.routing = new Routing(topology, RandomGenerator.getDefault());
     }
@@ -145,9 +148,11 @@ public final class RelayRouter implements PeerRouter {
     }
 
     private Future<Answer> sendTo(String nodeId, Ask ask, Duration timeout) {
-        return address(nodeId)
-                .map(to -> transport.exchange(to, ask, timeout))
-                .orElseGet(() -> loop.failedFuture(nodeId + " is gone"));
+        return withAddress(nodeId, to -> transport.exchange(to, ask, timeout));
+    }
+
+    private Future<Answer> withAddress(String nodeId, Function<Address, Future<Answer>> request) {
+        return address(nodeId).map(request).orElseGet(() -> loop.failedFuture(nodeId + " is gone"));
     }
 
     private synchronized Optional<Address> address(String nodeId) {
@@ -177,10 +182,12 @@ public final class RelayRouter implements PeerRouter {
     }
 
     private void probe(Probe probe) {
-        Ask ask = probe.relay().isEmpty()
-                ? PROBE
-                : RelayRoute.wrap(PROBE, probe.peer(), Routing.PROBE_TIMEOUT, reporter(probe.peer()));
-        sendTo(probe.relay().orElse(probe.peer()), ask, Routing.PROBE_TIMEOUT)
+        String peer = probe.peer();
+        Duration timeout = Routing.PROBE_TIMEOUT;
+        probe.relay()
+                .map(relay ->
+                        sendTo(relay, RelayRoute.wrap(HealthChecks.PROBE, peer, timeout, reporter(peer)), timeout))
+                .orElseGet(() -> withAddress(peer, to -> healthChecks.check(to, timeout)))
                 .map(answer -> answer.status() == 200)
                 .otherwise(false)
                 .onSuccess(answered -> step(() -> routing.probed(probe, answered, clock.get())));
