@@ -5,7 +5,6 @@ import static io.ringrift.agent.http.validation.Shape.required;
 
 import io.ringrift.agent.api.status.Documents;
 import io.ringrift.agent.coordinator.AgentView;
-import io.ringrift.agent.election.Leadership;
 import io.ringrift.agent.http.Route;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
@@ -117,7 +116,7 @@ final class LeaderRoutes {
         }
         succession.observe();
         Vertx vertx = Vertx.currentContext().owner();
-        Future<?> begun = now.leadership().source().equals(Optional.of(Leadership.Source.RAFT))
+        Future<?> begun = now.leadership().isByRaft()
                 ? raft.transfer(Optional.of(to), true)
                 : bullyTransfer.apply(to).compose(can -> can ? Future.succeededFuture() : cannotLead(to));
         return begun.compose(any ->

@@ -213,11 +213,6 @@ public final class HybridCoordinator {
         return raft.leads();
     }
 
-    /** The epoch under which this node acts because Raft elected it; its lease among the voters is not part of that. */
-    public Optional<Long> actsForRaft() {
-        return raft.acting();
-    }
-
     /** The answer to {@link Effect.Resolve}; empty where it failed. */
     public List<Effect> resolved(String host, Collection<String> addresses, Duration now) {
         http.resolved(host, addresses, now);

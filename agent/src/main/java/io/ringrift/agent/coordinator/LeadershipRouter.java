@@ -117,8 +117,7 @@ final class LeadershipRouter {
 
     /** A lower stage has reached the leader before this node. */
     private boolean hasLeaderReturnedToBully(Duration now) {
-        return last.source().equals(Optional.of(Leadership.Source.RAFT))
-                && last.leader().equals(current(now).leader());
+        return last.isByRaft() && last.leader().equals(current(now).leader());
     }
 
     private Conduct conduct(ConsensusMode mode) {

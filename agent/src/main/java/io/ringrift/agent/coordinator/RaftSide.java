@@ -229,17 +229,12 @@ final class RaftSide {
         return min(deadline, protocolSwitch.nextDeadline().orElse(deadline));
     }
 
-    Optional<Long> acting() {
-        return authority.acting();
-    }
-
     AgentView.RaftView view(Leadership leadership) {
         if (!config.raft().enabled()) {
             return new AgentView.RaftView(
                     false, false, false, Optional.of("Raft is off"), Optional.empty(), Optional.empty());
         }
-        boolean byRaft =
-                leadership.source().filter(Leadership.Source.RAFT::equals).isPresent();
+        boolean byRaft = leadership.isByRaft();
         Optional<String> leader = report.leader().or(() -> byRaft ? leadership.leader() : Optional.empty());
         Optional<String> trouble =
                 leader.isPresent() && report.trouble().isEmpty() ? leader.flatMap(this::cutOffFrom) : trouble();

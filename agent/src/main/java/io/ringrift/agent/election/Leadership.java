@@ -18,6 +18,10 @@ public record Leadership(Optional<String> leader, long epoch, Optional<Source> s
         BULLY
     }
 
+    public boolean isByRaft() {
+        return source.equals(Optional.of(Source.RAFT));
+    }
+
     /** Nobody leads; {@code epoch} is the highest seen. */
     public static Leadership none(long epoch) {
         return new Leadership(Optional.empty(), epoch, Optional.empty());

@@ -1,7 +1,6 @@
 package io.ringrift.agent.gateway;
 
 import io.ringrift.agent.coordinator.AgentEvent;
-import io.ringrift.agent.election.Leadership;
 import java.time.Duration;
 
 /** Whether it is news that nobody leads, by what requests met and by what the cores say. On one event loop only, {@link #note} excepted. */
@@ -42,10 +41,7 @@ final class LeaderOutage {
     /** Takes note of leaders that come and go. From any one thread. */
     void note(AgentEvent event) {
         if (event instanceof AgentEvent.LeaderChanged changed) {
-            boolean leads = changed.leadership()
-                    .source()
-                    .filter(Leadership.Source.RAFT::equals)
-                    .isPresent();
+            boolean leads = changed.leadership().isByRaft();
             // Nobody leads since the first time that this was said.
             announced = leads || announced.leads ? new Announcement(leads, changed.at()) : announced;
         }

@@ -1,7 +1,6 @@
 package io.ringrift.agent.gateway;
 
 import io.ringrift.agent.coordinator.AgentEvent;
-import io.ringrift.agent.election.Leadership;
 import io.ringrift.agent.membership.MemberState;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,7 +31,7 @@ final class StartupGrace {
 
     void note(AgentEvent event) {
         if (event instanceof AgentEvent.LeaderChanged changed
-                && changed.leadership().source().equals(Optional.of(Leadership.Source.RAFT))) {
+                && changed.leadership().isByRaft()) {
             knewLeader = true;
         } else if (!heardPeer
                 && event instanceof AgentEvent.MemberChanged member

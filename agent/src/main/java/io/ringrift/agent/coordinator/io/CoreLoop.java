@@ -9,7 +9,6 @@ import io.ringrift.agent.coordinator.DropReason;
 import io.ringrift.agent.coordinator.Effect;
 import io.ringrift.agent.coordinator.HybridCoordinator;
 import io.ringrift.agent.coordinator.Message;
-import io.ringrift.agent.election.Leadership;
 import io.ringrift.agent.election.bully.Remembered;
 import io.ringrift.agent.election.io.EpochStore;
 import io.ringrift.agent.logging.LoggerNames;
@@ -236,10 +235,7 @@ public final class CoreLoop {
     /** Raft's voters have not answered for so long that they may follow another by now, as after a pause of this process. */
     private boolean hasLapsed(AgentView view) {
         return view.mayAct()
-                && view.leadership()
-                        .source()
-                        .filter(Leadership.Source.RAFT::equals)
-                        .isPresent()
+                && view.leadership().isByRaft()
                 && raft.filter(port -> port.hasLease(view.leadership().epoch())).isEmpty();
     }
 

@@ -297,7 +297,7 @@ final class Candidacy {
         own.sentAt = now;
         own.deadline = now.plus(CLAIM_WAIT);
         own.accepted.add(situation.self.nodeId());
-        situation.sendAll(new Coordinator(own.epoch, own.released, Source.BULLY));
+        situation.sendAll(announcement(own));
     }
 
     /**
@@ -345,17 +345,20 @@ final class Candidacy {
 
     /** Ends what has taken too long. */
     void expire(boolean leading, Duration now) {
-        claim.ifPresent(c -> c.abstainers.ifPresent(
-                again -> situation.send(again.takeDue(now), new Coordinator(c.epoch, c.released, Source.BULLY))));
+        claim.ifPresent(c -> c.abstainers.ifPresent(again -> situation.send(again.takeDue(now), announcement(c))));
         round.filter(r -> now.compareTo(r.deadline) >= 0).ifPresent(r -> conclude(r, now));
         claim.filter(c -> now.compareTo(c.deadline) >= 0).ifPresent(c -> {
             if (!leading) {
                 giveUp(c, now);
             } else if (c.isSent()) {
                 c.deadline = now.plus(CLAIM_WAIT);
-                situation.sendAll(new Coordinator(c.epoch, c.released, Source.BULLY));
+                situation.sendAll(announcement(c));
             }
         });
+    }
+
+    private static Coordinator announcement(Claim own) {
+        return new Coordinator(own.epoch, own.released, Source.BULLY);
     }
 
     private void giveUp(Claim own, Duration now) {

@@ -3,7 +3,6 @@ package io.ringrift.agent.raft.authority;
 import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.election.Leadership;
-import io.ringrift.agent.election.Leadership.Source;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -56,7 +55,7 @@ public final class ProtocolSwitch {
      * @param concedes whether that member's mode makes it give way to Raft's leader
      */
     public void observe(Leadership seen, boolean planned, Predicate<String> concedes, Duration now) {
-        boolean ledByRaft = seen.source().equals(Optional.of(Source.RAFT));
+        boolean ledByRaft = seen.isByRaft();
         returnsUntil = returnsUntil.filter(end -> ledByRaft && now.compareTo(end) < 0);
         peerConfig = returnsUntil.isPresent() ? peerConfig : config.raft();
         preferredLeader = Optional.empty();

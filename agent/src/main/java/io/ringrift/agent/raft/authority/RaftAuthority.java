@@ -73,11 +73,6 @@ public final class RaftAuthority {
         return new Wanted(orders, messages);
     }
 
-    /** The epoch under which this node acts, as far as elections go; its lease among the voters is not part of that. */
-    public Optional<Long> acting() {
-        return acting;
-    }
-
     /** When {@link #settle} is wanted next; empty while only news can change anything. */
     public Optional<Duration> nextDeadline(RaftReport report, Duration now) {
         if (!report.leads() || acting.isPresent()) {
@@ -125,8 +120,7 @@ public final class RaftAuthority {
 
     /** The successor's heartbeat can overtake the report that this peer has stepped down. */
     private boolean isReplaced(RaftReport report, Duration now) {
-        return report.term() == handedOverTerm
-                && bully.leadership(now).source().equals(Optional.of(Leadership.Source.RAFT));
+        return report.term() == handedOverTerm && bully.leadership(now).isByRaft();
     }
 
     /** At once where nobody leads; a leader of Bully's is left alone until Raft has led for a while. */
