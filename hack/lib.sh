@@ -154,9 +154,9 @@ packed() {
   tar --sort=name --mtime="@$time" --owner=0 --group=0 --numeric-owner --mode=u+rw,go+r,go-w -C "$2" -cf - "$3" | gzip -n9 >"$1"
 }
 
-unpack_image() {                                                # unpack_image NAME DIRECTORY: the layers of target/images/NAME.tar, in order
-  local archive=$ROOT/target/images/$1.tar layers layer
-  [ -f "$archive" ] || die "there is no target/images/$1.tar; build it with: make images"
+unpack_image() {                                                # unpack_image NAME DIRECTORY [FROM]: the layers of NAME.tar in target/images or FROM
+  local archive=${3:-$ROOT/target/images}/$1.tar layers layer
+  [ -f "$archive" ] || die "there is no $archive; build it with: make images"
   layers=$(mktemp -d)
   rm -rf "$2"; mkdir -p "$2"
   tar -xf "$archive" -C "$layers"
@@ -164,9 +164,9 @@ unpack_image() {                                                # unpack_image N
   rm -rf "$layers"
 }
 
-# unpack_program NAME DIRECTORY: the same for its Java program to run there, with the image's flags in DIRECTORY/flags
+# unpack_program NAME DIRECTORY [FROM]: the same for its Java program to run there, with the image's flags in DIRECTORY/flags
 unpack_program() {
-  unpack_image "$1" "$2"
+  unpack_image "$@"
   sed "s#/opt/ringrift#$2/opt/ringrift#" "$2/opt/ringrift/$1.jvm" >"$2/flags"
 }
 
