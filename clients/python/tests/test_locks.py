@@ -3,10 +3,15 @@
 from __future__ import annotations
 
 import asyncio
+import contextvars
 import ctypes
 import multiprocessing
+import signal
+import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import wait as wait_for_all
+from contextlib import contextmanager
 
 import pytest
 
@@ -14,6 +19,7 @@ import ringrift
 from ringrift.locks import AsyncLock
 from ringrift.running import Interruptible
 
+from .agents import until
 from .manual import blocks
 from .programs import MARK, RINGRIFT, Programs, all_end
 from .test_client import take_away
@@ -186,3 +192,80 @@ def test_a_loss_does_not_swallow_a_cancellation(client: ringrift.Client, caplog:
     with pytest.raises(asyncio.CancelledError):
         asyncio.run(main())
     assert "Lost the lock cancelled" in caplog.text
+
+
+@pytest.mark.parametrize("wait", [0.4, 1])
+def test_a_waiter_waits_for_the_whole_time(client: ringrift.Client, wait: float) -> None:
+    with client.lock("whole"), ThreadPoolExecutor() as pool:
+        began = time.monotonic()
+        assert isinstance(pool.submit(client.lock("whole", wait=wait).__enter__).exception(), ringrift.Locked)
+        assert time.monotonic() - began >= wait
+
+
+@contextmanager
+def dependency(client: ringrift.Client, name: str, **options):
+    with client.lock(name, **options) as lock:
+        yield lock
+
+
+def test_requests_that_enter_in_one_pool_thread_take_turns(client: ringrift.Client) -> None:
+    """FastAPI runs its dependencies like this."""
+    first, second = dependency(client, "pooled"), dependency(client, "pooled")
+
+    def nest() -> None:
+        with dependency(client, "pooled"), dependency(client, "pooled", wait=5):
+            pass
+
+    with ThreadPoolExecutor(1) as pool:
+        held, waiting = (pool.submit(contextvars.Context().run, one.__enter__) for one in (first, second))
+        token = held.result().token
+        assert not wait_for_all([waiting], 0.3).done
+        first.__exit__(None, None, None)
+        assert waiting.result().token > token
+        second.__exit__(None, None, None)
+        assert "not reentrant" in str(pool.submit(nest).exception())
+
+
+def test_a_lost_lock_spares_a_pool_thread_that_serves_another_request(client: ringrift.Client, caplog) -> None:
+    def other_request() -> None:
+        with subprocess.Popen("cat", stdin=subprocess.PIPE) as process:
+            take_away(client, "moved-on")
+            until("the report", lambda: "may run beside the next holder" in caplog.text)
+        assert process.returncode == 0
+
+    request = dependency(client, "moved-on", ttl=3)
+    with ThreadPoolExecutor(1) as pool:
+        pool.submit(request.__enter__).result()
+        pool.submit(other_request).result()
+    with pytest.raises(ringrift.LockLost):
+        request.__exit__(None, None, None)
+
+
+def test_a_block_that_heeds_the_loss_ends_by_itself_and_with_its_own_processes(client: ringrift.Client) -> None:
+    heeded = False
+    with subprocess.Popen("cat", stdin=subprocess.PIPE) as earlier:
+        with pytest.raises(ringrift.LockLost), client.lock("heeded", ttl=4) as lock:
+            own = subprocess.Popen(["sleep", "60"])
+            take_away(client, "heeded")
+            while not lock.lost:
+                time.sleep(0.005)
+            heeded = True
+        later = subprocess.call(["sleep", "0.3"])
+    assert (heeded, own.wait(20), earlier.returncode, later) == (True, -signal.SIGTERM, 0, 0)
+
+
+@pytest.mark.parametrize("lock", ["with client", "async with own"])
+def test_a_forked_child_that_leaves_the_block_leaves_the_lock(
+    client: ringrift.Client, programs: Programs, lock
+) -> None:
+    program = programs.python(f"""
+async def main():
+    async with ringrift.AsyncClient() as own:
+        {lock}.lock("inherited"):
+            if child := os.fork():
+                assert os.waitpid(child, 0)[1] == 0
+        child or os._exit(0)
+asyncio.run(main())""")
+
+    assert program.wait(30) == 0
+    assert "The lock stays with the parent" in program.output()

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import inspect
 import ssl
-import threading
 import time
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from datetime import timedelta
@@ -20,9 +19,9 @@ from .handles import Handle
 from .keys import Keys
 from .lead_call import CallState
 from .leadership import Lead
+from .lock_block import Block
 from .model import Leader, Member
 from .portal import Blocking, Portal
-from .running import Interruptible
 from .settings import Settings
 from .signals import on_signals
 from .work import Seconds
@@ -298,7 +297,7 @@ class Lock:
         self._portal = portal
         self._make = partial(AsyncClient.lock, name=name, ttl=ttl, wait=wait)
         self._lock = self._make(portal.inside)
-        self._block: Interruptible | None = None
+        self._block: Block | None = None
 
     @property
     def lost(self) -> bool:
@@ -306,10 +305,10 @@ class Lock:
         return self._lock.lost
 
     def __enter__(self) -> Lock:
-        thread, block = threading.current_thread(), Interruptible()
+        block = Block(self.name, inspect.currentframe())
         try:
-            self._portal.call(lambda it: self._acquire(it, thread, block))
-            block.__enter__()
+            self._portal.call(lambda it: self._acquire(it, block))
+            block.enter()
             if self.lost:
                 raise self._lock.loss()
         except BaseException:
@@ -321,7 +320,7 @@ class Lock:
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
-        if (block := self._block) is None:
+        if (block := self._block) is None or block.is_left_by_fork(error):
             return
         try:
             loss = self._leave(block)
@@ -332,18 +331,17 @@ class Lock:
         if loss is not None and (error is None or isinstance(error, Interrupted)):
             raise loss from None
 
-    def _leave(self, block: Interruptible) -> LockLost | None:
-        block.__exit__(None, None, None)
+    def _leave(self, block: Block) -> LockLost | None:
+        block.leave()
         return self._portal.call(lambda it: self._release(block))
 
-    async def _acquire(self, client: AsyncClient, thread: threading.Thread, block: Interruptible) -> None:
+    async def _acquire(self, client: AsyncClient, block: Block) -> None:
         if self._lock._transport is not client.transport:  # The process has forked, or the client was closed.
             self._lock = self._make(client)
-        await self._lock._enter(thread)
-        self._lock.on_lost = block.interrupt
+        await self._lock._enter(block)
         self._block, self.token = block, self._lock.token
 
-    async def _release(self, block: Interruptible) -> LockLost | None:
+    async def _release(self, block: Block) -> LockLost | None:
         if self._block is not block:
             return None
         self._block = None

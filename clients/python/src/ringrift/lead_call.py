@@ -6,14 +6,12 @@ import asyncio
 import logging
 import signal
 import time
-import traceback
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
 from . import errors
-from .process.delegates import existing_delegates, processes_with_delegates
-from .process.owned import Processes, owned_processes
+from .process.owned import Processes
 from .running import Running
 from .worker.stacks import format_stack
 from .worker.startup import exit_now
@@ -58,10 +56,7 @@ class LeadCall:
 
     def __init__(self, function: Callable[[Any], Any], client: object, state: CallState) -> None:
         self._state = state
-        self._began = time.monotonic()
-        self._earlier = existing_delegates()
         self._delivered = False
-        self._orphans: set[int] = set()
         self.failed: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self._running = Running(function, client, name="ringrift-lead")
         self._running.result.add_done_callback(self._on_end)
@@ -116,28 +111,23 @@ class LeadCall:
         exit_now(1)
 
     def _interrupt(self) -> Processes:
-        """Returns the function's processes, which can no longer be found once its stack has unwound."""
+        """Returns the function's processes."""
         call, running = self, self._running
 
         class Interrupted(errors.Interrupted):
             def __init__(self) -> None:  # Python makes the instance when the exception reaches the thread.
                 call._delivered = True
 
-        processes = Processes(
-            self._orphans | processes_with_delegates(running.thread, running.task, self._began, self._earlier)
-        )
         self._delivered = running.task is not None
         running.interrupt(Interrupted)
         self._state.interrupted = True
-        return processes
+        return running.processes()
 
     def _on_end(self, result: asyncio.Future[Any]) -> None:
         error = asyncio.CancelledError() if result.cancelled() else result.exception()
         if error is None or (self._state.stopping and not isinstance(error, Exception)):
             return
         log.error("The leader function raised an exception.", exc_info=error)
-        frames = [frame for frame, _ in traceback.walk_tb(error.__traceback__)]
-        self._orphans = owned_processes(frames, None, self._began)
         if not self._state.stopping:
             self.failed.set_result(None)
 

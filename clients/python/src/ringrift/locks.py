@@ -7,10 +7,8 @@ import logging
 import math
 import os
 import secrets
-import signal
-import threading
 import time
-from collections.abc import Callable, Container
+from collections.abc import Callable
 from contextlib import suppress
 from datetime import timedelta
 from types import TracebackType
@@ -18,19 +16,20 @@ from typing import Any
 
 from .durations import to_seconds
 from .errors import Locked, LockLost, NotFound, NotOwner, RingRiftError
-from .process.delegates import existing_delegates, processes_with_delegates
-from .process.owned import Processes
+from .lock_block import Block
+from .running import ASK_SECONDS
 from .settings import host_name
 from .transport import Transport, segment
 
 log = logging.getLogger("ringrift")
 
 _LONGEST_WAIT = 20
+_MOMENT_SECONDS = 0.1
 _STALLED = (
     "It was not renewed in time, because the process was paused, or a call blocked the event loop or held the GIL. "
     "Increase ttl, or in async code run blocking calls with asyncio.to_thread."
 )
-# The locks that are held inside a `with`, by process, thread or task, cluster and name.
+# The locks that are held inside a `with`, by process, cluster and name.
 _entered: dict[tuple[object, ...], AsyncLock] = {}
 
 
@@ -70,10 +69,10 @@ class AsyncLock:
         self._owner = ""
         self._clock: Callable[[], float] = time.monotonic
         self._since = 0.0
-        self._lost = self._cancelled_holder = False
+        self._lost = False
         self._keeper: asyncio.Task[None] | None = None
-        self._holder: asyncio.Task[Any] | None = None
-        self._thread: threading.Thread | None = None
+        self._block: Block | None = None
+        self._stopping: asyncio.Task[None] | None = None
         self._entry: tuple[object, ...] = ()
         # The fields above describe one holder, so the next task waits here until that one has left.
         self._turn = asyncio.Lock()
@@ -93,7 +92,7 @@ class AsyncLock:
         """
         self._clock = asyncio.get_running_loop().time
         began = self._clock()
-        if self.lost and not self._entry:
+        if self.lost and self._block is None:
             await self.release()  # Outside a `with`, a lost lock may be acquired again without a release.
         await self._take_turn()
         try:
@@ -119,14 +118,17 @@ class AsyncLock:
             )
 
     async def _acquire(self, began: float) -> None:
-        self._lost = self._cancelled_holder = False
+        self._lost = False
         self._owner = f"{self._transport.settings.node_id or host_name()}/{os.getpid()}-{secrets.token_hex(4)}"
         clock = self._clock
         try:
             while True:
-                left = _LONGEST_WAIT if self._wait is None else int(self._wait - (clock() - began))
+                left = _LONGEST_WAIT if self._wait is None else self._wait - (clock() - began)
                 self._since = clock()
-                if not await self._try(max(0, min(_LONGEST_WAIT, left)), last=self._wait is not None and left <= 0):
+                # An agent waits for whole seconds only, so the last fraction is polled.
+                whole = int(max(0, min(_LONGEST_WAIT, left + _MOMENT_SECONDS)))
+                if not await self._try(whole, last=left <= 0):
+                    await asyncio.sleep(0 if whole else min(left, _MOMENT_SECONDS))
                     continue
                 if clock() - self._since <= self._ttl / 10:
                     break
@@ -138,16 +140,17 @@ class AsyncLock:
         except asyncio.CancelledError:
             await asyncio.shield(self._give_up(self._owner))
             raise
-        self._keeper = asyncio.create_task(self._keep(time.monotonic(), existing_delegates()))
+        self._keeper = asyncio.create_task(self._keep())
 
     async def release(self) -> None:
         """Releases the lock. If the request fails, the lock expires after its `ttl`."""
         if not self._acquired:
             return
         self._acquired = False
+        if self._block is not None:
+            self._block.leave()
         if _entered.get(self._entry) is self:
             del _entered[self._entry]
-        self._entry = ()
         lost, keeper, self._keeper = self.lost, self._keeper, None
         is_unreported = keeper is not None and keeper.cancel()
         try:
@@ -155,7 +158,12 @@ class AsyncLock:
                 await asyncio.shield(self._release(self._owner, self.token))
             elif is_unreported:
                 self._report_loss(_STALLED)
+            if self._stopping is not None:
+                await self._stopping  # The program may exit next, and would leave the block's processes running.
+            elif self._block is not None:
+                self._block.disown()
         finally:
+            self._block = self._stopping = None
             self._turn.release()
 
     async def _release(self, owner: str, token: int) -> None:
@@ -169,34 +177,35 @@ class AsyncLock:
             log.warning("Cannot release the lock %s; it expires within %d s: %s", self.name, self._ttl, error)
 
     async def __aenter__(self) -> AsyncLock:
-        await self._enter(asyncio.current_task())
-        self._holder = asyncio.current_task()
+        await self._enter(block := Block(self.name))
+        block.enter()
         return self
 
-    async def _enter(self, holder: object) -> None:
-        """Acquires it for a thread or task, unless that would wait for itself."""
-        entry = (os.getpid(), holder, self._transport.settings.urls, self.name)
-        if (outer := _entered.get(entry)) is not None and (outer is self or not outer.lost):
+    async def _enter(self, block: Block) -> None:
+        """Acquires it for a block, unless that would wait for itself."""
+        self._entry = (os.getpid(), self._transport.settings.urls, self.name)
+        outer = self if self._block is not None else _entered.get(self._entry)
+        if outer and outer._block and outer._block.encloses(block) and (outer is self or not outer.lost):
             raise Locked(
                 f"The lock {self.name} is already held by an outer `with` of this thread or task, and locks are not "
                 "reentrant. Take it once, or use another name.",
                 details={"owner": outer._owner, "token": outer.token},
             )
         await self.acquire()
-        self._entry = entry
-        self._thread = holder if isinstance(holder, threading.Thread) else None
-        _entered[entry] = self
+        self._block, _entered[self._entry] = block, self
 
     async def __aexit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
-        holder, self._holder = self._holder, None
+        block = self._block or Block(self.name)  # The block may have called `release` itself.
+        if block.is_left_by_fork(error):
+            return
         await self.release()
         if not self.lost or self.on_lost is not None:
             return
-        if self._cancelled_holder and holder is not None and hasattr(holder, "uncancel") and holder.uncancel() > 0:
+        if block.interrupted and block.task and hasattr(block.task, "uncancel") and block.task.uncancel() > 0:
             return  # Somebody else has cancelled it as well.
-        if error is None or (self._cancelled_holder and isinstance(error, asyncio.CancelledError)):
+        if error is None or (block.interrupted and isinstance(error, asyncio.CancelledError)):
             raise self.loss() from None
 
     def loss(self) -> LockLost:
@@ -223,14 +232,8 @@ class AsyncLock:
             if held.get("owner") == owner:
                 await self._ask("release", {"owner": owner, "token": held["token"]}, timeout=2.0)
 
-    async def _keep(self, began: float, earlier: Container[object]) -> None:
-        reason = await self._renew_until_lost()
-        task = self._holder if self.on_lost is None else None
-        processes = Processes(processes_with_delegates(self._thread, task, began, earlier))
-        self._report_loss(reason)
-        self._cancelled_holder = task is not None and task.cancel()
-        processes.send(signal.SIGTERM)
-        asyncio.get_running_loop().call_later(self._margin / 2, processes.kill)
+    async def _keep(self) -> None:
+        self._report_loss(await self._renew_until_lost())
 
     async def _renew_until_lost(self) -> str | RingRiftError:
         reason: str | RingRiftError = _STALLED
@@ -253,6 +256,11 @@ class AsyncLock:
         log.warning("Lost the lock %s: %s", self.name, reason)
         if self.on_lost is not None:
             self.on_lost()
+        elif self._block is not None:
+            # Once the lock is refused or has expired, the next holder may have begun.
+            longest = _MOMENT_SECONDS if isinstance(reason, (NotOwner, NotFound)) else ASK_SECONDS
+            patience = max(0, min(longest, (self._margin + min(0, self._left())) / 4))
+            self._stopping = asyncio.create_task(self._block.stop(patience, self._margin))
 
     async def _renew(self, within: float) -> None:
         sent = self._clock()

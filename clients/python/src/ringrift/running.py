@@ -6,18 +6,30 @@ import asyncio
 import contextvars
 import ctypes
 import inspect
+import logging
+import math
+import os
+import queue
 import sys
 import threading
 import time
-import traceback
 from collections.abc import Callable
 from contextlib import suppress
+from functools import partial
 from types import FrameType, TracebackType
 from typing import Any
 
 from .errors import Interrupted
-from .process.delegates import existing_delegates, processes_with_delegates
-from .process.owned import Processes, owned_processes
+from .process.owned import POLL_SECONDS, Processes
+
+# Code that is asked to stop has at most this long before it is interrupted.
+ASK_SECONDS = 1.0
+
+
+async def until(condition: Callable[[], bool], deadline: float = math.inf) -> None:
+    """Polls until the deadline, by `time.monotonic`."""
+    while not condition() and (left := deadline - time.monotonic()) > 0:  # noqa: ASYNC110 (processes send no event)
+        await asyncio.sleep(min(left, POLL_SECONDS))
 
 
 class Interruptible:
@@ -42,6 +54,7 @@ class Interruptible:
             thread, self._thread = self._thread, None
         if thread is not None and self.interrupted:
             _discard_pending_exception()  # It may have come too late to be raised inside.
+            _release_logging_locks()
 
     def interrupt(self, kind: type[Interrupted] = Interrupted) -> None:
         with self._mutex:
@@ -55,8 +68,9 @@ def is_clean_exit(error: BaseException) -> bool:
     return isinstance(error, SystemExit) and error.code in (None, 0)
 
 
-async def _contained(function: Callable[..., Any], arguments: tuple[Any, ...]) -> Any:
+async def _contained(processes: Processes, function: Callable[..., Any], arguments: tuple[Any, ...]) -> Any:
     """An exit that is raised in a task would end the event loop."""
+    processes.enter()
     try:
         return await function(*arguments)
     except (SystemExit, KeyboardInterrupt) as leaving:
@@ -83,33 +97,58 @@ def _discard_pending_exception() -> None:
         pass
 
 
+def _release_logging_locks() -> None:
+    """An exception that is injected into `logging` can leave this thread holding a lock that all others need."""
+    loggers = [logging.root, *logging.root.manager.loggerDict.copy().values()]
+    handlers = [logging.lastResort, *(handler for logger in loggers for handler in getattr(logger, "handlers", ()))]
+    for lock in (getattr(logging, "_lock", None), *(getattr(handler, "lock", None) for handler in handlers)):
+        with suppress(RuntimeError):  # This thread does not hold it.
+            while isinstance(lock, type(threading.RLock())):
+                lock.release()
+
+
+class CallThread(threading.Thread):
+    """Runs its `calls` in turn, until it gets None. It is a daemon, so a call that hangs cannot prevent an exit."""
+
+    def __init__(self) -> None:
+        super().__init__(name="ringrift", daemon=True)
+        self.calls: queue.SimpleQueue[Callable[[], None] | None] = queue.SimpleQueue()
+        self.start()
+
+    def run(self) -> None:
+        pid = os.getpid()
+        while pid == os.getpid() and (call := self.calls.get()) is not None:  # A forked child ends after its call.
+            call()
+            del call  # Its memory must be free while the thread waits.
+
+
 class Running:
-    """A function that was begun: a coroutine function on this event loop, any other in a thread of its own.
+    """A function that was begun: a coroutine function on this event loop, any other in the given thread or a new one."""
 
-    The thread is a daemon: one that hangs in a call into C does not keep the process from ending.
-    """
-
-    def __init__(self, function: Callable[..., Any], *arguments: Any, name: str = "ringrift") -> None:
+    def __init__(
+        self, function: Callable[..., Any], *arguments: Any, name: str = "ringrift", thread: CallThread | None = None
+    ) -> None:
         self._loop = asyncio.get_running_loop()
         self._inside = Interruptible()
-        self._began, self._earlier = time.monotonic(), existing_delegates()
+        self._processes = Processes(f"The call {name}")
         self.task: asyncio.Task[Any] | None = None
-        self.thread: threading.Thread | None = None
+        self.thread: CallThread | None = None
         self._interrupted = False
         self.result: asyncio.Future[Any]
         if inspect.iscoroutinefunction(function):
-            self.task = self._loop.create_task(_contained(function, arguments))
+            self.task = self._loop.create_task(_contained(self._processes, function, arguments))
             self.result = self.task
         else:
             self.result = self._loop.create_future()
-            context = contextvars.copy_context()
-            self.thread = threading.Thread(
-                target=context.run, args=(self._run, function, arguments), name=name, daemon=True
-            )
-            self.thread.start()
+            self.thread = thread or CallThread()
+            self.thread.name = name
+            self.thread.calls.put(partial(contextvars.copy_context().run, self._run, function, arguments))
+            if thread is None:
+                self.thread.calls.put(None)
 
     def interrupt(self, kind: type[Interrupted] = Interrupted) -> None:
         """Ends it as soon as its Python code runs."""
+        self._processes.note_awaited()
         if self.task is not None:
             self.task.cancel()
         else:
@@ -118,11 +157,7 @@ class Running:
 
     def processes(self) -> Processes:
         """The live processes that the call has started and does not share. This is also valid after its end."""
-        if not self.result.done():
-            return Processes(processes_with_delegates(self.thread, self.task, self._began, self._earlier))
-        error = None if self.result.cancelled() else self.result.exception()
-        frames = [frame for frame, _ in traceback.walk_tb(error.__traceback__)] if error is not None else []
-        return Processes(owned_processes(frames, None, self._began))
+        return self._processes
 
     def frame(self) -> FrameType | None:
         """Where its thread is at the moment. None for a coroutine, and after its end."""
@@ -134,6 +169,7 @@ class Running:
         value: Any = None
         error: BaseException | None = None
         try:
+            self._processes.enter()
             with self._inside:
                 if self._interrupted:
                     raise Interrupted
@@ -151,7 +187,7 @@ class Running:
         if self.result.done():
             return
         if inspect.iscoroutine(value):  # A lambda or a decorator has hidden that the function is an `async def`.
-            self.task = self._loop.create_task(_contained(lambda: value, ()))
+            self.task = self._loop.create_task(_contained(self._processes, lambda: value, ()))
             self.task.add_done_callback(self._end_task)
             if self._interrupted:
                 self._loop.call_soon(self.task.cancel)

@@ -17,7 +17,7 @@ from contextlib import suppress
 from typing import Any
 
 from ..errors import AgentUnreachable, ConfigurationError, PermissionDenied, RingRiftError
-from ..process.owned import Processes
+from ..process.supervisor import descendants, send
 from ..values import cut
 from .address import KubeAddress
 
@@ -101,7 +101,8 @@ class Kubectl:
                 output, complaint = self._communicate(process)
             finally:
                 if process.returncode is None:
-                    Processes([process.pid]).send(signal.SIGKILL)
+                    for pid in (process.pid, *(pid for pid, _, _ in descendants(process.pid))):
+                        send(pid, signal.SIGKILL)
         if process.returncode != 0:
             raise self.error(complaint.decode(errors="replace"))
         return output.decode(errors="replace")

@@ -1,159 +1,191 @@
-"""Finds the child processes that belong to one call of a function, in a process that other calls share.
-
-Processes that are shared, such as a server or a pool in a global variable, must survive the end of that call.
-"""
+"""The processes of one job, leader function or lock's block, in a process that it shares with others."""
 
 from __future__ import annotations
 
 import asyncio
+import contextvars
+import logging
+import os
+import re
 import signal
-import subprocess
 import sys
 import threading
 import time
-import traceback
-from collections.abc import Iterable, Sequence
+import weakref
+from collections.abc import Callable
 from contextlib import suppress
-from itertools import islice
-from multiprocessing.process import BaseProcess
 from pathlib import Path
-from types import FrameType, ModuleType
 from typing import Any
 
-from .awaited import awaited_process
-from .supervisor import descendants, send
+from . import hooks
+from .hooks import Start
+from .shared import shared_among
+from .supervisor import send
 
-# This reaches the processes of an executor, which keeps them in a dict in an attribute.
-_DEPTH = 3
-_MAX_ENTRIES = 256
-_MAX_OBJECTS = 20_000
+log = logging.getLogger("ringrift")
+
+POLL_SECONDS = 0.05
+_THREADS_END_SECONDS = 0.5
+_SPARE_RECORDS = 256
 _TICKS_PER_SECOND = 100  # Linux uses this unit in /proc, whatever its timer's frequency.
+
+_Path = tuple[weakref.ref[Any], ...]
+_Identity = tuple[int, int]  # A start time and a pid, because pids are reused.
 
 
 class Processes:
-    """Some processes with their descendants. One that has ended is not confused with a later one with its pid."""
+    """The processes that some code has started and does not share, with their descendants, at any moment.
 
-    def __init__(self, roots: Iterable[int] = ()) -> None:
-        self._started = {
-            pid: _start_tick(pid) for root in roots for pid in (root, *(below for below, _, _ in descendants(root)))
-        }
+    It uses no mutex, because an interruption could leave that held.
 
-    def __bool__(self) -> bool:
-        return bool(self._started)
+    :ivar applies: whether the calling code, whose context names this owner, still works for it
+    :ivar threads: the other threads that work for it now
+    """
 
-    def send(self, number: int) -> None:
-        for pid, tick in self._started.items():
-            if _start_tick(pid) == tick:
-                send(pid, number)
+    def __init__(self, name: str = "") -> None:
+        self.pid = os.getpid()
+        self.applies: Callable[[], bool] = lambda: True
+        self.task: Callable[[], object] = lambda: None
+        self.threads: dict[threading.Thread, _Path] = {}
+        self._name = name
+        self._began = time.clock_gettime(time.CLOCK_BOOTTIME) if sys.platform == "linux" else 0.0
+        self._starts: dict[Start, _Path] = {}
+        self._max_starts = _SPARE_RECORDS
+        self._origins: dict[_Identity, Start] = {}
+        self._is_shared: dict[Start, bool] = {}
+        self._signalled: dict[int, set[_Identity]] = {}
+        self._killed = self._reported = False
 
-    def kill(self) -> None:
-        self.send(getattr(signal, "SIGKILL", signal.SIGTERM))  # Windows has no SIGKILL.
+    def enter(self, nested: bool = False) -> None:
+        """Owns what the present context starts from now on. If it is `nested`, the outer owners do so too."""
+        hooks.install()
+        with suppress(RuntimeError, TypeError):  # There is no task.
+            self.task = weakref.ref(asyncio.current_task())
+        hooks.owners.set({**(_outer_owners(self) if nested else {}), self: ()})
+
+    def leave(self) -> None:
+        hooks.owners.set(_outer_owners(self))
+
+    def expect(self, start: Start, path: _Path) -> None:
+        if len(self._starts) > self._max_starts:
+            self._scan()
+            self._max_starts = 2 * len(self._starts) + _SPARE_RECORDS
+        self._starts[start] = path
+        if self._killed:
+            _later(POLL_SECONDS, self._kill_late, start)
+
+    def add(self, start: Start) -> None:
+        for tick, pid, _ in _stat(start.pid):
+            # One hook can run inside another, as `os.fork` does in `Process.start`.
+            if (inner := self._origins.setdefault((tick, pid), start)) is not start:
+                inner.handles += start.handles
+                inner.is_pool_worker = start.is_pool_worker
 
     def any_running(self) -> bool:
-        """It is always false on systems without /proc."""
-        return any(tick is not None and _start_tick(pid) == tick for pid, tick in self._started.items())
+        return bool(self._running())
+
+    __bool__ = any_running
+
+    def send(self, number: int) -> bool:
+        """Signals each process once: many take a second SIGTERM as an order to hurry. Returns whether there is any."""
+        earlier, self._signalled[number] = self._signalled.get(number, set()), (running := self._running())
+        for _, pid in sorted(running - earlier):
+            send(pid, number)
+        return bool(running)
+
+    def kill(self) -> None:
+        """Also kills what is started later."""
+        if not self._killed and self.threads:
+            _later(_THREADS_END_SECONDS, self._report_threads)
+        self._killed = True
+        number = getattr(signal, "SIGKILL", signal.SIGTERM)  # Windows has no SIGKILL.
+        if self.send(number):
+            self.send(number)  # One may have forked meanwhile.
+            if not self._reported:
+                self._reported = True
+                log.warning("%s had processes that did not end in time. They were killed.", self._name)
+
+    def _kill_late(self, start: Start) -> None:
+        is_complete = start.is_complete
+        self.kill()
+        if not is_complete and not self._is_shared.get(start):
+            _later(POLL_SECONDS, self._kill_late, start)
+
+    def _report_threads(self) -> None:
+        threads = self.threads.copy()
+        shared = shared_among(step() for path in threads.values() for step in path)
+        for thread, path in threads.items():
+            if not thread.name.startswith(("ringrift", "AnyIO")) and not any(id(step()) in shared for step in path):
+                log.warning("%s was stopped, but its work in the thread %s goes on.", self._name, thread.name)
+
+    def note_awaited(self) -> set[int]:
+        """No exception reaches code that waits for its process, so that has to end even if it is shared."""
+        awaited = {
+            pid
+            for pid, owners in hooks.waits.copy().values()
+            if self in owners and not any(isinstance(step(), threading.Thread) for step in owners[self])
+        }
+        self._is_shared.update({start: False for start in self._starts.copy() if start.pid in awaited})
+        return awaited
+
+    def _running(self) -> set[_Identity]:
+        awaited = self.note_awaited()
+        if sys.platform != "linux":
+            return {(0, pid) for pid in awaited}
+        origins = self._scan() if self._starts else {}
+        starts = {start for start in origins.values() if not start.is_pool_worker}
+        new = {start: start.handles + self._starts.get(start, ()) for start in starts if start not in self._is_shared}
+        shared = shared_among(holder() for holders in new.values() for holder in holders)
+        self._is_shared.update({start: any(id(holder()) in shared for holder in new[start]) for start in new})
+        if spared := [pid for (_, pid), start in origins.items() if start in new and self._is_shared.get(start)]:
+            log.warning("%s leaves the processes %s running: a global variable shares them.", self._name, spared)
+        return {identity for identity, start in origins.items() if self._is_shared.get(start) is False}
+
+    def _scan(self) -> dict[_Identity, Start]:
+        """Finds the live processes of all starts, and forgets the starts that have none."""
+        complete = {start for start in self._starts.copy() if start.is_complete}
+        known, by_mark = self._origins.copy(), {start.mark: start for start in self._starts.copy()}
+        found: dict[_Identity, Start] = {}
+        by_pid: dict[int, Start] = {}
+        for tick, pid, parent in sorted(row for path in Path("/proc").glob("[0-9]*") for row in _stat(int(path.name))):
+            if tick >= int(self._began * _TICKS_PER_SECOND) or (tick, pid) in known:
+                start = known.get((tick, pid)) or by_pid.get(parent) or by_mark.get(_mark_of(pid))
+                # A resource tracker serves its whole program, and cleans up after it.
+                if start is not None and b".resource_tracker import main" not in _read(pid, "cmdline"):
+                    found[tick, pid] = by_pid[pid] = self._origins[tick, pid] = start
+        for identity in known.keys() - found.keys():
+            self._origins.pop(identity, None)
+        # A process shows no mark during an exec, so a stop must be able to look again.
+        for start in complete - set(found.values()) if len(complete) > _SPARE_RECORDS // 2 else ():
+            self._starts.pop(start, None)
+            self._is_shared.pop(start, None)
+        return found
 
 
-def stack_of(thread: threading.Thread | None, task: asyncio.Task[Any] | None) -> list[FrameType]:
-    """The frames of a thread, the innermost first, and then those of a task."""
-    innermost = sys._current_frames().get(thread.ident or 0) if thread is not None and thread.is_alive() else None
-    frames = [frame for frame, _ in traceback.walk_stack(innermost)] if innermost is not None else []
-    coroutine: Any = task.get_coro() if task is not None else None
-    while getattr(coroutine, "cr_frame", None) is not None:
-        frames.append(coroutine.cr_frame)
-        coroutine = coroutine.cr_await
-    return frames
+def _outer_owners(inner: Processes) -> hooks.Owners:
+    return {owner: path for owner, path in hooks.owners.get({}).items() if owner is not inner and owner.applies()}
 
 
-def processes_of(thread: threading.Thread | None, task: asyncio.Task[Any] | None, began: float) -> set[int]:
-    """The pids of the processes that have to end with the call that runs in this thread or task."""
-    frames = stack_of(thread, task)
-    pids = owned_processes(frames, thread, began)
-    # No exception reaches a thread that waits for a process, so that process has to end even if it is shared.
-    if thread is not None and frames and (awaited := awaited_process(frames[0])) is not None:
-        pids.add(awaited)
-    return pids
+def _later(seconds: float, action: Callable[..., None], *arguments: object) -> None:
+    timer = threading.Timer(seconds, action, arguments)
+    timer.daemon = True
+    with suppress(RuntimeError):  # Python is exiting.
+        contextvars.Context().run(timer.start)
 
 
-def local_objects(frames: Sequence[FrameType], kinds: tuple[type, ...]) -> list[object]:
-    """The objects of these kinds that the user's frames refer to in local variables, and not in global ones."""
-    users = [frame for frame in frames if not _is_standard_or_ours(frame)]
-    found = _reachable([value for frame in users for value in list(frame.f_locals.values())], kinds)
-    if not found:
-        return []
-    modules = {id(frame.f_globals): frame.f_globals for frame in users}
-    shared = _reachable([value for names in modules.values() for value in list(names.values())], kinds)
-    return [value for key, value in found.items() if key not in shared]
+def _read(pid: int, name: str) -> bytes:
+    with suppress(OSError), open(f"/proc/{pid}/{name}", "rb", buffering=0) as file:  # noqa: PTH123 (this is faster)
+        return file.read()
+    return b""
 
 
-def owned_processes(frames: Sequence[FrameType], thread: threading.Thread | None, began: float) -> set[int]:
-    """The pids of the processes that a call has started and refers to in local variables, or runs by `os.system`.
-
-    :param frames: the call's stack
-    :param thread: the thread that the call has for itself, if any
-    :param began: when the call began, by `time.monotonic`
-    """
-    if sys.platform != "linux":
-        return set()
-    processes = local_objects(frames, (subprocess.Popen, asyncio.subprocess.Process, BaseProcess))
-    pids = {pid for process in processes if (pid := _pid(process)) is not None}
-    if thread is not None:
-        pids |= _awaited_in_c(thread)
-    first_tick = int((time.clock_gettime(time.CLOCK_BOOTTIME) - (time.monotonic() - began)) * _TICKS_PER_SECOND)
-    return {pid for pid in pids if (tick := _start_tick(pid)) is not None and tick >= first_tick}
+def _stat(pid: int) -> list[tuple[int, int, int]]:
+    """The start time, pid and parent of a process, or nothing if it has ended."""
+    fields = _read(pid, "stat").rpartition(b")")[2].split()
+    return [(int(fields[19]), pid, int(fields[1]))] if fields and fields[0] != b"Z" else []
 
 
-def _awaited_in_c(thread: threading.Thread) -> set[int]:
-    """The newest child of a thread that waits for a child in the kernel, as it does in `os.system`."""
-    task = Path(f"/proc/self/task/{thread.native_id}")
-    with suppress(OSError):
-        if (task / "wchan").read_text() == "do_wait":
-            return set(map(int, (task / "children").read_text().split()[-1:]))
-    return set()
-
-
-def _is_standard_or_ours(frame: FrameType) -> bool:
-    package = str(frame.f_globals.get("__name__")).partition(".")[0]
-    return package == "ringrift" or package in sys.stdlib_module_names
-
-
-def _reachable(values: list[object], kinds: tuple[type, ...]) -> dict[int, object]:
-    """The objects of these kinds among the values, or close below them, by their ids."""
-    found: dict[int, object] = {}
-    for _ in range(_DEPTH + 1):
-        below: list[object] = []
-        for value in values:
-            # A user's object may raise anything, and its thread may change it meanwhile.
-            with suppress(Exception):
-                # `isinstance` would run the code of lazy proxies, so only their types are asked.
-                if issubclass(type(value), kinds):
-                    found[id(value)] = value
-                elif len(below) < _MAX_OBJECTS:
-                    below.extend(islice(_parts(value), _MAX_ENTRIES))
-        values = below
-    return found
-
-
-def _pid(process: Any) -> int | None:
-    with suppress(AttributeError, ValueError):  # The object is not yet initialized, or closed.
-        # Daemons are the workers of a Pool or a DataLoader, which ends them itself and may hang if one is missing.
-        spared = process.daemon if isinstance(process, BaseProcess) else process.returncode is not None
-        return None if spared else process.pid
-    return None
-
-
-def _parts(value: object) -> Iterable[object]:
-    if type(value) in (list, tuple, set):
-        return value  # type: ignore[return-value]
-    if issubclass(type(value), (type, ModuleType, BaseProcess)):
-        return ()
-    names: dict[object, object] = value if type(value) is dict else object.__getattribute__(value, "__dict__")
-    return names.values()
-
-
-def _start_tick(pid: int) -> int | None:
-    """When a process started, in ticks since the boot. None if it has ended, or if there is no /proc."""
-    with suppress(OSError, IndexError):
-        fields = Path(f"/proc/{pid}/stat").read_bytes().rpartition(b")")[2].split()
-        return None if fields[0] == b"Z" else int(fields[19])
-    return None
+def _mark_of(pid: int) -> str:
+    pattern = hooks.mark_variable().encode() + rb"=(\w+)"
+    found = re.search(pattern, _read(pid, "environ")) or re.search(pattern, _read(pid, "maps"))
+    return found[1].decode() if found else ""

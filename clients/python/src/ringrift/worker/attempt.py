@@ -93,7 +93,7 @@ class Attempt:
                 timer.cancel()
             ended()
         took = time.monotonic() - began
-        await self._output.finish(hurry=self.work.stopping)
+        await self._output.finish(hurry=self.work._stopping())
         if self._started is not None:
             await self._started
         if self.work.over is not None:
@@ -162,7 +162,7 @@ class Attempt:
             return INTERRUPTED
 
     async def _execute(self) -> Outcome:
-        if self._interrupted or self.work.stopping or self.work.over is not None:
+        if self._interrupted or self.work.stopping:
             return INTERRUPTED
         try:
             self._execution = self.handler.prepare(self.work, self._grace)

@@ -31,7 +31,7 @@ from typing import Any
 
 from ..errors import Interrupted
 from ..model import WorkItem, read
-from ..process.awaited import awaited_process
+from ..process.hooks import record_waits, waits
 from ..signals import die_of
 from ..values import encode
 from . import inherited
@@ -150,9 +150,9 @@ class IsolatedWork(Work):
             return
         self._raised = True
         # The awaited process got the signal too. An exception would make `subprocess.run` kill it while it saves.
-        if (pid := awaited_process(frame)) is not None and hasattr(os, "waitid"):
+        if (wait := waits.get(threading.get_ident())) is not None and hasattr(os, "waitid"):
             with suppress(ChildProcessError):
-                os.waitid(os.P_PID, pid, os.WEXITED | os.WNOWAIT)
+                os.waitid(os.P_PID, wait[0], os.WEXITED | os.WNOWAIT)
         raise Interrupted(orders.get("over") or "the worker is shutting down")
 
 
@@ -162,6 +162,7 @@ def main() -> None:
     with suppress(AttributeError, RuntimeError, OSError):  # A standard stream may be closed.
         faulthandler.enable()
         sys.stdout.reconfigure(line_buffering=True)  # type: ignore[union-attr]
+    record_waits()
     assignment = channel.receive("item")
     try:
         _import_main(assignment["preparation"])

@@ -51,7 +51,9 @@ class Work:
 
     @property
     def stopping(self) -> bool:
-        """The worker is shutting down: save your state and raise `Retry`, or finish soon."""
+        """The job has to stop. Unless it is `over`, the worker is shutting down: save and raise `Retry`, or finish soon."""
+        if self.over is not None:
+            return True
         return bool(self._mailbox.state().get("stopping")) if self._in_child() else self._stopping()
 
     @property

@@ -14,8 +14,7 @@ from typing import Any
 from ..errors import Interrupted
 from ..output.pipes import Sink
 from ..output.streams import copy_streams_to
-from ..process.owned import Processes, processes_of
-from ..running import Running
+from ..running import ASK_SECONDS, CallThread, Running, until
 from ..signals import pass_on_sigterm
 from .execution import COLLECT_AFTER_SECONDS, function_name
 from .handle import Work
@@ -25,7 +24,8 @@ from .sources import SourceWatch
 from .stacks import format_stack
 from .startup import marking_children
 
-_PROCESS_POLL_SECONDS = 0.05
+# The jobs of one slot share a thread, whatever their types, and so share its thread-local connections.
+_idle_threads: dict[tuple[asyncio.AbstractEventLoop, int], CallThread] = {}
 
 
 class InlineHandler:
@@ -39,69 +39,85 @@ class InlineHandler:
 
     def prepare(self, work: Work, grace: float) -> InlineExecution:
         self._sources.check()
-        return InlineExecution(self.function, work)
+        return InlineExecution(self.function, work, grace)
 
     async def close(self, grace: float) -> None:
-        """Nothing is kept between items."""
+        for slot in list(_idle_threads):
+            if slot[0] is asyncio.get_running_loop():
+                _idle_threads.pop(slot).calls.put(None)
 
 
 class InlineExecution:
-    def __init__(self, function: Callable[[Work], Any], work: Work) -> None:
+    def __init__(self, function: Callable[[Work], Any], work: Work, grace: float) -> None:
         self._function = function
         self._work = work
         self._running: Running | None = None
         self._began = time.monotonic()
-        self._processes = Processes()
-        self._thread: threading.Thread | None = None
+        self._patience = min(ASK_SECONDS, grace / 4)
         self._loop = asyncio.get_running_loop()
-        self._task: asyncio.Task[Any] | None = None
         self._sigterm: SigtermWatch | None = None
-        self._interrupted = False
+        self._interrupted = self._terminated = False
 
     async def run(self, output: Sink | None) -> Outcome:
         copy_streams_to(output)
-        body = self._as_task if inspect.iscoroutinefunction(self._function) else self._in_thread
         collections = _older_collections()
         with marking_children():
-            self._running = Running(body, name=f"ringrift-{self._work.id}")
-            try:
-                outcome: Outcome = await asyncio.shield(self._running.result)
-            except Interrupted:  # It arrived just before or after the function.
-                outcome = INTERRUPTED
+            outcome = await self._call()
+        is_stopped = self._interrupted or self._work.over is not None or outcome.is_given_back(self._work.stopping)
+        if self._running is not None and is_stopped:
+            processes = self._running.processes()
+            # They may be saving their state, and `kill` ends this wait.
+            await until(lambda: not processes.send(signal.SIGTERM))
+            processes.kill()
         self._running = None
-        # They may be saving their state, and `kill` ends this wait.
-        while self._processes.any_running():  # noqa: ASYNC110 (they are not all children of this process)
-            await asyncio.sleep(_PROCESS_POLL_SECONDS)
-        self.kill()
         # Models usually contain cycles, and the next attempt needs their memory.
         if time.monotonic() - self._began > COLLECT_AFTER_SECONDS:
             gc.collect()
         elif outcome.kind != "completed":
             gc.collect(1 if _older_collections() == collections else 2)  # Its objects may all be young still.
         # A function that ignores the status of its terminated subprocess returns without having done the work.
-        return INTERRUPTED if self._processes else outcome
+        return INTERRUPTED if self._terminated else outcome
+
+    async def _call(self) -> Outcome:
+        slot = (self._loop, self._work.slot)
+        thread = None if inspect.iscoroutinefunction(self._function) else _idle_threads.pop(slot, None) or CallThread()
+        body = self._as_task if thread is None else self._in_thread
+        self._running = Running(body, name=f"ringrift-{self._work.id}", thread=thread)
+        try:
+            outcome: Outcome = await asyncio.shield(self._running.result)
+        except Interrupted:  # It arrived just before or after the function.
+            outcome = INTERRUPTED
+        finally:
+            # An interruption may have left a thread-local connection in the middle of a request.
+            is_sound = self._running.result.done() and not self._interrupted
+            if thread is not None and not (is_sound and _idle_threads.setdefault(slot, thread) is thread):
+                thread.calls.put(None)
+        return outcome
 
     def announce_shutdown(self) -> None:
         """The function learns of it by `work.stopping`."""
 
     def interrupt(self) -> None:
-        if self._running is None:
-            return
-        self._interrupted = True
-        self._processes = Processes(processes_of(self._thread, self._task, self._began))
-        self._running.interrupt()
-        if self._thread is not None and self._task is not None:  # The thread waits for a coroutine.
-            self._task.cancel()
-        self._processes.send(signal.SIGTERM)
+        if self._work.over is None:  # It was asked when the shutdown began.
+            self._interrupt()
+        else:
+            self._loop.call_later(self._patience, self._interrupt)
+
+    def _interrupt(self) -> None:
+        if self._running is not None and not self._interrupted:
+            self._interrupted = True
+            self._running.interrupt()
+            self._terminated = self._running.processes().send(signal.SIGTERM)
 
     def kill(self) -> None:
-        self._processes.kill()
+        self._interrupt()
+        if self._running is not None:
+            self._running.processes().kill()
 
     def stack(self) -> str:
         return format_stack(self._running.frame() if self._running is not None else None)
 
-    def _in_thread(self) -> Outcome:
-        self._thread = threading.current_thread()
+    def _in_thread(self) -> Outcome | Awaitable[Outcome]:
         try:
             value = self._function(self._work)
             if not inspect.iscoroutine(value):
@@ -109,10 +125,9 @@ class InlineExecution:
         except BaseException as error:  # noqa: BLE001 (every failure is reported)
             return self._raised(error)
         # A decorator may hide that the function is an `async def`.
-        return asyncio.run_coroutine_threadsafe(self._as_task(value), self._loop).result()
+        return self._as_task(value)
 
     async def _as_task(self, coroutine: Awaitable[Any] | None = None) -> Outcome:
-        self._task = asyncio.current_task()
         if threading.current_thread() is threading.main_thread():  # Only there can it replace the worker's handler.
             self._sigterm = SigtermWatch(pass_on_sigterm)
         try:

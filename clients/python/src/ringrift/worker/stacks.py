@@ -6,6 +6,8 @@ import traceback
 from pathlib import Path
 from types import FrameType
 
+from ..process import hooks
+
 _PACKAGE = Path(__file__).parents[1]
 _FRAMES_AT_EACH_END = 4
 
@@ -17,6 +19,7 @@ def is_ours(frame: FrameType) -> bool:
 def format_stack(frame: FrameType | None) -> str:
     """The frames since this package last called other code. Of many, the first and the last are shown."""
     frames = list(traceback.walk_stack(frame)) if frame is not None else []
+    frames = [entry for entry in frames if entry[0].f_globals is not vars(hooks)]
     while frames and is_ours(frames[0][0]):
         del frames[0]
     caller = next((index for index, (entry, _) in enumerate(frames) if is_ours(entry)), len(frames))

@@ -1,0 +1,221 @@
+"""Tells owners about the processes that their code starts.
+
+A context variable names the owners, and tasks inherit it. Python's audit events give no pid and miss some starts, so
+this wraps the public functions that start threads and processes. Calls outside an owner pass through unchanged.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import ctypes
+import mmap
+import os
+import shlex
+import sys
+import threading
+import weakref
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager, suppress
+from contextvars import ContextVar
+from dataclasses import dataclass
+from functools import cache, partial, wraps
+from itertools import takewhile
+from multiprocessing.process import BaseProcess
+from subprocess import Popen
+from types import BuiltinFunctionType, ModuleType
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from .owned import Processes
+
+_Call = Callable[..., Any]
+# For each owner, the threads and tasks through which its work has come here.
+Owners = dict["Processes", tuple[weakref.ref[Any], ...]]
+_MAX_DELEGATES = 8
+# These pools end their workers themselves, and may hang if one is missing.
+_POOLS = ("multiprocessing.pool", "torch.utils.data._utils.worker")
+
+owners: ContextVar[Owners] = ContextVar("ringrift_owners")
+# For each thread that waits for a process, that process's pid and the thread's owners.
+waits: dict[int, tuple[int, Owners]] = {}
+_fork_marks: list[mmap.mmap] = []
+
+
+@dataclass(eq=False)
+class Start:
+    """One start of a process. Its descendants inherit the `mark`, which identifies them after it has exited."""
+
+    mark: str
+    pid: int = 0
+    handles: tuple[weakref.ref[Any], ...] = ()
+    is_pool_worker: bool = False
+    is_complete: bool = False
+
+
+def mark_variable() -> str:
+    """The pid keeps a child that uses this package from replacing its parent's mark."""
+    return f"RINGRIFT_STARTED_BY_{os.getpid()}"
+
+
+def current_owners(thread: threading.Thread | None = None) -> Owners:
+    """The owners of the calling code, or of a thread that it starts."""
+    found, task = {}, None
+    for owner, path in owners.get({}).items():
+        with suppress(RuntimeError):
+            task = asyncio.current_task()
+        if owner.pid == os.getpid() and owner.applies():
+            # `asyncio.to_thread` restores a context that does not name its task.
+            path = max(path, owner.threads.get(threading.current_thread(), ()), key=len)
+            steps = (weakref.ref(step) for step in (task, thread) if step is not None and step is not owner.task())
+            found[owner] = (*path, *steps)[:_MAX_DELEGATES]
+    return found
+
+
+def _run_for(inherited: Owners, function: _Call, /, *arguments: Any, **options: Any) -> Any:
+    token, thread = owners.set(inherited), threading.current_thread()
+    for owner, path in inherited.items():
+        owner.threads[thread] = path
+    try:
+        return function(*arguments, **options)
+    finally:
+        owners.reset(token)
+        for owner in inherited:
+            owner.threads.pop(thread, None)
+
+
+def _start_thread(original: _Call, thread: threading.Thread) -> None:
+    inherited, run = current_owners(thread), thread.run
+
+    def run_once() -> None:
+        vars(thread).pop("run", None)  # It forms a reference cycle.
+        _run_for(inherited, run)
+
+    vars(thread)["run"] = run_once
+    original(thread)
+
+
+def _submit(original: _Call, pool: object, function: _Call, /, *arguments: Any, **options: Any) -> Any:
+    """Each call has the owners of its submitter. A thread that the pool creates for it has none."""
+    if type(pool).__name__ != "InterpreterPoolExecutor":  # That one pickles the function.
+        function = partial(_run_for, current_owners(), function)
+    return _run_for({}, original, pool, function, *arguments, **options)
+
+
+@contextmanager
+def _recording(*handles: object) -> Iterator[Start]:
+    start, found = Start(os.urandom(8).hex(), handles=tuple(map(weakref.ref, handles))), current_owners()
+    try:
+        for owner, path in found.items():
+            owner.expect(start, path)
+        yield start
+        for owner in found:
+            owner.add(start)
+    finally:
+        start.is_complete = True
+
+
+def _marked(environment: Any, start: Start) -> Any:
+    with suppress(TypeError, ValueError):  # The wrapped function reports a bad argument.
+        if environment is None:  # `os.environ` lacks what `os.putenv` and C libraries have set.
+            entries: Any = ctypes.POINTER(ctypes.c_char_p).in_dll(ctypes.pythonapi, "environ")
+            environment = dict(entry.split(b"=", 1) for entry in list(takewhile(bool, entries)) if entry.find(b"=") > 0)
+        return {**environment, mark_variable(): start.mark}
+    return environment
+
+
+def _popen(original: _Call, process: Any, /, *arguments: Any, **options: Any) -> None:
+    with _recording(process) as start:
+        if len(arguments) <= 10:  # The eleventh is `env`.
+            options["env"] = _marked(options.get("env"), start)
+        original(process, *arguments, **options)
+        start.pid = process.pid
+
+
+def _start_process(original: _Call, process: Any, /, *arguments: Any, **options: Any) -> None:
+    with _recording(process) as start:
+        start.is_pool_worker = getattr(getattr(process, "_target", None), "__module__", None) in _POOLS
+        original(process, *arguments, **options)
+        start.pid = process.pid
+
+
+async def _uvloop_process(original: _Call, /, *arguments: Any, env: Any = None, **options: Any) -> Any:
+    with _recording() as start:
+        transport, protocol = await original(*arguments, env=_marked(env, start), **options)
+        start.pid = transport.get_pid()
+        with suppress(TypeError):
+            start.handles = (weakref.ref(protocol),)
+    return transport, protocol
+
+
+def _posix_spawn(original: _Call, path: Any, argv: Any, env: Any, /, **options: Any) -> Any:
+    with _recording() as start:
+        start.pid = original(path, argv, _marked(env, start), **options)
+    return start.pid
+
+
+def _system(original: _Call, command: Any) -> Any:
+    with _recording() as start:
+        return original(f"{mark_variable()}={start.mark} exec /bin/sh -c {shlex.quote(os.fsdecode(command))} sh")
+
+
+def _fork(original: _Call) -> Any:
+    with _recording() as start:
+        name, result = mark_variable(), original()
+        start.pid = result if isinstance(result, int) else result[0]
+        if start.pid == 0:
+            os.environ[name] = start.mark
+            # /proc shows that variable only after an exec, but the name of a mapped file until then.
+            with suppress(AttributeError, OSError, ValueError):  # Many builds of Python lack `os.memfd_create`.
+                descriptor = ctypes.pythonapi.memfd_create(f"{name}={start.mark}".encode(), 0)
+                with os.fdopen(descriptor, "wb") as file:
+                    _fork_marks.append(mmap.mmap(descriptor, file.truncate(1)))
+    return result
+
+
+def _wait(original: _Call, process: Any, /, *arguments: Any, **options: Any) -> Any:
+    try:
+        waits[threading.get_ident()] = (process.pid, current_owners())
+        return original(process, *arguments, **options)
+    finally:
+        waits.pop(threading.get_ident(), None)
+
+
+@cache
+def _wrap(home: Any, name: str, hook: _Call, always: bool = False) -> None:
+    original = getattr(home, name)
+
+    @wraps(original)
+    def wrapper(*arguments: Any, **options: Any) -> Any:
+        return hook(original, *arguments, **options) if always or current_owners() else original(*arguments, **options)
+
+    setattr(home, name, wrapper)
+    if isinstance(original, BuiltinFunctionType):
+        wrapper.__module__ = home.__name__  # pickle finds it there.
+        for module in list(sys.modules.values()):  # These may have run `from os import system`.
+            if type(module) is ModuleType and module is not original.__self__ and vars(module).get(name) is original:
+                setattr(module, name, wrapper)
+
+
+def record_waits() -> None:
+    for home, name in ((Popen, "wait"), (Popen, "communicate"), (BaseProcess, "join")):
+        _wrap(home, name, _wait, always=True)
+
+
+def install() -> None:
+    """Only the first owner pays for this, and an import does not."""
+    record_waits()
+    _wrap(threading.Thread, "start", _start_thread)
+    _wrap(ThreadPoolExecutor, "submit", _submit)
+    if sys.platform == "linux":
+        _wrap(Popen, "__init__", _popen)
+        _wrap(BaseProcess, "start", _start_process)
+        _wrap(asyncio.subprocess.Process, "__init__", _start_process)
+        _wrap(os, "system", _system)
+        _wrap(os, "fork", _fork)
+        _wrap(os, "forkpty", _fork)
+        _wrap(os, "posix_spawn", _posix_spawn)
+        _wrap(os, "posix_spawnp", _posix_spawn)
+        if (loop := getattr(sys.modules.get("uvloop"), "Loop", None)) is not None:
+            _wrap(loop, "subprocess_exec", _uvloop_process)
+            _wrap(loop, "subprocess_shell", _uvloop_process)
