@@ -51,7 +51,7 @@ class Block:
         return top is not None and any(frame in self._frames for frame, _ in traceback.walk_stack(top))
 
     def enter(self) -> None:
-        if self._frames is not None:
+        if self.task is None:
             self._processes.applies = lambda: threading.get_ident() != self._thread or self._occupies(self._thread)
         self._processes.enter(nested=True)
         self._inside.__enter__()
@@ -59,9 +59,7 @@ class Block:
     def leave(self) -> None:
         self._inside.__exit__(None, None, None)
         self._processes.leave()
-        self._ended = True
-        if self._frames is not None:
-            self._frames.clear()
+        self._ended, self._frames = True, []
 
     def disown(self) -> None:
         self._processes.applies = lambda: False
@@ -86,8 +84,8 @@ class Block:
             await until(lambda: self._interrupt() and not processes.send(signal.SIGTERM), began + patience + margin / 2)
         finally:
             processes.kill()
-        await until(lambda: self._ended, began + margin)
-        if not self._ended:
+        await until(lambda: self._ended and not processes.any_running(), time.monotonic() + margin / 4)
+        if not self._ended or processes.any_running():
             log.error(
                 "%s has not ended, and may run beside the next holder. "
                 "Check lock.lost between short steps, and let the store check lock.token.",

@@ -26,6 +26,7 @@ log = logging.getLogger("ringrift")
 
 POLL_SECONDS = 0.05
 _THREADS_END_SECONDS = 0.5
+_HELPER_THREADS = ("ringrift", "AnyIO", "asyncio-waitpid", "waitpid")  # These may be idle.
 _SPARE_RECORDS = 256
 _TICKS_PER_SECOND = 100  # Linux uses this unit in /proc, whatever its timer's frequency.
 
@@ -115,7 +116,7 @@ class Processes:
         threads = self.threads.copy()
         shared = shared_among(step() for path in threads.values() for step in path)
         for thread, path in threads.items():
-            if not thread.name.startswith(("ringrift", "AnyIO")) and not any(id(step()) in shared for step in path):
+            if not thread.name.startswith(_HELPER_THREADS) and not any(id(step()) in shared for step in path):
                 log.warning("%s was stopped, but its work in the thread %s goes on.", self._name, thread.name)
 
     def note_awaited(self) -> set[int]:
