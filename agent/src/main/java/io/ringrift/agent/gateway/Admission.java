@@ -2,6 +2,8 @@ package io.ringrift.agent.gateway;
 
 import io.ringrift.agent.gateway.load.AnswerLimit;
 import io.ringrift.agent.gateway.load.LargeResults;
+import io.ringrift.agent.gateway.reads.LeaderReads;
+import io.ringrift.agent.gateway.reads.ReadBarrier;
 import io.ringrift.agent.gateway.restore.RestoreGate;
 import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.state.StateLog;
@@ -23,7 +25,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Stands before the leader's log. It answers overviews without the log, and delays a request for a free lock until
+ * Stands before the leader's log. It answers reads without the log, and delays a request for a free lock until
  * those who have waited longer have had their turn. It refuses what has no room. On one event loop only.
  */
 final class Admission {
@@ -36,10 +38,11 @@ final class Admission {
     private final Supplier<Duration> clock;
     private final StateLog log;
     private final Intake intake;
+    private final LeaderReads reads;
     private final Waiters waiters;
     private final AnswerLimit answers;
     private final LargeResults results;
-    private final Predicate<byte[]> awaitsRestore;
+    private final Predicate<Command> awaitsRestore;
     /** The number of releases of each lock that are on their way through the log. */
     private final Map<String, Integer> releases = new HashMap<>();
 
@@ -48,14 +51,16 @@ final class Admission {
             Supplier<Duration> clock,
             StateLog log,
             Intake intake,
+            ReadBarrier barrier,
             Waiters waiters,
             AnswerLimit answers,
             LargeResults results,
-            Predicate<byte[]> awaitsRestore) {
+            Predicate<Command> awaitsRestore) {
         this.vertx = vertx;
         this.clock = clock;
         this.log = log;
         this.intake = intake;
+        this.reads = new LeaderReads(log, barrier, answers, intake::submit);
         this.waiters = waiters;
         this.answers = answers;
         this.results = results;
@@ -64,41 +69,53 @@ final class Admission {
 
     /** Returns the encoded answer; fails with {@link StateLogException}. */
     Future<byte[]> submit(byte[] encoded) {
-        if (awaitsRestore.test(encoded)) {
-            return Future.failedFuture(RestoreGate.refusal());
-        }
-        StateRequest request;
         try {
-            request = StateRequest.decode(encoded);
+            return submit(StateRequest.decode(encoded), encoded);
         } catch (IOException unreadable) {
             // The log refuses it in the words that the sender expects.
             return intake.submit(encoded);
         }
+    }
+
+    /** The same for a request that the caller has in both forms. */
+    Future<byte[]> submit(StateRequest request, byte[] encoded) {
+        if (awaitsRestore.test(request.command())) {
+            return Future.failedFuture(RestoreGate.refusal());
+        }
+        // The time that a lock has left is counted from the entry that reads it.
+        if (request.command() instanceof Command.Read read && !(read instanceof Command.GetLock)) {
+            return read(read, request.epoch());
+        }
         if (encoded.length <= Body.MEDIUM_BYTES) {
-            return answers.admit(request.command(), () -> submit(request, encoded));
+            return answers.admit(request.command(), () -> propose(request, encoded));
         }
         // The limits on bodies bound these requests, and with them their answers.
         return request.command() instanceof Command.CompleteWork complete
                 ? results.admit(complete, () -> intake.submit(encoded))
-                : submit(request, encoded);
+                : propose(request, encoded);
     }
 
-    private Future<byte[]> submit(StateRequest request, byte[] encoded) {
+    private Future<byte[]> read(Command.Read read, OptionalLong epoch) {
+        if (read instanceof QueueCommands.ReadEnded
+                && log.mayAct()
+                && log.kinds().newest() < EntryKinds.SWEEPS) {
+            return Future.failedFuture(new StateLogException(
+                    StateLogException.Kind.UPGRADE_PENDING, "A voter runs an earlier version, or is unreachable."));
+        }
+        return reads.read(read, epoch);
+    }
+
+    private Future<byte[]> propose(StateRequest request, byte[] encoded) {
         // Most requests concern no waiter.
         if (StateRequest.kind(encoded) < EntryKinds.CORDONS && !waiters.followsRequests()) {
             return intake.submit(encoded);
         }
         return switch (request.command()) {
-            case QueueCommands.ReadEnded _
-            when log.mayAct() && log.kinds().newest() < EntryKinds.SWEEPS ->
-                Future.failedFuture(new StateLogException(
-                        StateLogException.Kind.UPGRADE_PENDING, "A voter runs an earlier version, or is unreachable."));
             case Command.DowngradeTo(var kind)
             when isDowngraded(kind, EntryKinds.TAGGED) -> Future.succeededFuture(new Answer.Done().encode());
             case QueueCommands.Downgrade _
             when isDowngraded(EntryKinds.CORDONS, EntryKinds.SWEEPS) ->
                 Future.succeededFuture(new Answer.Done().encode());
-            case Command.Overview overview -> read(overview, request.epoch());
             case Command.AcquireLock acquire ->
                 awaitTurn(acquire, clock.get().plus(LONGEST_DELAY))
                         .compose(turn -> intake.submit(encoded))
@@ -127,20 +144,6 @@ final class Admission {
         releases.merge(lock, 1, Integer::sum);
         return intake.submit(encoded)
                 .andThen(applied -> releases.computeIfPresent(lock, (name, count) -> count > 1 ? count - 1 : null));
-    }
-
-    private Future<byte[]> read(Command.Overview overview, OptionalLong epoch) {
-        try {
-            if (!log.mayAct()) {
-                throw new StateLogException(
-                        StateLogException.Kind.NOT_LEADER, "This node is not the active Raft leader.");
-            }
-            long now = log.nowMillis();
-            return Future.succeededFuture(
-                    log.readLocal(state -> state.read(overview, epoch, now)).encode());
-        } catch (StateLogException notLeader) {
-            return Future.failedFuture(notLeader);
-        }
     }
 
     private Future<Void> awaitTurn(Command.AcquireLock acquire, Duration latest) {

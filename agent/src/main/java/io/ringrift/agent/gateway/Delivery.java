@@ -1,22 +1,25 @@
 package io.ringrift.agent.gateway;
 
 import io.ringrift.agent.state.forward.StateBatch.How;
+import io.ringrift.agent.state.model.StateRequest;
 import io.vertx.core.Promise;
 import java.time.Duration;
 
 /** One request on its way to the leader, which may take more than one attempt. On one event loop only. */
 final class Delivery {
     final How how;
-    final byte[] request;
+    final StateRequest request;
+    final byte[] encoded;
     final Duration latest;
     final Promise<byte[]> answer = Promise.promise();
     /** An attempt may have been applied: the request must not be called "not applied" any more. */
     boolean uncertain;
 
     /** @param latest when trying again ends, whatever the reason */
-    Delivery(How how, byte[] request, Duration latest) {
+    Delivery(How how, StateRequest request, Duration latest) {
         this.how = how;
         this.request = request;
+        this.encoded = request.encode();
         this.latest = latest;
     }
 }

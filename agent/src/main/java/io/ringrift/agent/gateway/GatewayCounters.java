@@ -13,7 +13,7 @@ final class GatewayCounters {
     final LongAdder unknown = new LongAdder();
 
     void observe(Metrics metrics) {
-        metrics.counter("ringrift_state_local", "State requests that this node appended to the log.", here::sum);
+        metrics.counter("ringrift_state_local", "State requests that this node handled as leader.", here::sum);
         metrics.counter("ringrift_state_forwarded", "State requests forwarded to the leader.", forwarded::sum);
         metrics.counter("ringrift_state_received", "State requests forwarded to this agent by others.", received::sum);
         metrics.counter("ringrift_state_held", "Attempts that found no leader and were retried.", held::sum);

@@ -65,6 +65,14 @@ final class LongPollAnswers {
         return new LongPollResult.Ask();
     }
 
+    /**
+     * Whether the result shows a work item that was read under the lease alone. Feeds need no confirmation: their long
+     * polls begin with a confirmed read, and their cursors miss nothing.
+     */
+    static boolean needsConfirmation(StateRequest request, LongPollResult result) {
+        return result instanceof LongPollResult.Answered && request.command() instanceof Command.GetWork;
+    }
+
     private boolean isBehindOthers(StateRequest request) {
         return request.command() instanceof Command.AcquireLock acquire
                 && request.epoch().orElse(state.epoch()) >= state.epoch()

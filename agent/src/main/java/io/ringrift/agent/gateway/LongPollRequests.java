@@ -136,7 +136,10 @@ final class LongPollRequests {
             return vertx.timer(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS).map(over -> new LongPollResult.Open());
         }
         return switch (now) {
-            case Course.Here() -> waiters.await(new Waiters.Wanted(request, until), client);
+            case Course.Here() ->
+                waiters.await(new Waiters.Wanted(request, until), client)
+                        .map(result ->
+                                LongPollAnswers.needsConfirmation(request, result) ? new LongPollResult.Ask() : result);
             case Course.There(var to) -> remoteLongPolls.await(to, request, until, client);
             // Who asks is told that nobody leads.
             case Course.Nowhere _, Course.Off _ -> Future.succeededFuture(new LongPollResult.Ask());

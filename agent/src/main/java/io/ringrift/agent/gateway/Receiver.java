@@ -97,12 +97,27 @@ final class Receiver {
                                     .findFirst()
                                     .get()
                                     .mapEmpty()
-                            : Future.succeededFuture(LongPollBatch.encodeProspects(
-                                    told.stream()
-                                            .map(one -> one.isComplete() ? one.result() : new LongPollResult.Open())
-                                            .toList(),
-                                    newestEntry));
+                            : encode(wanted, told, newestEntry);
                 });
+    }
+
+    private Future<byte[]> encode(List<Wanted> wanted, List<Future<LongPollResult>> told, int newestEntry) {
+        List<Future<LongPollResult>> results = new ArrayList<>(told.size());
+        for (Future<LongPollResult> one : told) {
+            LongPollResult result = one.isComplete() ? one.result() : new LongPollResult.Open();
+            results.add(confirmed(wanted.get(results.size()).request(), result));
+        }
+        return Future.all(results).map(all -> LongPollBatch.encodeProspects(all.list(), newestEntry));
+    }
+
+    /** Reading again here saves the other agent a round trip. */
+    private Future<LongPollResult> confirmed(StateRequest request, LongPollResult result) {
+        return LongPollAnswers.needsConfirmation(request, result)
+                ? admission
+                        .submit(request, request.encode())
+                        .<LongPollResult>map(LongPollResult.Answered::new)
+                        .otherwise(new LongPollResult.Ask())
+                : Future.succeededFuture(result);
     }
 
     private Future<Void> endOfTurn() {
@@ -114,14 +129,11 @@ final class Receiver {
     /** From what was applied here. Fails with {@link StateLogException} where nothing is. */
     Future<byte[]> read(StateRequest request) {
         Command.Read read = (Command.Read) request.command();
-        return answers.admit(read, () -> {
-            try {
-                return Future.succeededFuture(log.readLocal(state -> state.read(read, request.epoch()))
-                        .encode());
-            } catch (StateLogException noPeerHere) {
-                return Future.failedFuture(noPeerHere);
-            }
-        });
+        try {
+            return answers.encode(log.readLocal(state -> state.read(read, request.epoch())));
+        } catch (StateLogException noPeerHere) {
+            return Future.failedFuture(noPeerHere);
+        }
     }
 
     /** Whether it says that there is nothing to be had now, but may be later. */

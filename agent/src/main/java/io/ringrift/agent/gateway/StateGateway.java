@@ -8,6 +8,7 @@ import io.ringrift.agent.gateway.load.AnswerLimit;
 import io.ringrift.agent.gateway.load.LargeResults;
 import io.ringrift.agent.gateway.load.RoomRelay;
 import io.ringrift.agent.gateway.queue.WorkMetrics;
+import io.ringrift.agent.gateway.reads.ReadBarrier;
 import io.ringrift.agent.gateway.restore.RestoreGate;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
@@ -117,6 +118,7 @@ public final class StateGateway implements StateApi {
         this.waitingAttempts = new Attempts(instance + "-w");
         this.startupGrace = new StartupGrace(view.get().nodeId());
         this.leaderWaitTimeout = new LeaderWaitTimeout(view, clock);
+        ReadBarrier barrier = new ReadBarrier(vertx, log);
         this.waiters = new Waiters(vertx, log, clock);
         this.remoteLongPolls = new RemoteLongPolls(vertx, transport, clock, instance);
         this.leaderChanges = new LeaderChangeWatcher(vertx, this::leaveFormerLeaders);
@@ -129,13 +131,13 @@ public final class StateGateway implements StateApi {
                 waiters,
                 remoteLongPolls,
                 (how, request) -> round(how, request, waitingAttempts));
-        this.untaken = new UndeliveredClaims(vertx, clock, request -> deliver(How.COMMITTED, request.encode()));
+        this.untaken = new UndeliveredClaims(vertx, clock, request -> deliver(How.COMMITTED, request));
         this.intake = new Intake(vertx, log);
         this.answers = new AnswerLimit(vertx, clock, log);
         this.results = new LargeResults(log);
         this.roomRelay = new RoomRelay(transport);
-        this.admission =
-                new Admission(vertx, clock, log, intake, waiters, answers, results, new RestoreGate(view, log)::blocks);
+        this.admission = new Admission(
+                vertx, clock, log, intake, barrier, waiters, answers, results, new RestoreGate(view, log)::blocks);
         this.here = new Receiver(vertx, clock, log, admission, waiters, answers);
         this.limits = new StateLimitUpdater(vertx, clock, log, new VoterMemoryQuery(view, transport));
         news.missed(Duration.ZERO);
@@ -227,7 +229,7 @@ public final class StateGateway implements StateApi {
     /** Under a number of its own, also where whoever waits asks again: no attempt of an earlier round, which comes late, is granted anything. */
     private Future<byte[]> round(How how, StateRequest request, Attempts numbers) {
         StateRequest numbered = withKey(request, numbers);
-        return deliver(how, numbered.encode()).transform((answer, failure) -> {
+        return deliver(how, numbered).transform((answer, failure) -> {
             if (failure == null) {
                 settle(numbered, numbers);
                 return Future.succeededFuture(answer);
@@ -253,7 +255,7 @@ public final class StateGateway implements StateApi {
 
     // ---- to the leader
 
-    private Future<byte[]> deliver(How how, byte[] request) {
+    private Future<byte[]> deliver(How how, StateRequest request) {
         Delivery delivery = new Delivery(how, request, clock.get().plus(LeaderWaitTimeout.LONGEST));
         attempt(delivery);
         return delivery.answer.future();
@@ -291,7 +293,7 @@ public final class StateGateway implements StateApi {
         switch (intake.isCollecting() ? new Course.Here() : course()) {
             case Course.Here() -> {
                 counters.here.increment();
-                answers.retried(delivery.latest, () -> admission.submit(delivery.request))
+                answers.retried(delivery.latest, () -> admission.submit(delivery.request, delivery.encoded))
                         .onComplete(settled);
             }
             case Course.There(Address to) ->
@@ -311,11 +313,11 @@ public final class StateGateway implements StateApi {
 
     private Future<byte[]> forward(Address to, Delivery delivery) {
         counters.forwarded.increment();
-        Future<byte[]> sent = send(to, new Item(delivery.how, delivery.request));
+        Future<byte[]> sent = send(to, new Item(delivery.how, delivery.encoded));
         if (delivery.how == How.COMMITTED) {
             leaderFinder.watch(sent);
         }
-        return sent.compose(answer -> read(delivery.request, answer));
+        return sent.compose(answer -> read(delivery.encoded, answer));
     }
 
     /** A leader of an earlier version, which does not know a command, puts it into the log all the same, where it is nothing to every voter. */

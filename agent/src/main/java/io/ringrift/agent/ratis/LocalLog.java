@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -72,6 +73,18 @@ public final class LocalLog implements StateLog {
     public CompletionStage<List<Outcome>> submit(List<byte[]> batch) {
         DiskUse.Room room = room();
         return room.refuses() && mayAct() ? fullDisk.submit(batch, room) : commands.submit(batch);
+    }
+
+    @Override
+    public Confirmation confirmLeadership(Consumer<Boolean> outcome) {
+        Optional<Long> epoch = gate.epoch();
+        Peer running = peer.get().orElse(null);
+        if (epoch.isEmpty() || running == null) {
+            outcome.accept(false);
+            return () -> {};
+        }
+        // The log would refuse an entry of a replaced epoch, so a read is refused too.
+        return running.confirmLeadership(leads -> outcome.accept(leads && running.appliedEpoch() == epoch.get()));
     }
 
     @Override

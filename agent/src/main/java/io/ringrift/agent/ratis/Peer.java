@@ -7,12 +7,14 @@ import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.authority.LeaderGate;
 import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.compat.WritableKinds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A running Raft peer, in words that need no Raft library: an agent without Raft loads none of its classes. Thread-safe. */
@@ -33,6 +35,9 @@ public interface Peer extends LeaderGate.Facts {
 
     /** Appends an entry; fails with {@link io.ringrift.agent.state.StateLogException}. */
     CompletionStage<Applied> propose(byte[] entry);
+
+    /** See {@link StateLog#confirmLeadership}. */
+    StateLog.Confirmation confirmLeadership(Consumer<Boolean> outcome);
 
     <T> T read(Function<ReplicatedState, T> how);
 

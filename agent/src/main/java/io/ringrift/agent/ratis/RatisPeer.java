@@ -18,6 +18,7 @@ import io.ringrift.agent.raft.group.RemovedVoters;
 import io.ringrift.agent.ratis.health.HealthMonitor;
 import io.ringrift.agent.ratis.health.PeerProbes;
 import io.ringrift.agent.ratis.leader.Followers;
+import io.ringrift.agent.ratis.leader.ReadConfirmer;
 import io.ringrift.agent.ratis.settings.RaftSettings;
 import io.ringrift.agent.ratis.settings.VariableTimeouts;
 import io.ringrift.agent.ratis.storage.RaftDirectory;
@@ -27,6 +28,7 @@ import io.ringrift.agent.ratis.transport.Sockets;
 import io.ringrift.agent.ratis.transport.WireSettings;
 import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.compat.WritableKinds;
 import io.ringrift.agent.state.forward.StateLogException;
 import java.io.IOException;
@@ -95,6 +97,7 @@ final class RatisPeer implements Peer {
     private final RaftPeerId self;
     private final RaftGroupId group;
     private final RaftServer server;
+    private final ReadConfirmer reads;
 
     /**
      * Where and how a peer runs.
@@ -153,6 +156,7 @@ final class RatisPeer implements Peer {
         server = builder.setGroup(RaftGroup.valueOf(group, first)).build();
         try {
             VariableTimeouts.install(server.getDivision(group), backoff);
+            reads = new ReadConfirmer(server.getDivision(group), followers);
             server.start();
             health.start();
         } catch (IOException | RuntimeException failure) {
@@ -361,9 +365,17 @@ final class RatisPeer implements Peer {
         } catch (IOException | RuntimeException failed) {
             settle(pending, null, failed);
         }
-        pending.applied.whenComplete((done, failure) -> machine.forget(call));
+        pending.applied.whenComplete((done, failure) -> {
+            machine.forget(call);
+            reads.applied();
+        });
         // Not what whenComplete returns: that wraps a failure, and nobody would know it for what it is.
         return pending.applied;
+    }
+
+    @Override
+    public StateLog.Confirmation confirmLeadership(Consumer<Boolean> outcome) {
+        return reads.confirm(outcome);
     }
 
     /** The group itself: the server before it gives a request to another thread, and waits until that has taken it. */

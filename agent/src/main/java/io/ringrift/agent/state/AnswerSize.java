@@ -43,7 +43,7 @@ public final class AnswerSize {
         };
     }
 
-    private static long of(Answer answer) {
+    public static long of(Answer answer) {
         return switch (answer) {
             case Answer.Value(var value) -> value.size();
             case Answer.Values page ->
@@ -55,6 +55,7 @@ public final class AnswerSize {
                         .sum();
             case Answer.Jobs page ->
                 page.jobs().stream().mapToLong(each -> each.job().size()).sum();
+            case Answer.Work(var item) -> item.size();
             case Answer.WorkPage page -> of(page.items());
             case QueueAnswers.Found page -> of(page.items());
             case QueueAnswers.Ended page -> of(page.items());

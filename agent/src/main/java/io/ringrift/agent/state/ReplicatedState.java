@@ -226,6 +226,12 @@ public final class ReplicatedState {
                 .min();
     }
 
+    /** Whether an entry of this time would change work or jobs, whatever its requests are. */
+    public boolean hasWorkDue(long nowMillis) {
+        long at = Math.max(now, nowMillis);
+        return tables.work.isDue(at) || tables.jobs.isDue(at) || (begun && tables.work.expectsHeartbeats());
+    }
+
     /** The nodes that were last said to be FAILED or LEFT. */
     public Set<String> nodesDown() {
         return down;

@@ -7,6 +7,7 @@ import io.ringrift.agent.state.tables.StateUse;
 import io.ringrift.agent.state.work.WorkObserver;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Where commands are replicated; implemented by the Raft peer, asked by the REST side. Thread safe. */
@@ -19,6 +20,20 @@ public interface StateLog {
      * all. Does not fail.
      */
     CompletionStage<List<Outcome>> submit(List<byte[]> commands);
+
+    /** A round of heartbeats that is under way. */
+    @FunctionalInterface
+    interface Confirmation {
+        /** Asks the remaining voters too. Call it repeatedly while the outcome is late: a round has no timer. */
+        void retry();
+    }
+
+    /**
+     * Asks a majority of the voters whether this node still leads. It writes nothing, and trusts no clock.
+     *
+     * @param outcome is told once, on any thread; if true, {@link #readLocal} shows all that was committed before this call
+     */
+    Confirmation confirmLeadership(Consumer<Boolean> outcome);
 
     /** Calls the listener, on any thread, whenever an entry that this node proposed was applied or has failed. */
     void afterEachEntry(Runnable listener);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.gateway.load.AnswerLimit;
 import io.ringrift.agent.gateway.load.LargeResults;
+import io.ringrift.agent.gateway.reads.ReadBarrier;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
@@ -27,6 +28,7 @@ class AdmissionTest {
             () -> Duration.ZERO,
             log,
             new Intake(vertx, log),
+            new ReadBarrier(vertx, log),
             waiters,
             new AnswerLimit(vertx, () -> Duration.ZERO, log),
             new LargeResults(log),

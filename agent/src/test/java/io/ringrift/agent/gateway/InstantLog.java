@@ -9,6 +9,7 @@ import io.ringrift.agent.state.model.EntryKinds;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A leader's log that applies each entry at once. */
@@ -28,6 +29,12 @@ final class InstantLog implements StateLog {
     @Override
     public synchronized void afterEachEntry(Runnable listener) {
         this.listener = listener;
+    }
+
+    @Override
+    public Confirmation confirmLeadership(Consumer<Boolean> outcome) {
+        outcome.accept(true);
+        return () -> {};
     }
 
     @Override

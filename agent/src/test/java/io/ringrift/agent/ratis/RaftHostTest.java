@@ -14,6 +14,7 @@ import io.ringrift.agent.raft.RaftRole;
 import io.ringrift.agent.ratis.storage.RaftDirectory;
 import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.ReplicatedState;
+import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.compat.WritableKinds;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -131,6 +133,11 @@ class RaftHostTest {
 
         private Lasting(RaftRole role) {
             this.role = role;
+        }
+
+        @Override
+        public StateLog.Confirmation confirmLeadership(Consumer<Boolean> outcome) {
+            throw new UnsupportedOperationException();
         }
 
         @Override

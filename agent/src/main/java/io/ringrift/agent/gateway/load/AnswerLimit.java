@@ -5,6 +5,7 @@ import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.state.AnswerSize;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.StateLogException;
+import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -37,7 +38,15 @@ public final class AnswerLimit {
 
     /** Asks, or refuses if the answer does not fit now. The refusal keeps no other request of its message waiting. */
     public Future<byte[]> admit(Command command, Supplier<Future<byte[]>> ask) {
-        int bytes = expectedSize(command);
+        return admit(expectedSize(command), ask);
+    }
+
+    /** Encodes the answer to a read, or refuses like {@link #admit}. Until then it only refers to the state's rows. */
+    public Future<byte[]> encode(Answer answer) {
+        return admit(Math.toIntExact(AnswerSize.of(answer)), () -> Future.succeededFuture(answer.encode()));
+    }
+
+    private Future<byte[]> admit(int bytes, Supplier<Future<byte[]>> ask) {
         if (bytes <= Body.SMALL_BYTES) {
             return ask.get();
         }

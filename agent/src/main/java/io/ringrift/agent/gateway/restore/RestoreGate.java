@@ -6,8 +6,6 @@ import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.StateLogException;
 import io.ringrift.agent.state.model.Command;
 import io.ringrift.agent.state.model.QueueCommands;
-import io.ringrift.agent.state.model.StateRequest;
-import java.io.IOException;
 import java.util.function.Supplier;
 
 /**
@@ -38,8 +36,8 @@ public final class RestoreGate {
         }
     }
 
-    public boolean blocks(byte[] request) {
-        return isClosed() && !passes(request);
+    public boolean blocks(Command command) {
+        return isClosed() && !passes(command);
     }
 
     /** Agents and clients of every version know this kind, and try again. */
@@ -50,18 +48,14 @@ public final class RestoreGate {
                         + " or RINGRIFT_RAFT_RESTORE_FIRST). The resource's condition BackedUp shows the progress.");
     }
 
-    private static boolean passes(byte[] request) {
-        try {
-            return switch (StateRequest.decode(request).command()) {
-                case Command.RestorePiece _, Command.LimitState _, QueueCommands.Upgrade _ -> true;
-                // A pool must not take the missing work for an empty queue.
-                case Command.CountTypes _, Command.QueueQuery _ -> false;
-                // The operator must be able to replace pods meanwhile, and asks what they hold.
-                case Command.Overview _ -> true;
-                default -> false;
-            };
-        } catch (IOException unreadable) {
-            return false;
-        }
+    private static boolean passes(Command command) {
+        return switch (command) {
+            case Command.RestorePiece _, Command.LimitState _, QueueCommands.Upgrade _ -> true;
+            // A pool must not take the missing work for an empty queue.
+            case Command.CountTypes _, Command.QueueQuery _ -> false;
+            // The operator must be able to replace pods meanwhile, and asks what they hold.
+            case Command.Overview _ -> true;
+            default -> false;
+        };
     }
 }

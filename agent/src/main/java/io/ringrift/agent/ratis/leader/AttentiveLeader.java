@@ -1,10 +1,10 @@
 package io.ringrift.agent.ratis.leader;
 
 import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
+import io.ringrift.agent.ratis.transport.HeartbeatSender;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -43,8 +43,7 @@ final class AttentiveLeader implements LeaderState {
         long now = System.nanoTime();
         adaptiveElectionTimeout.leaderSaw(now - answeredNanos, now);
         answeredNanos = now;
-        // One that misses entries follows all the same.
-        if (reply.getResult() == AppendResult.SUCCESS || reply.getResult() == AppendResult.INCONSISTENCY) {
+        if (HeartbeatSender.acceptsLeader(reply)) {
             followers.followedBy(appender.getFollower());
         }
         ratis.onAppendEntriesReply(appender, reply);

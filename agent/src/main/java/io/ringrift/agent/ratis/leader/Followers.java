@@ -1,5 +1,6 @@
 package io.ringrift.agent.ratis.leader;
 
+import io.ringrift.agent.ratis.transport.HeartbeatSender;
 import io.ringrift.agent.time.Durations;
 import java.time.Duration;
 import java.util.Arrays;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -18,6 +20,7 @@ public final class Followers {
     private static final long NEVER_NANOS = Duration.ofDays(1).toNanos();
 
     private final Map<RaftPeerId, Follower> latest = new ConcurrentHashMap<>();
+    private final Map<RaftPeerId, HeartbeatSender> senders = new ConcurrentHashMap<>();
 
     /** @param followed when that was sent what it answered last as one who follows; empty: it never did */
     private record Follower(FollowerInfo info, Optional<Timestamp> followed) {}
@@ -36,6 +39,20 @@ public final class Followers {
         latest.computeIfPresent(
                 follower.getId(),
                 (same, known) -> known.info == follower ? new Follower(follower, Optional.of(sent)) : known);
+    }
+
+    void sendWith(RaftPeerId peer, HeartbeatSender sender) {
+        senders.put(peer, sender);
+    }
+
+    /** See {@link HeartbeatSender#sendHeartbeat}. */
+    void sendHeartbeat(RaftPeerId peer, LongConsumer outcome) {
+        HeartbeatSender sender = senders.get(peer);
+        if (sender == null) {
+            outcome.accept(HeartbeatSender.NOT_ACCEPTED);
+        } else {
+            sender.sendHeartbeat(outcome);
+        }
     }
 
     public Optional<FollowerInfo> of(RaftPeerId peer) {

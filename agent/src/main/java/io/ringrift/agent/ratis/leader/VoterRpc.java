@@ -1,6 +1,7 @@
 package io.ringrift.agent.ratis.leader;
 
 import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
+import io.ringrift.agent.ratis.transport.HeartbeatSender;
 import io.ringrift.agent.ratis.transport.WireFactory;
 import io.ringrift.agent.ratis.transport.WireSettings;
 import org.apache.ratis.conf.Parameters;
@@ -46,7 +47,9 @@ public final class VoterRpc implements RpcType {
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
             followers.appendingTo(follower);
             AttentiveLeader leader = new AttentiveLeader(state, followers, lateness);
-            return leader.patient(wires.newLogAppender(server, leader, follower));
+            LogAppender appender = wires.newLogAppender(server, leader, follower);
+            followers.sendWith(follower.getId(), (HeartbeatSender) appender);
+            return leader.patient(appender);
         }
     }
 }

@@ -18,6 +18,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -36,7 +37,7 @@ import org.apache.ratis.util.Timestamp;
  * those, so that a follower whose disk is slow is still heard. A small entry is sent by the thread that appended it, heartbeats to a follower at rest by the {@link Pulse}, all else by
  * its own thread; answers are taken in on the connection's. It wakes as seldom as it can: at rest that is most of what a leader costs.
  */
-final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
+final class LinkAppender extends LogAppenderBase implements Pulse.Follower, HeartbeatSender {
     /** A follower hears this often what is committed, and applies all of it in one go. */
     private static final long NEWS_MILLIS = 10;
 
@@ -255,6 +256,23 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
     // ---- entries and heartbeats
 
     private void sendHeartbeat() {
+        trySendHeartbeat(term -> {});
+    }
+
+    @Override
+    public void sendHeartbeat(LongConsumer outcome) {
+        try {
+            if (isRunning() && trySendHeartbeat(outcome)) {
+                return;
+            }
+        } catch (RuntimeException steppedDown) {
+            log.log(Level.DEBUG, "[Raft] Failed to send a heartbeat: {0}", steppedDown.toString());
+        }
+        outcome.accept(NOT_ACCEPTED);
+    }
+
+    /** Returns whether it was sent. Only then is there an outcome. */
+    private boolean trySendHeartbeat(LongConsumer outcome) {
         try {
             AppendEntriesRequestProto heartbeat = heartbeat();
             Timestamp sent = sending(true);
@@ -264,11 +282,17 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower {
                     rpc.askToStand(heartbeat.getServerRequest(), TermIndex.valueOf(heartbeat.getPreviousLog()));
                 }
             } else {
-                rpc.beat(heartbeat).whenComplete((reply, failure) -> settle(heartbeat, sent, reply, failure));
+                rpc.beat(heartbeat).whenComplete((reply, failure) -> {
+                    settle(heartbeat, sent, reply, failure);
+                    boolean accepted = failure == null && HeartbeatSender.acceptsLeader(reply);
+                    outcome.accept(accepted ? heartbeat.getLeaderTerm() : NOT_ACCEPTED);
+                });
+                return true;
             }
         } catch (RaftLogIOException purged) {
             unreadable(purged);
         }
+        return false;
     }
 
     /**

@@ -21,7 +21,7 @@ public final class StateBatch {
 
     /** How a request is to be answered, in the order of the numbers on the wire. */
     public enum How {
-        /** Through the log. */
+        /** By the leader: through the log, or a read after a round of heartbeats. */
         COMMITTED,
         /** Through the log, and again when there may be more to say, as long as the message waits. */
         AWAITED,

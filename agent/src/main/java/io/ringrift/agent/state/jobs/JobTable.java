@@ -110,10 +110,15 @@ public final class JobTable {
 
     /** Forgets what ended long ago. */
     public void advance(long now) {
-        while (ended.size() > WorkIndex.KEPT_ITEMS
-                || (!ended.isEmpty() && ended.first().changedMillis() + WorkIndex.KEPT_MILLIS <= now)) {
+        while (isDue(now)) {
             remove(ended.first());
         }
+    }
+
+    /** Whether {@link #advance} would forget a job. */
+    public boolean isDue(long now) {
+        return ended.size() > WorkIndex.KEPT_ITEMS
+                || (!ended.isEmpty() && ended.first().changedMillis() + WorkIndex.KEPT_MILLIS <= now);
     }
 
     public void write(Encoder out, RowCodec<Job> codec) throws IOException {

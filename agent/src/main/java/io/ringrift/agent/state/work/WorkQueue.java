@@ -279,6 +279,18 @@ public final class WorkQueue {
         retention.advance(now);
     }
 
+    /** Whether {@link #advance} would change or forget an item. */
+    public boolean isDue(long now) {
+        return index.nextDeadline().orElse(Long.MAX_VALUE) <= now
+                || retention.nextDeadline().orElse(Long.MAX_VALUE) <= now
+                || index.forgettable(now).isPresent();
+    }
+
+    /** Whether {@link #renew} would change an item. */
+    public boolean expectsHeartbeats() {
+        return index.held().stream().anyMatch(item -> item.heartbeatMillis() > 0);
+    }
+
     /** Gives everybody who has to send heartbeats the whole time for the next one: while nobody led they could not. */
     public void renew(long since, long now) {
         table.sweeps.renewReaders(since, now);

@@ -1,0 +1,2 @@
+/** Decides when a leader may answer reads without the log. */
+package io.ringrift.agent.raft.reads;
