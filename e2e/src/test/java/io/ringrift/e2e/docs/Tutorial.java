@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.assertj.core.api.SoftAssertions;
 
 /** Runs a page's {@code sh} blocks in one shell, and compares what they print with its {@code text} blocks. */
 public final class Tutorial {
@@ -44,12 +45,14 @@ public final class Tutorial {
             Files.writeString(Tools.project(file), withOutput(page, printed));
             return;
         }
+        SoftAssertions softly = new SoftAssertions();
         for (int i = 0; i < steps.size(); i++) {
             Step step = steps.get(i);
-            assertThat(shape(printed.get(i)))
+            softly.assertThat(shape(printed.get(i)))
                     .as("output of %s", step.commands())
                     .containsAll(shape(step.output().orElse("")));
         }
+        softly.assertAll();
     }
 
     /** The lines without what differs between runs: numbers, times, pool pods' names and the widths of columns. */
