@@ -8,6 +8,7 @@ import pytest
 
 import ringrift
 
+from .programs import alive, given_back
 from .test_lead_programs import lead
 
 pytestmark = pytest.mark.usefixtures("environment")
@@ -143,3 +144,65 @@ def test_sigterm_reaches_both_the_host_and_the_clean_up(programs, host):
 
     assert program.wait(15) == status
     assert "cleaned" in program.output()
+
+
+WITH_THREADS = """
+from concurrent.futures import ThreadPoolExecutor
+began, aio = threading.Event(), ringrift.AsyncClient()
+options = dict(on_stop=lambda: mark("on_stop"), fenced=True)
+
+def start(c):
+    def spin():
+        while not c.stopping:
+            time.sleep(0.01)
+    try:
+        threading.Thread(target=spin, daemon=False).start()
+        ThreadPoolExecutor().submit(spin)
+        child = subprocess.Popen(["sleep", "60"])
+        pathlib.Path("child").write_text(str(child.pid))
+        began.set()
+        child.wait()
+    finally:
+        mark("finally")
+
+def embed():
+    client.start_leader(start, **options)
+    began.wait()
+
+async def embed_async(begin=lambda: aio.start_leader(start, **options)):
+    begin()
+    await asyncio.to_thread(began.wait)
+
+def goes_on():
+    time.sleep(0.3)
+    assert not os.path.exists("on_stop")
+"""
+EXITS = {
+    "daemon": "threading.Thread(target=client.lead, args=[start], kwargs=options, daemon=True).start(); began.wait()",
+    "process": "multiprocessing.get_context('fork').Process(target=embed).start()",
+    "fork": "embed(); os.fork() or sys.exit(); os.wait(); goes_on()",
+    "host thread": "embed(); threading.Thread(target=goes_on).start()",
+    "asyncio": "asyncio.run(embed_async())",
+    "idle loop": "asyncio.new_event_loop().run_until_complete(embed_async())",
+}
+
+
+@pytest.mark.parametrize("shape", EXITS)
+def test_a_leader_is_stopped_when_its_process_exits(programs, shape):
+    program = programs.python(WITH_THREADS + EXITS[shape])
+
+    assert program.wait(20) == 0 and "Traceback" not in program.output()
+    assert programs.marked("on_stop") == programs.marked("finally")
+    assert not alive(programs.marked("child"))
+
+
+@pytest.mark.parametrize(
+    "host", ["client.start_worker(grace=0); began.wait()", "asyncio.run(embed_async(aio.start_worker))"]
+)
+def test_a_job_is_given_back_when_its_process_exits(client, programs, work_type, host):
+    item = client.work.submit(work_type)
+    program = programs.python(f"{WITH_THREADS}\nfor one in client, aio: one.worker({work_type!r})(start)\n{host}")
+
+    assert program.wait(20) == 0 and programs.marked("finally")
+    assert not alive(programs.marked("child"))
+    given_back(client, item.work_id)

@@ -9,7 +9,6 @@ import signal
 import sys
 import textwrap
 import threading
-import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -146,15 +145,17 @@ def test_an_exit_with_status_0_is_a_return(start: Callable[[object], object], st
     assert asyncio.run(is_restarted()) == bool(status)
 
 
-def lose_leadership(program: Program) -> None:
+def lose_leadership(program: Program, cluster: Cluster) -> None:
     """A client gives up its leadership after 2 s without an answer."""
-    program.send_signal(signal.SIGSTOP)
-    time.sleep(2.6)
-    program.send_signal(signal.SIGCONT)
-    program.logged("Lost leadership")
+    agent = cluster.agents[0]._process
+    agent.send_signal(signal.SIGSTOP)
+    try:
+        program.logged("Lost leadership")
+    finally:
+        agent.send_signal(signal.SIGCONT)
 
 
-def test_a_blocked_function_prevents_neither_the_next_start_nor_the_exit(programs: Programs) -> None:
+def test_a_blocked_function_prevents_neither_the_next_start_nor_the_exit(programs: Programs, cluster: Cluster) -> None:
     source = """
         calls = []
         def start(c):
@@ -164,7 +165,7 @@ def test_a_blocked_function_prevents_neither_the_next_start_nor_the_exit(program
     program = lead(programs, source)
     programs.marked("False")
 
-    lose_leadership(program)
+    lose_leadership(program, cluster)
 
     programs.marked("True-False")
     assert "time.sleep(3600)" in program.output()
@@ -173,7 +174,7 @@ def test_a_blocked_function_prevents_neither_the_next_start_nor_the_exit(program
 
 
 @pytest.mark.long
-def test_a_function_that_ignores_interruptions_ends_its_process(programs: Programs) -> None:
+def test_a_function_that_ignores_interruptions_ends_its_process(programs: Programs, cluster: Cluster) -> None:
     source = """
         def start(c):
             mark("began")
@@ -185,7 +186,7 @@ def test_a_function_that_ignores_interruptions_ends_its_process(programs: Progra
     program = lead(programs, source, "grace=0")
     programs.marked("began")
 
-    lose_leadership(program)
+    lose_leadership(program, cluster)
 
     assert program.wait(30) == 1
     assert "ignored three interruptions" in program.output()

@@ -220,10 +220,8 @@ class AsyncClient:
 
     async def sleep(self, seconds: Seconds) -> None:
         """Like `asyncio.sleep`, but raises `CancelledError`, in any task, when the leader function is interrupted."""
-        for nap in self._call_state.naps(to_seconds("seconds", seconds)):
+        for nap in self._call_state.naps(to_seconds("seconds", seconds), asyncio.CancelledError):
             await asyncio.sleep(nap)
-        if self._call_state.interrupted:
-            raise asyncio.CancelledError
 
     async def cordon(
         self, node_id: str, *, reason: str | None = None, ttl: Seconds | None = None, if_idle: bool = False

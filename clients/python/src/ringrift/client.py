@@ -176,6 +176,7 @@ class Client:
         :param fenced: the receivers of its writes check `epoch`, so it starts at once and may overlap the former leader
         :param release_on_return: no work goes on once both functions have returned, so the next leader may start then
         :param name: of the processes in one pod that use this name, only one runs the function
+        :raises CleanupCutShort: a clean-up took longer than `grace`
         """
         self._block(self._leader(on_start, on_stop, grace, fenced, release_on_return, name))
 
@@ -218,10 +219,8 @@ class Client:
 
         It also ends if the lock of the surrounding `with` is lost.
         """
-        for nap in self._call_state.naps(to_seconds("seconds", seconds)):
+        for nap in self._call_state.naps(to_seconds("seconds", seconds), Interrupted):
             time.sleep(nap)
-        if self._call_state.interrupted:
-            raise Interrupted
 
     def cordon(
         self, node_id: str, *, reason: str | None = None, ttl: Seconds | None = None, if_idle: bool = False

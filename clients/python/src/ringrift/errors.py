@@ -54,6 +54,10 @@ class WorkerStuck(RingRiftError):
     """Raised by `run` if a function does not end after it was interrupted. Let the process exit, so that it restarts."""
 
 
+class CleanupCutShort(RingRiftError):
+    """Raised at the end of `lead` or `run` if a function's clean-up did not finish within `grace`."""
+
+
 class Retry(RingRiftError):
     """Raised by a worker's function: give the work back, to be tried again. While `work.stopping`, that costs no attempt.
 

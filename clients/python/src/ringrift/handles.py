@@ -13,20 +13,23 @@ import time
 import traceback
 from collections.abc import Iterator
 from contextlib import suppress
-from contextvars import ContextVar
 from typing import Protocol
 
 from .durations import to_seconds
-from .exiting import before_exit
+from .errors import CleanupCutShort
+from .exiting import awaited_threads, before_exit, fail_exit
+from .process import hooks
 from .work import Seconds
 
 log = logging.getLogger("ringrift")
 
 # Waiting takes no lock, because a signal handler may close a handle for which its thread already waits.
 _POLL_SECONDS = 0.05
+_EXIT_THREAD = "ringrift-close"
 
 _open: set[Handle] = set()
-_enclosing: ContextVar[tuple[Handle, ...]] = ContextVar("ringrift_handles", default=())
+# The clean-ups of these were cut short, and the program has not seen the error.
+_unreported: set[Handle] = set()
 
 
 class Service(Protocol):
@@ -81,6 +84,7 @@ class Handle:
     @property
     def error(self) -> BaseException | None:
         """The error with which it has ended, if any. It is also logged."""
+        _unreported.discard(self)
         return self._error
 
     def close(self) -> None:
@@ -96,9 +100,9 @@ class Handle:
         """Like `close`, on any event loop. A cancellation takes effect after the stop."""
         self._stop()
         cancelled = None
-        while not self.done and self not in _enclosing.get():
+        while not self.done and self not in _enclosing():
             try:
-                await asyncio.sleep(_POLL_SECONDS)
+                await self._sleep_async(_POLL_SECONDS)
             except asyncio.CancelledError as error:
                 cancelled = error
         if cancelled is not None:
@@ -114,7 +118,7 @@ class Handle:
     async def wait_async(self, timeout: Seconds | None = None) -> bool:
         """Like `wait`, on any event loop."""
         for pause in self._pauses(timeout):
-            await asyncio.sleep(pause)
+            await self._sleep_async(pause)
         return self._result()
 
     async def _await_end(self) -> None:
@@ -122,30 +126,32 @@ class Handle:
             await self.wait_async()
 
     def _start(self) -> None:
-        _enclosing.set((*_enclosing.get(), self))
+        hooks.handles.set((*_enclosing(), self))
         self._task = self._loop.create_task(self._service.run())
         self._task.add_done_callback(lambda task: self._end(None if task.cancelled() else task.exception()))
 
     def _stop(self, number: int = signal.SIGTERM) -> None:
         if not self.done:
-            with suppress(RuntimeError):  # Its loop has just been closed.
+            with suppress(RuntimeError):  # Its loop has just been closed, or Python is exiting.
                 self._service.stop(number)
 
     def _end(self, error: BaseException | None) -> None:
         self._error = error = self._error or error
         if error is not None and self._caller is None:
             log.error("The %s has ended with an error.", self._service.kind, exc_info=error)
+        if isinstance(error, CleanupCutShort):
+            _unreported.add(self)
         _open.discard(self)
 
     def _result(self) -> bool:
-        if (done := self.done) and self._error is not None:
-            raise self._error
+        if (done := self.done) and (error := self.error) is not None:
+            raise error
         return done
 
     def _can_block(self) -> bool:
         # A signal handler may have interrupted a log call, whose lock the stop needs.
         logs = any(frame.f_globals is vars(logging) for frame, _ in traceback.walk_stack(sys._getframe()))
-        return not logs and self not in _enclosing.get() and running_loop() is not self._loop
+        return not logs and self not in _enclosing() and running_loop() is not self._loop
 
     def _pauses(self, timeout: Seconds | None) -> Iterator[float]:
         end = math.inf if timeout is None else time.monotonic() + to_seconds("timeout", timeout)
@@ -154,7 +160,21 @@ class Handle:
 
     def _join(self, timeout: Seconds | None) -> None:
         for pause in self._pauses(timeout):
-            time.sleep(pause)
+            self._sleep(pause)
+
+    def _sleep(self, seconds: float) -> None:
+        if self._loop.is_running() or self._loop.is_closed():
+            time.sleep(seconds)
+        else:  # The host has left its loop, as after `run_until_complete`.
+            self._loop.run_until_complete(asyncio.sleep(seconds))
+
+    async def _sleep_async(self, seconds: float) -> None:
+        await (asyncio.sleep(seconds) if self._loop.is_running() else asyncio.to_thread(self._sleep, seconds))
+
+
+def _enclosing() -> tuple[Handle, ...]:
+    """The handles whose work the calling code is, the innermost last. Its threads inherit only their owners."""
+    return hooks.handles.get() or tuple(handle for owner in hooks.current_owners() for handle in owner.handles)
 
 
 def running_loop() -> asyncio.AbstractEventLoop | None:
@@ -166,7 +186,7 @@ def running_loop() -> asyncio.AbstractEventLoop | None:
 def stop_all(client: object, has_jobs: bool) -> None:
     """A leader function may run its client's worker, and `on_stop=client.stop` then means only that worker."""
     for handle in _open.copy():
-        runs_worker = has_jobs and handle._service.kind == "leader" and handle in _enclosing.get()
+        runs_worker = has_jobs and handle._service.kind == "leader" and handle in _enclosing()
         if handle._client is client and not runs_worker:
             handle._stop()
 
@@ -174,7 +194,7 @@ def stop_all(client: object, has_jobs: bool) -> None:
 def stop_for_close(client: object) -> list[Handle]:
     """Begins to stop what ends with a client. `run` does not, and a job's `with client` ends nothing."""
     own = [handle for handle in _open.copy() if handle._client is client]
-    if any(handle in _enclosing.get() for handle in own):
+    if any(handle in _enclosing() for handle in own):
         return []
     ending = [handle for handle in own if handle._caller is None or handle._service.kind == "leader"]
     for handle in ending:
@@ -184,7 +204,7 @@ def stop_for_close(client: object) -> list[Handle]:
 
 def fail_enclosing(error: Exception) -> None:
     """Ends the leader or worker whose function calls this."""
-    for handle in _enclosing.get()[-1:]:
+    for handle in _enclosing()[-1:]:
         handle._error = handle._error or error
         handle._stop()
 
@@ -193,15 +213,38 @@ def any_on(loop: asyncio.AbstractEventLoop) -> bool:
     return any(handle._loop is loop for handle in _open.copy())
 
 
+def _host_runs() -> bool:
+    """Whether the program goes on in other threads. An executor's thread counts while it is in `lead` or `run`."""
+    callers = {handle._caller for handle in _open.copy() if handle._caller and not handle._caller.daemon}
+    threads = {*awaited_threads(), *callers} - {threading.main_thread()}
+    return any(thread not in hooks.handles_threads and thread.name != _EXIT_THREAD for thread in threads)
+
+
 def _close_at_exit() -> None:
-    """Python waits for a blocking call in a thread that is not a daemon, so that call goes on."""
-    main = threading.main_thread()
-    ending = [one for one in _open.copy() if one._caller is None or one._caller is main or one._caller.daemon]
+    if not _open or not _host_runs():
+        _close_all()
+    else:
+        # Those threads may wait for the main thread's end, so it must not wait for them here.
+        with suppress(RuntimeError):  # Early releases of Python 3.12 start no thread now. `atexit` calls this again.
+            threading.Thread(target=_close_after_host, name=_EXIT_THREAD, daemon=False).start()
+
+
+def _close_after_host() -> None:
+    while _host_runs():
+        time.sleep(_POLL_SECONDS)
+    _close_all()
+
+
+def _close_all() -> None:
+    ending = _open.copy()
     for handle in ending:
         handle._stop()
     for handle in ending:
         handle.close()
+    if _unreported or any(isinstance(handle._error, CleanupCutShort) for handle in ending):
+        fail_exit()
 
 
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_open.clear)
+    os.register_at_fork(after_in_child=_unreported.clear)

@@ -4,26 +4,30 @@ from __future__ import annotations
 
 import asyncio
 import logging
-import signal
+import sys
+import threading
 import time
 from collections.abc import Callable, Iterator
+from contextlib import suppress
+from contextvars import ContextVar
 from dataclasses import dataclass
 from typing import Any
 
-from . import errors
-from .process.owned import Processes
-from .running import Running
+from .cleanups import enclosing_statements, is_last_clean_up, stack_of
+from .exiting import exit_now
+from .process.owned import POLL_SECONDS
+from .running import ASK_SECONDS, CallThread, Running, until
+from .stop_rule import Stop, abort
 from .worker.stacks import format_stack
-from .worker.startup import exit_now
 
 log = logging.getLogger("ringrift")
 
-_POLL_SECONDS = 0.05
 # Even without a grace period, an interrupted function needs a moment.
 _SHORTEST_GRACE = 0.2
 _REPEAT_SECONDS = 1.0
 # The event loop keeps only weak references to its tasks.
 _overdue: set[asyncio.Task[None]] = set()
+_call: ContextVar[LeadCall] = ContextVar("ringrift_lead_call")
 
 
 @dataclass
@@ -39,89 +43,101 @@ class CallState:
         if not self.stopping:
             self.epoch = epoch
 
-    def naps(self, seconds: float) -> Iterator[float]:
-        """Splits a sleep into short ones, and ends early if the call is interrupted."""
+    def naps(self, seconds: float, error: type[BaseException]) -> Iterator[float]:
+        """Splits a sleep into short ones, and raises `error` when the call is interrupted."""
         end = time.monotonic() + seconds
-        while not self.interrupted:
-            yield max(0.0, min(end - time.monotonic(), _POLL_SECONDS))
-            if time.monotonic() >= end:
+        cleans_up = self.stopping and is_last_clean_up(enclosing_statements(stack_of(sys._getframe())))
+        while cleans_up or not self.interrupted:
+            yield max(0.0, min(end - time.monotonic(), POLL_SECONDS))
+            if time.monotonic() >= end and (cleans_up or not self.interrupted):
                 return
+        if (call := _call.get(None)) is not None:
+            call.note_woken()
+        raise error
 
 
 class LeadCall:
     """Starts the function.
 
     :ivar failed: is done if the function has raised an exception before it was told to stop
+    :ivar cut_short: its clean-up or `on_stop` has outlasted the grace period
     """
 
     def __init__(self, function: Callable[[Any], Any], client: object, state: CallState) -> None:
         self._state = state
-        self._delivered = False
+        self._stop: Stop | None = None
+        self._on_stop_thread = CallThread()  # Python 3.12 starts no thread while it exits.
+        self.cut_short = False
         self.failed: asyncio.Future[None] = asyncio.get_running_loop().create_future()
+        _call.set(self)
         self._running = Running(function, client, name="ringrift-lead")
         self._running.result.add_done_callback(self._on_end)
 
+    def note_woken(self) -> None:
+        """If `cluster.sleep` raises in the function itself, that needs no other interruption."""
+        with suppress(RuntimeError):  # This is another thread, without an event loop.
+            task, thread = self._running.task, self._running.thread
+            if self._stop and (asyncio.current_task() is task if task else threading.current_thread() is thread):
+                self._stop.interrupted = self._stop.delivered = True
+
     async def stop(self, on_stop: Callable[[], Any] | None, grace: float, fenced: bool) -> bool:
-        """Calls `on_stop`, then interrupts the function. Returns whether both have ended within the grace period."""
-        grace = max(grace, _SHORTEST_GRACE)
-        deadline = time.monotonic() + grace
+        """Calls `on_stop`, then stops the function. Returns whether both have ended within the grace period."""
+        grace, began = max(grace, _SHORTEST_GRACE), time.monotonic()
+        running = self._running
+        stop = self._stop = Stop(running, grace * 0.9)  # Killed processes need a moment to disappear.
         self._state.stopping = True
-        results = [self._running.result]
-        if on_stop is not None:
-            results.append(Running(on_stop, name="ringrift-lead-stop").result)
-            results[-1].add_done_callback(_log_on_stop_failure)
-            await asyncio.wait(results[-1:], timeout=grace / 2)
-        processes = self._interrupt()
+        asking = Running(on_stop or bool, name="ringrift-lead-stop", thread=self._on_stop_thread)
+        asking.result.add_done_callback(_log_on_stop_failure)
+        self._on_stop_thread.calls.put(None)
 
         def ended() -> bool:
-            return all(result.done() for result in results) and not processes.any_running()
+            return running.ended and asking.ended and not running.processes().any_running()
 
-        try:
-            processes.send(signal.SIGTERM)
-            await _until(ended, deadline - grace / 10)
-        finally:
-            processes.kill()
-        await _until(ended, deadline)
-        if not self._running.result.done():
-            log.error(
-                "The leader function did not stop within the grace period of %g s. "
-                "Wait with cluster.sleep(), give blocking calls a timeout, or increase grace.\n%s",
-                grace,
-                format_stack(self._running.frame()),
-            )
-            if not fenced:
-                _overdue.add(task := asyncio.create_task(self._force(grace)))
-                task.add_done_callback(_overdue.discard)
+        with suppress(asyncio.CancelledError):  # `asyncio.run` cancels all tasks, and then waits for them.
+            await asyncio.wait([asking.result], timeout=grace / 2)
+        self._state.interrupted = True
+        await stop.run(max(2 * POLL_SECONDS, began + min(ASK_SECONDS, grace / 4) - time.monotonic()))
+        await until(ended, began + grace)
+        self.cut_short = stop.has_clean_up() or not asking.ended
+        for name, call in ("on_stop", asking), ("The leader function", running):
+            if not call.ended:
+                log.error(
+                    "%s did not stop within the grace period of %g s. "
+                    "Wait with cluster.sleep(), give blocking calls a timeout, or increase grace.\n%s",
+                    name,
+                    grace,
+                    format_stack(call.frame()),
+                )
+        if fenced:
+            stop.force()
+        elif not running.ended:
+            _overdue.add(task := asyncio.create_task(self._force(stop, grace)))
+            task.add_done_callback(_overdue.discard)
         return ended()
 
-    async def _force(self, grace: float) -> None:
+    def exit_if_blocking(self, grace: float) -> None:
+        """Runs in a thread, because an `async def` that blocks its event loop keeps `stop` from running."""
+        deadline = time.monotonic() + grace + _REPEAT_SECONDS
+        while (task := self._running.task) is not None and not task.done():
+            if time.monotonic() > deadline and getattr(task.get_coro(), "cr_running", False):
+                reason = f"the leader function blocks its event loop beyond grace={grace:g}. Use asyncio.to_thread."
+                abort(self._running, reason)
+            time.sleep(POLL_SECONDS)
+
+    async def _force(self, stop: Stop, grace: float) -> None:
         """A blocked thread is harmless, because the exception awaits it. One that catches it would work for ever."""
-        result = self._running.result
-        patience = _REPEAT_SECONDS if self._delivered else max(grace, _REPEAT_SECONDS)
+        patience = _REPEAT_SECONDS if stop.delivered else max(grace, _REPEAT_SECONDS)
         for seconds in (patience, _REPEAT_SECONDS, _REPEAT_SECONDS):
-            await _until(lambda: self._delivered or result.done())
-            await asyncio.wait([result], timeout=seconds)
-            if result.done():
+            stop.interrupt()
+            await until(lambda: stop.delivered or self._running.ended)
+            await asyncio.wait([self._running.result], timeout=seconds)
+            if self._running.ended:
                 return
-            self._interrupt().kill()
         log.critical(
             "Exiting: the leader function ignored three interruptions, and may be running beside the new leader. "
             "Use `except Exception`, not a bare `except`, so that Interrupted and CancelledError pass."
         )
         exit_now(1)
-
-    def _interrupt(self) -> Processes:
-        """Returns the function's processes."""
-        call, running = self, self._running
-
-        class Interrupted(errors.Interrupted):
-            def __init__(self) -> None:  # Python makes the instance when the exception reaches the thread.
-                call._delivered = True
-
-        self._delivered = running.task is not None
-        running.interrupt(Interrupted)
-        self._state.interrupted = True
-        return running.processes()
 
     def _on_end(self, result: asyncio.Future[Any]) -> None:
         error = asyncio.CancelledError() if result.cancelled() else result.exception()
@@ -130,11 +146,6 @@ class LeadCall:
         log.error("The leader function raised an exception.", exc_info=error)
         if not self._state.stopping:
             self.failed.set_result(None)
-
-
-async def _until(condition: Callable[[], bool], deadline: float = float("inf")) -> None:
-    while not condition() and time.monotonic() < deadline:  # noqa: ASYNC110 (processes and threads send no event)
-        await asyncio.sleep(_POLL_SECONDS)
 
 
 def _log_on_stop_failure(result: asyncio.Future[Any]) -> None:

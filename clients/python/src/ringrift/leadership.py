@@ -6,6 +6,7 @@ import asyncio
 import logging
 import math
 import re
+import threading
 import uuid
 from collections.abc import Callable
 from contextlib import suppress
@@ -13,7 +14,16 @@ from dataclasses import dataclass, replace
 from typing import Any, Generic, TypeVar
 
 from .durations import to_seconds
-from .errors import ConfigurationError, Forbidden, InvalidRequest, LimitExceeded, NotFound, RingRiftError, Unauthorized
+from .errors import (
+    CleanupCutShort,
+    ConfigurationError,
+    Forbidden,
+    InvalidRequest,
+    LimitExceeded,
+    NotFound,
+    RingRiftError,
+    Unauthorized,
+)
 from .lead_call import CallState, LeadCall
 from .model import Leader, read
 from .transport import Transport
@@ -258,21 +268,31 @@ class Lead(Generic[C]):
             if not callable(function):
                 raise TypeError(f"{function!r} is not a function: pass start and on_stop without calling them")
         self._grace = to_seconds("grace", self.grace)
-        self._stopped = False
+        self._stopped = self._cut_short = False
         self._task: asyncio.Task[None] | None = None
+        self._call: LeadCall | None = None
 
     def stop(self, number: int) -> None:
         stopped, self._stopped = self._stopped, True
         if self._task is not None and not stopped:
             self._task.get_loop().call_soon_threadsafe(self._task.cancel)
+            if self._call is not None:
+                threading.Thread(
+                    target=self._call.exit_if_blocking, args=[self._grace], name="ringrift-stop", daemon=True
+                ).start()
 
     async def run(self) -> None:
         warn_of_several_agents(self.transport)
         self._task = asyncio.current_task()
-        while not self._stopped:
-            async with Watch(self.transport, self._grace, self.fenced, self.name) as watch:
-                if (epoch := await watch.begin()) is not None:
-                    await self._lead(watch, epoch)
+        with suppress(asyncio.CancelledError):
+            while not self._stopped:
+                async with Watch(self.transport, self._grace, self.fenced, self.name) as watch:
+                    if (epoch := await watch.begin()) is not None:
+                        await self._lead(watch, epoch)
+        if self._cut_short:
+            raise CleanupCutShort(
+                f"The leader function's clean-up took longer than grace={self._grace:g}: increase it."
+            )
 
     async def _lead(self, watch: Watch, epoch: int) -> None:
         clock = asyncio.get_running_loop().time
@@ -285,7 +305,7 @@ class Lead(Generic[C]):
             # The watch is asked too, because `lost` may not have run since a pause of the process.
             while not lost.done() and (present := watch.epoch()) is not None and watch.tenure.is_confirmed(clock()):
                 began, state = clock(), CallState(present)
-                call = LeadCall(self.on_start, self.make_client(state), state)
+                call = self._call = LeadCall(self.on_start, self.make_client(state), state)
                 try:
                     await asyncio.wait([lost, call.failed], return_when=asyncio.FIRST_COMPLETED)
                 finally:
@@ -295,6 +315,7 @@ class Lead(Generic[C]):
                     try:
                         await _outlast_cancellation(stop)
                     finally:
+                        self._cut_short |= call.cut_short
                         release = release and not stop.cancelled() and stop.exception() is None and stop.result()
                 if not lost.done():
                     pause = _FIRST_PAUSE if clock() - began > _STABLE_AFTER else pause

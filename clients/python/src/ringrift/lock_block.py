@@ -7,15 +7,16 @@ import dis
 import inspect
 import logging
 import os
-import signal
 import sys
 import threading
 import time
 import traceback
 from types import FrameType
 
+from .errors import Interrupted
 from .process.owned import Processes
 from .running import Interruptible, until
+from .stop_rule import Stop
 
 log = logging.getLogger("ringrift")
 
@@ -38,7 +39,7 @@ class Block:
         self._frames = _frames_if_pooled(caller)
         self._inside = Interruptible()
         self._processes = Processes(self._name)
-        self._ended = False
+        self.ended = False
 
     def encloses(self, other: Block) -> bool:
         """Whether the other block, which waits for its lock, is inside this one."""
@@ -59,7 +60,7 @@ class Block:
     def leave(self) -> None:
         self._inside.__exit__(None, None, None)
         self._processes.leave()
-        self._ended, self._frames = True, []
+        self.ended, self._frames = True, []
 
     def disown(self) -> None:
         self._processes.applies = lambda: False
@@ -75,32 +76,30 @@ class Block:
 
     async def stop(self, patience: float, margin: float) -> None:
         """Waits `patience` seconds for it to notice the loss. Then it ends the block within `margin`, or logs an error."""
-        began, processes = time.monotonic(), self._processes
-        try:
-            await until(lambda: self._ended, began + patience)
-            processes.note_awaited()
-            self._interrupt()
-            processes.send(signal.SIGTERM)
-            await until(lambda: self._interrupt() and not processes.send(signal.SIGTERM), began + patience + margin / 2)
-        finally:
-            processes.kill()
-        await until(lambda: self._ended and not processes.any_running(), time.monotonic() + margin / 4)
-        if not self._ended or processes.any_running():
+        stop, processes = Stop(self, patience + margin / 2), self._processes
+        await stop.run(patience)
+        if stop.has_clean_up() and not stop.interrupted:
+            log.error("%s is still cleaning up, and is cut short. Increase ttl for a longer grace.", self._name)
+        stop.force()
+        await until(lambda: self.ended and not processes.any_running(), time.monotonic() + margin / 4)
+        if not self.ended or processes.any_running():
             log.error(
                 "%s has not ended, and may run beside the next holder. "
                 "Check lock.lost between short steps, and let the store check lock.token.",
                 self._name,
             )
 
-    def _interrupt(self) -> bool:
-        """Does so at most once. Returns whether the block has ended."""
-        if not self._ended and not self.interrupted:
-            if self.task is not None:
-                self.interrupted = self.task.cancel()
-            elif self._occupies(self._thread):
-                self.interrupted = True
-                self._inside.interrupt()
-        return self._ended
+    def frame(self) -> FrameType | None:
+        return sys._current_frames().get(self._thread) if self._occupies(self._thread) else None
+
+    def processes(self) -> Processes:
+        return self._processes
+
+    def interrupt(self, kind: type[Interrupted]) -> None:
+        if self.task is not None:
+            self.interrupted = self.task.cancel()
+        elif self._occupies(self._thread):
+            self._inside.interrupt(kind)
 
 
 def _frames_if_pooled(frame: FrameType | None) -> list[FrameType] | None:

@@ -97,11 +97,15 @@ def _discard_pending_exception() -> None:
         pass
 
 
-def _release_logging_locks() -> None:
-    """An exception that is injected into `logging` can leave this thread holding a lock that all others need."""
+def logging_locks() -> list[Any]:
     loggers = [logging.root, *logging.root.manager.loggerDict.copy().values()]
     handlers = [logging.lastResort, *(handler for logger in loggers for handler in getattr(logger, "handlers", ()))]
-    for lock in (getattr(logging, "_lock", None), *(getattr(handler, "lock", None) for handler in handlers)):
+    return [getattr(logging, "_lock", None), *(getattr(handler, "lock", None) for handler in handlers)]
+
+
+def _release_logging_locks() -> None:
+    """An exception that is injected into `logging` can leave this thread holding a lock that all others need."""
+    for lock in logging_locks():
         with suppress(RuntimeError):  # This thread does not hold it.
             while isinstance(lock, type(threading.RLock())):
                 lock.release()
@@ -154,6 +158,10 @@ class Running:
         else:
             self._interrupted = True
             self._inside.interrupt(kind)
+
+    @property
+    def ended(self) -> bool:
+        return self.result.done()
 
     def processes(self) -> Processes:
         """The live processes that the call has started and does not share. This is also valid after its end."""

@@ -37,6 +37,10 @@ _MAX_DELEGATES = 8
 _POOLS = ("multiprocessing.pool", "torch.utils.data._utils.worker")
 
 owners: ContextVar[Owners] = ContextVar("ringrift_owners")
+# The handles of the leaders and workers inside which the present code runs.
+handles: ContextVar[tuple[Any, ...]] = ContextVar("ringrift_handles", default=())
+# The threads that such code has started.
+handles_threads: weakref.WeakSet[threading.Thread] = weakref.WeakSet()
 # For each thread that waits for a process, that process's pid and the thread's owners.
 waits: dict[int, tuple[int, Owners]] = {}
 _fork_marks: list[mmap.mmap] = []
@@ -86,6 +90,8 @@ def _run_for(inherited: Owners, function: _Call, /, *arguments: Any, **options: 
 
 def _start_thread(original: _Call, thread: threading.Thread) -> None:
     inherited, run = current_owners(thread), thread.run
+    if any(owner.handles for owner in inherited):
+        handles_threads.add(thread)
 
     def run_once() -> None:
         vars(thread).pop("run", None)  # It forms a reference cycle.

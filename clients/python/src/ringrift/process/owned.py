@@ -48,6 +48,7 @@ class Processes:
         self.applies: Callable[[], bool] = lambda: True
         self.task: Callable[[], object] = lambda: None
         self.threads: dict[threading.Thread, _Path] = {}
+        self.handles = hooks.handles.get()
         self._name = name
         self._began = time.clock_gettime(time.CLOCK_BOOTTIME) if sys.platform == "linux" else 0.0
         self._starts: dict[Start, _Path] = {}
@@ -87,9 +88,15 @@ class Processes:
 
     __bool__ = any_running
 
-    def send(self, number: int) -> bool:
+    def starts(self) -> set[Start | None]:
+        """The starts so far, for `send`. None stands for the processes that have no record."""
+        self.note_awaited()
+        return {None, *self._starts.copy()}
+
+    def send(self, number: int, among: set[Start | None] | None = None) -> bool:
         """Signals each process once: many take a second SIGTERM as an order to hurry. Returns whether there is any."""
-        earlier, self._signalled[number] = self._signalled.get(number, set()), (running := self._running())
+        running = {one for one in self._running() if among is None or self._origins.get(one) in among}
+        earlier, self._signalled[number] = self._signalled.get(number, set()), running
         for _, pid in sorted(running - earlier):
             send(pid, number)
         return bool(running)

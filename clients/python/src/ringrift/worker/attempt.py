@@ -16,6 +16,8 @@ from ..output.sender import AttemptOutput
 from .claim import CANCELLED, OVER, Claim
 from .execution import Execution, Handler
 from .handle import Work
+from .inline import InlineExecution
+from .isolated import IsolatedHandler
 from .outcome import INTERRUPTED, Outcome
 
 # Work that ends sooner is started by the request that completes it.
@@ -33,6 +35,7 @@ class Attempt:
     :ivar ended: its code has ended
     :ivar revoked: the item was taken back before it could be started, as happens if this node counts as dead
     :ivar stuck: its code has not ended although it was interrupted and killed
+    :ivar cut_short: its function had not finished cleaning up when its time was over
     :ivar must_end_by: when its code must have ended, by `time.monotonic`
     :ivar sent_progress: the last progress that the agent has got
     """
@@ -67,7 +70,7 @@ class Attempt:
         self._running: asyncio.Task[Outcome] | None = None
         self._started: asyncio.Task[None] | None = None
         self._timers: list[asyncio.TimerHandle] = []
-        self._interrupted = False
+        self._interrupted = self._killed = self.cut_short = False
         self._last_stack = ""
 
     async def do(self, ended: Callable[[], None], next_types: Callable[[], Sequence[str]]) -> Mapping[str, Any] | None:
@@ -175,6 +178,11 @@ class Attempt:
 
     def _kill(self) -> None:
         if self._execution is not None:
+            stop = self._execution.stop if isinstance(self._execution, InlineExecution) else None
+            if not self._killed:
+                self._killed = True
+                self.cut_short = stop.has_clean_up() if stop else isinstance(self.handler, IsolatedHandler)
+                self.log.error("Work %s did not stop in time (grace=%g), and is cut short.", self.work.id, self._grace)
             self._execution.kill()
         self._later(KILL_SECONDS, self._mark_stuck)
 

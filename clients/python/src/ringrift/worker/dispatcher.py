@@ -13,7 +13,8 @@ from contextlib import suppress
 from functools import partial
 from typing import Any
 
-from ..errors import WorkerStuck
+from ..errors import CleanupCutShort, WorkerStuck
+from ..exiting import limit_exit
 from ..model import WorkItem
 from ..output.sender import OutputSender
 from ..transport import Transport
@@ -21,11 +22,10 @@ from . import prefetch
 from .attempt import KILL_SECONDS, Attempt
 from .claim import Claim
 from .claimer import NOT_BEGUN, Claimer
-from .execution import Handler
+from .execution import CLEANUP_SECONDS, Handler
 from .journal import fail_abandoned
 from .monitor import Monitor
 from .results import ResultBatcher
-from .startup import limit_exit
 
 log = logging.getLogger("ringrift")
 
@@ -33,8 +33,7 @@ _CLAIM_WAIT_SECONDS = 20
 _LONGEST_PAUSE_SECONDS = 15.0
 # A resting worker tells the agent so this often, for the pending reason.
 _REST_NOTICE_SECONDS = 10.0
-# With the default grace of 25 s, these end a shutdown within the 30 s that Kubernetes gives a pod.
-_CLEANUP_SECONDS = 2.0
+# With the default grace of 25 s and the clean-up, this ends a shutdown within the 30 s that Kubernetes gives a pod.
 _REPORT_SECONDS = 3.0
 
 
@@ -127,14 +126,22 @@ class Worker:
                 recovery.cancel()
                 stuck = [] if self._stopping else self._stuck()
                 self.stop()
-                if await self._shut_down(bool(stuck)):
-                    limit_exit(1 if stuck else 0)
+                last = self._attempts()
+                is_left_running = await self._shut_down(bool(stuck))
+                cut_short = [one.item.work_id for one in last if one.cut_short and not self._hurried.done()]
+                if is_left_running:
+                    limit_exit(1 if stuck or cut_short else 0)
                 batcher.close()
-                await asyncio.gather(*(handler.close(_CLEANUP_SECONDS) for handler in self._handlers.values()))
+                await asyncio.gather(*(handler.close(CLEANUP_SECONDS) for handler in self._handlers.values()))
         if stuck:
             hanging = ", ".join(f"{attempt.handler.name} (work {attempt.item.work_id})" for attempt in stuck)
             raise WorkerStuck(
                 f"The worker is exiting because {hanging} hangs. With isolate=True a function that hangs is killed instead."
+            )
+        if cut_short:
+            raise CleanupCutShort(
+                f"The clean-up of work {', '.join(cut_short)} was cut short (grace={self._grace:g}). "
+                "Begin it when work.stopping turns true, or increase grace."
             )
         log.info("The worker has stopped.")
 
@@ -279,8 +286,8 @@ class Worker:
             log.info("Stopping. Waiting up to %.0f s for work %s; Ctrl-C gives it back at once.", left, waited_for)
             await asyncio.wait(ended_or_hurried, timeout=left, return_when=asyncio.FIRST_COMPLETED)
             if not self._hurried.done():
-                self._end_all(_CLEANUP_SECONDS)
-                await asyncio.wait(ended_or_hurried, timeout=_CLEANUP_SECONDS, return_when=asyncio.FIRST_COMPLETED)
+                self._end_all(CLEANUP_SECONDS)
+                await asyncio.wait(ended_or_hurried, timeout=CLEANUP_SECONDS, return_when=asyncio.FIRST_COMPLETED)
             self._end_all(0)
             await asyncio.wait([all_ended], timeout=KILL_SECONDS)
         abandoned = [attempt for attempt in self._attempts() if attempt.abandon()]

@@ -11,6 +11,8 @@ from .outcome import Outcome
 
 # A garbage collection can take a tenth of a second, which is too much after each of many short items.
 COLLECT_AFTER_SECONDS = 1.0
+# At a shutdown, work that has used up its grace has this long to clean up.
+CLEANUP_SECONDS = 2.0
 
 
 class Execution(Protocol):

@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import gc
 import inspect
-import signal
 import threading
 import time
 from collections.abc import Awaitable, Callable
@@ -14,9 +13,10 @@ from typing import Any
 from ..errors import Interrupted
 from ..output.pipes import Sink
 from ..output.streams import copy_streams_to
-from ..running import ASK_SECONDS, CallThread, Running, until
+from ..running import ASK_SECONDS, CallThread, Running
 from ..signals import pass_on_sigterm
-from .execution import COLLECT_AFTER_SECONDS, function_name
+from ..stop_rule import Stop
+from .execution import CLEANUP_SECONDS, COLLECT_AFTER_SECONDS, function_name
 from .handle import Work
 from .outcome import INTERRUPTED, SIGNALLED, Outcome
 from .sigterm import SigtermWatch
@@ -53,30 +53,34 @@ class InlineExecution:
         self._work = work
         self._running: Running | None = None
         self._began = time.monotonic()
-        self._patience = min(ASK_SECONDS, grace / 4)
+        self._grace = grace
         self._loop = asyncio.get_running_loop()
         self._sigterm: SigtermWatch | None = None
-        self._interrupted = self._terminated = False
+        self.stop: Stop | None = None
+        self._stopping: asyncio.Task[None] | None = None
+
+    @property
+    def _interrupted(self) -> bool:
+        return self.stop is not None and self.stop.interrupted
 
     async def run(self, output: Sink | None) -> Outcome:
         copy_streams_to(output)
         collections = _older_collections()
         with marking_children():
             outcome = await self._call()
-        is_stopped = self._interrupted or self._work.over is not None or outcome.is_given_back(self._work.stopping)
-        if self._running is not None and is_stopped:
-            processes = self._running.processes()
-            # They may be saving their state, and `kill` ends this wait.
-            await until(lambda: not processes.send(signal.SIGTERM))
-            processes.kill()
-        self._running = None
+        if self._work.over is not None or outcome.is_given_back(self._work.stopping):
+            self._begin_stop(0, self._grace)
+        if self._stopping is not None:
+            await asyncio.wait([self._stopping])  # Its processes may be saving their state.
+        terminated = self.stop is not None and self.stop.terminated
+        self._running = self.stop = None
         # Models usually contain cycles, and the next attempt needs their memory.
         if time.monotonic() - self._began > COLLECT_AFTER_SECONDS:
             gc.collect()
         elif outcome.kind != "completed":
             gc.collect(1 if _older_collections() == collections else 2)  # Its objects may all be young still.
         # A function that ignores the status of its terminated subprocess returns without having done the work.
-        return INTERRUPTED if self._terminated else outcome
+        return INTERRUPTED if terminated else outcome
 
     async def _call(self) -> Outcome:
         slot = (self._loop, self._work.slot)
@@ -86,6 +90,11 @@ class InlineExecution:
         try:
             outcome: Outcome = await asyncio.shield(self._running.result)
         except Interrupted:  # It arrived just before or after the function.
+            outcome = INTERRUPTED
+        except asyncio.CancelledError:
+            if self.stop is not None:
+                raise
+            self.interrupt()  # The event loop is ending, and nobody has closed the worker.
             outcome = INTERRUPTED
         finally:
             # An interruption may have left a thread-local connection in the middle of a request.
@@ -99,20 +108,18 @@ class InlineExecution:
 
     def interrupt(self) -> None:
         if self._work.over is None:  # It was asked when the shutdown began.
-            self._interrupt()
+            self._begin_stop(0, CLEANUP_SECONDS)
         else:
-            self._loop.call_later(self._patience, self._interrupt)
+            self._begin_stop(min(ASK_SECONDS, self._grace / 4), self._grace)
 
-    def _interrupt(self) -> None:
-        if self._running is not None and not self._interrupted:
-            self._interrupted = True
-            self._running.interrupt()
-            self._terminated = self._running.processes().send(signal.SIGTERM)
+    def _begin_stop(self, patience: float, seconds: float) -> None:
+        if self._running is not None and self.stop is None:
+            self.stop = Stop(self._running, seconds)
+            self._stopping = asyncio.create_task(self.stop.run(patience))
 
     def kill(self) -> None:
-        self._interrupt()
-        if self._running is not None:
-            self._running.processes().kill()
+        if self.stop is not None:
+            self.stop.force()
 
     def stack(self) -> str:
         return format_stack(self._running.frame() if self._running is not None else None)

@@ -13,6 +13,7 @@ from contextlib import suppress
 from types import FrameType
 
 from ..errors import RingRiftError
+from ..exiting import exit_now
 from ..tokens import is_revoked
 from ..transport import Transport
 from .attempt import WORKER_ENDED, Attempt
@@ -20,7 +21,6 @@ from .claim import CANCELLED, OVER, Claim
 from .inline import InlineHandler
 from .journal import Journal
 from .stacks import format_stack
-from .startup import exit_now
 
 log = logging.getLogger("ringrift")
 

@@ -7,16 +7,13 @@ import multiprocessing
 import os
 import sys
 import threading
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
-from typing import NoReturn
 
 from ..output.fields import FieldFormatter
 
 WORK_ID_VARIABLE = "RINGRIFT_WORK_ID"
 _WORKER_VARIABLE = "RINGRIFT_WORKER_PID"
-_EXIT_SECONDS = 5.0
 
 log = logging.getLogger("ringrift")
 
@@ -88,28 +85,3 @@ def log_by_default() -> None:
     log.addHandler(handler)
     if log.level == logging.NOTSET:
         log.setLevel(logging.INFO)
-
-
-def limit_exit(status: int) -> None:
-    """Limits how long Python waits, when it exits, for the threads and processes of a function that hangs."""
-    exiting = threading.Event()
-
-    def enforce() -> None:
-        exiting.wait()
-        time.sleep(_EXIT_SECONDS)
-        exit_now(status)
-
-    # Unlike `atexit`, this hook runs before Python joins threads and executors.
-    if (register := getattr(threading, "_register_atexit", None)) is not None:
-        with suppress(RuntimeError):  # Python is already exiting.
-            register(exiting.set)
-            threading.Thread(target=enforce, name="ringrift-exit", daemon=True).start()
-
-
-def exit_now(status: int) -> NoReturn:
-    for child in multiprocessing.active_children():
-        child.kill()
-    for stream in (sys.stdout, sys.stderr):
-        with suppress(AttributeError, OSError, ValueError):
-            stream.flush()
-    os._exit(status)
