@@ -26,6 +26,9 @@ final class LeadTasks {
     record Grant(long epoch, Duration at) {}
 
     static final class Task {
+        /** The end of the id, after its last dot, which is the same for all tasks of one process. */
+        final String process;
+
         final Duration firstHeard;
         Duration lastHeard;
         Duration grace = Duration.ZERO;
@@ -40,7 +43,8 @@ final class LeadTasks {
         /** It stays in the table for a while, so that a request that was overtaken by the release grants nothing. */
         boolean released;
 
-        private Task(Duration now) {
+        private Task(String id, Duration now) {
+            process = id.substring(id.lastIndexOf('.') + 1);
             firstHeard = now;
             lastHeard = now;
         }
@@ -104,7 +108,7 @@ final class LeadTasks {
         if (!tasks.containsKey(id)) {
             forgetSilent(now);
             if (tasks.size() < LIMIT) {
-                tasks.put(id, new Task(now));
+                tasks.put(id, new Task(id, now));
             }
         }
         return Optional.ofNullable(tasks.get(id));

@@ -107,12 +107,14 @@ public final class Succession {
         return tasks.renew(id, name, grace, now);
     }
 
-    /** For a task without a name, the number of other live ones. The client's own former task falls silent too soon to count. */
+    /** For a task without a name, the number of live ones in other processes. A restarted process's former task falls silent too soon to count. */
     public long duplicates(String id, Duration now) {
         return tasks.find(id).filter(task -> task.name.isEmpty()).stream()
                 .flatMap(task -> {
                     Duration since = max(task.firstHeard.plus(LOST_AFTER), now.minus(LOST_AFTER));
-                    return tasks.withSameName(task).filter(other -> other.lastHeard.compareTo(since) > 0);
+                    return tasks.withSameName(task)
+                            .filter(other ->
+                                    !other.process.equals(task.process) && other.lastHeard.compareTo(since) > 0);
                 })
                 .count();
     }

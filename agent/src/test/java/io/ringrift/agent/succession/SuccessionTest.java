@@ -93,6 +93,19 @@ class SuccessionTest {
     }
 
     @Test
+    void tasksOfOneProcessAreNoDuplicates() {
+        tasks.remove("old");
+        tasks.put("reports.one", "a");
+        tasks.put("invoices.one", "a");
+        pass(3);
+        assertThat(agents.get("a").duplicates("reports.one", now)).isZero();
+
+        tasks.put("reports.two", "a");
+        pass(3);
+        assertThat(agents.get("a").duplicates("reports.one", now)).isOne();
+    }
+
+    @Test
     void aLiveOldClientKeepsTheFullWait() {
         oldClientAtA = true;
         release("old");
