@@ -9,12 +9,13 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /**
- * One work item from its claim to its end. The function runs in a thread of its own, which may be interrupted at any
+ * One work item from its claim to its end. The function runs in its slot's thread, which may be interrupted at any
  * time. The thread that calls {@link #run} sends the heartbeats and reports the outcome.
  */
 final class Attempt {
@@ -32,8 +33,9 @@ final class Attempt {
     private final Worker worker;
     private final Reporter reporter;
     private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    private final Thread function;
+    private final WorkFunction function;
     private final long startNanos = System.nanoTime();
+    private volatile Optional<Thread> thread = Optional.empty();
     private volatile boolean hung;
     private volatile boolean interrupted;
     private Optional<JsonNode> sentProgress = Optional.empty();
@@ -54,8 +56,7 @@ final class Attempt {
         this.work = new Work(item, worker, slot);
         this.worker = worker;
         this.reporter = new Reporter(api, item, worker);
-        this.function = new Thread(() -> apply(function), "ringrift-" + item.id());
-        this.function.setDaemon(true);
+        this.function = function;
     }
 
     WorkItem item() {
@@ -72,30 +73,53 @@ final class Attempt {
     }
 
     /** Interrupts the function and tells its processes to end. */
-    void interrupt() {
+    private synchronized void interrupt() {
         interrupted = true;
-        function.interrupt();
+        thread.ifPresent(Thread::interrupt);
         work.subprocesses().terminate();
+    }
+
+    void interruptAfterGrace() {
+        if (isRunning()) {
+            Log.write(Level.WARNING, item.label() + " is interrupted, because the worker's grace is over.");
+            interrupt();
+        }
+    }
+
+    /** This costs an attempt, or else the item would end one worker after the other. */
+    void failIfExiting() {
+        if (thread.filter(ExitHook::isAwaitedBy).isPresent()) {
+            work.subprocesses().terminateAndWait();
+            outcome.complete(new Failed(WorkFailure.retry("The function called System.exit."), false));
+        }
     }
 
     /** Gives the work back although the function still runs. */
     void abandon() {
         work.subprocesses().kill();
         if (outcome.complete(new Stopped(Reporter.WORKER_ENDED))) {
-            logHang(Level.WARNING, "the worker is shutting down");
+            logHang(Level.ERROR, "the worker is shutting down");
         }
     }
 
-    private void apply(WorkFunction what) {
+    /** An interrupt must neither miss this function nor reach the slot's next one. */
+    private synchronized void setThread(Optional<Thread> running) {
+        thread = running;
+        thread.filter(any -> interrupted).ifPresent(Thread::interrupt);
+    }
+
+    private void apply() {
+        setThread(Optional.of(Thread.currentThread()));
         Outcome how;
         try {
-            Object result = what.apply(work);
+            Object result = function.apply(work);
             // A function that catches its interrupt, or whose process was terminated, returns without having done the
             // work.
             how = interrupted && !work.isFinished() ? new Stopped(Reporter.WORKER_ENDED) : returned(result);
         } catch (Throwable thrown) { // Errors are reported too.
             how = threw(thrown);
         }
+        setThread(Optional.empty());
         work.subprocesses().terminateAndWait();
         outcome.complete(how);
     }
@@ -122,10 +146,10 @@ final class Attempt {
     }
 
     /** Does the work and reports it, however long that takes. Returns the item that was claimed with the result. */
-    Optional<WorkItem> run() {
+    Optional<WorkItem> run(Executor slotThread) {
         Log.write(
                 Level.INFO, item.label() + " begins" + (item.attempt() > 0 ? ", attempt " + item.attempt() : "") + ".");
-        function.start();
+        slotThread.execute(this::apply);
         try {
             Optional<Outcome> soon = within(worker.startsAfter());
             if (soon.isEmpty()) {
@@ -240,7 +264,8 @@ final class Attempt {
     }
 
     private void logHang(Level level, String why) {
-        String stack = Arrays.stream(function.getStackTrace())
+        String stack = thread.stream()
+                .flatMap(running -> Arrays.stream(running.getStackTrace()))
                 .map(frame -> "\n\tat " + frame)
                 .collect(Collectors.joining());
         Log.write(

@@ -18,21 +18,19 @@ final class LeadCall {
     private static final Duration REPEAT = Duration.ofSeconds(1);
 
     private final LeadTerm term;
-    private final Duration grace;
     private final Thread running;
     private final Thread onStop;
     private final long began = System.nanoTime();
     private volatile boolean failed;
 
-    private LeadCall(LeadTask task, RingRift cluster, LeadTerm term, Runnable onStop, Duration grace) {
+    private LeadCall(LeadTask task, RingRift cluster, LeadTerm term, Runnable onStop) {
         this.term = term;
-        this.grace = Patience.longer(grace, SHORTEST_GRACE);
-        this.running = daemon("ringrift-lead", () -> run(task, cluster));
-        this.onStop = daemon("ringrift-lead-on-stop", onStop);
+        this.running = Threads.daemon("ringrift-lead", () -> run(task, cluster));
+        this.onStop = Threads.daemon("ringrift-lead-on-stop", onStop);
     }
 
-    static LeadCall start(LeadTask task, RingRift cluster, LeadTerm term, Runnable onStop, Duration grace) {
-        LeadCall call = new LeadCall(task, cluster, term, onStop, grace);
+    static LeadCall start(LeadTask task, RingRift cluster, LeadTerm term, Runnable onStop) {
+        LeadCall call = new LeadCall(task, cluster, term, onStop);
         term.enter(call.running);
         call.running.start();
         return call;
@@ -47,7 +45,8 @@ final class LeadCall {
     }
 
     /** Calls {@code onStop} once, then interrupts the task and the jobs. Returns whether all have ended within the grace. */
-    boolean stop(Optional<LeadTerm> jobs) {
+    boolean stop(Optional<LeadTerm> jobs, Duration time) {
+        Duration grace = Patience.longer(time, SHORTEST_GRACE);
         long asked = System.nanoTime();
         List<LeadTerm> terms = Stream.concat(Stream.of(term), jobs.stream()).toList();
         boolean isFirstStop = !term.isOver();
@@ -80,7 +79,7 @@ final class LeadCall {
             onStuck.run();
         };
         if (running.isAlive()) {
-            daemon("ringrift-lead-stop", repeat).start();
+            Threads.daemon("ringrift-lead-stop", repeat).start();
         }
     }
 
@@ -92,6 +91,11 @@ final class LeadCall {
             if (!isInterrupt || !term.isOver()) {
                 Log.write(Level.ERROR, "The leader task threw an exception: " + ErrorText.of(thrown));
                 failed = true;
+            } else if (term.hasSeenEnd()) {
+                Log.write(
+                        Level.WARNING,
+                        "The leader task was interrupted after it saw isStopping(), so its clean-up may be incomplete."
+                                + " Clean up in onStop, which has the whole grace.");
             }
         } finally {
             term.leave();
@@ -105,11 +109,5 @@ final class LeadCall {
             Interrupts.deferred(() -> LockSupport.parkNanos(POLL.toNanos()));
         }
         return condition.getAsBoolean();
-    }
-
-    private static Thread daemon(String name, Runnable action) {
-        Thread thread = new Thread(action, name);
-        thread.setDaemon(true);
-        return thread;
     }
 }

@@ -9,6 +9,7 @@ import java.util.Set;
 final class LeadTerm {
     private final LeaderWatch watch;
     private final Set<Thread> threads = new HashSet<>();
+    private final Set<Thread> sawEnd = new HashSet<>();
     private final Subprocesses processes = new Subprocesses();
     private long finalEpoch;
     private boolean over;
@@ -54,12 +55,24 @@ final class LeadTerm {
         return over;
     }
 
+    /** Answers users' code, which may begin its clean-up before the interrupt has reached it. */
+    synchronized boolean isStopping() {
+        if (over && hasEntered()) {
+            sawEnd.add(Thread.currentThread());
+        }
+        return over;
+    }
+
+    synchronized boolean hasSeenEnd() {
+        return sawEnd.contains(Thread.currentThread());
+    }
+
     synchronized void interrupt(Duration killAfter) {
         threads.forEach(Thread::interrupt);
         processes.terminate(killAfter);
     }
 
     synchronized boolean isIdle() {
-        return threads.isEmpty() && !processes.anyAlive();
+        return threads.stream().allMatch(ExitHook::isAwaitedBy) && !processes.anyAlive();
     }
 }

@@ -22,26 +22,31 @@ final class LeaderWatch {
     /** The leadership also begins and ends by the time alone. */
     private static final long CHECK_MILLIS = 100;
 
+    private static final Duration STALL = Duration.ofMillis(500);
+    private static final String PROCESS = UUID.randomUUID().toString().substring(0, 8);
+
     private final Api agent;
     private final Duration grace;
     private final Optional<String> name;
     private final Tenure tenure;
     private final String task;
-    private final Thread asking = new Thread(this::ask, "ringrift-lead-watch");
+    private final Thread asking = Threads.daemon("ringrift-lead-watch", this::ask);
     private volatile boolean registers = true;
     private boolean warnedOfDuplicates;
+
+    /** Present while {@link #leadsUntil} reads the clock regularly, so that a gap means a stall. */
+    private OptionalLong looked = OptionalLong.empty();
 
     private LeaderWatch(Transport transport, Duration grace, boolean fenced, Optional<String> name) {
         this.agent = new Api(transport, Optional.empty(), PATIENCE);
         this.grace = grace;
         this.name = name;
-        this.task = "/leader/tasks/" + (fenced ? "fenced-" : "") + UUID.randomUUID();
+        this.task = "/leader/tasks/" + (fenced ? "fenced-" : "") + UUID.randomUUID() + "." + PROCESS;
         this.tenure = new Tenure(grace, fenced);
     }
 
     static LeaderWatch start(Transport transport, Duration grace, boolean fenced, Optional<String> name) {
         LeaderWatch watch = new LeaderWatch(transport, grace, fenced, name);
-        watch.asking.setDaemon(true);
         watch.asking.start();
         return watch;
     }
@@ -58,13 +63,43 @@ final class LeaderWatch {
 
     /** Waits for the condition. Returns false if the leadership was lost first. */
     synchronized boolean leadsUntil(BooleanSupplier condition) throws InterruptedException {
-        while (epoch().isPresent()) {
-            if (condition.getAsBoolean()) {
-                return true;
+        looked = OptionalLong.of(System.nanoTime());
+        try {
+            for (long now = look(); tenure.epoch(now).isPresent() || tenure.isRechecking(now); now = look()) {
+                if (epoch().isPresent() && condition.getAsBoolean()) {
+                    return true;
+                }
+                wait(CHECK_MILLIS);
             }
-            wait(CHECK_MILLIS);
+            return false;
+        } finally {
+            looked = OptionalLong.empty();
         }
-        return false;
+    }
+
+    /** Returns the time, and notes a stall. */
+    private long look() {
+        long now = System.nanoTime();
+        long since = looked.orElse(now);
+        looked = looked.isPresent() ? OptionalLong.of(now) : looked;
+        if (now - since > STALL.toNanos()) {
+            tenure.stalled(since, now);
+            if (tenure.epoch(now).isEmpty()) {
+                Log.write(
+                        Level.WARNING,
+                        "The JVM stalled for " + TimeUnit.NANOSECONDS.toMillis(now - since)
+                                + " ms, and could not confirm its leadership. It was paused, or collected garbage.");
+            }
+        }
+        return now;
+    }
+
+    private synchronized boolean isRechecking() {
+        return tenure.isRechecking(look());
+    }
+
+    synchronized Duration borrowed() {
+        return tenure.borrowed(System.nanoTime());
     }
 
     synchronized OptionalLong epoch() {
@@ -102,6 +137,10 @@ final class LeaderWatch {
                     heard(request(), asked);
                     lastError = null;
                 } catch (RingRiftException failed) {
+                    // After a stall, the request's time is used up through no fault of the agent.
+                    if (System.nanoTime() - asked > PATIENCE.total().toNanos() && isRechecking()) {
+                        continue;
+                    }
                     if (failed.getClass() != lastError) {
                         Log.write(Level.WARNING, "Cannot determine the leader: " + failed.getMessage());
                     }
@@ -120,14 +159,14 @@ final class LeaderWatch {
         long made = asked + TimeUnit.MILLISECONDS.toNanos(answer.path("held_ms").asLong());
         Leader leader = Leader.of(answer);
         long sinceEpoch = answer.path("since_epoch").asLong();
-        tenure.heard(leader, sinceEpoch, answer.path("may_start").asBoolean(), made, System.nanoTime());
+        tenure.heard(leader, sinceEpoch, answer.path("may_start").asBoolean(), made, look());
         notifyAll();
         if (answer.path("duplicates").asInt() > 0 && !warnedOfDuplicates) {
             warnedOfDuplicates = true;
             Log.write(
                     Level.WARNING,
-                    "Another process or thread also calls lead at this agent, so both run while it leads."
-                            + " Give them the same name to run only one, or different names if both should run.");
+                    "Another process also calls lead at this agent, so both run while it leads."
+                            + " Give each task a name of its own: only one process runs the task with that name.");
         }
     }
 

@@ -4,6 +4,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -25,9 +26,11 @@ public final class Leadership implements AutoCloseable {
     private final Optional<String> name;
     private final Runnable onStop;
     private final LeadTask task;
-    private final Thread control = new Thread(this::follow, "ringrift-lead-control");
+    private final Thread control = Threads.daemon("ringrift-lead-control", this::follow);
+    private final ExitHook exitHook = new ExitHook(this::close);
     private volatile Optional<Current> current = Optional.empty();
     private volatile boolean closed;
+    private volatile boolean cutShort;
     private volatile boolean exitsIfStuck;
 
     private record Current(LeaderWatch watch, LeadTerm term) {}
@@ -79,7 +82,7 @@ public final class Leadership implements AutoCloseable {
             return this;
         }
 
-        /** Of the processes in one pod that use this name, only one runs the code. Needs an agent of 0.5.0 or later. */
+        /** Of the tasks in one pod that have this name, only one runs, so give each task its own. Needs an agent of 0.5.0 or later. */
         public Builder name(String value) {
             if (!value.matches("[A-Za-z0-9._-]{1,64}")) {
                 throw new IllegalArgumentException(
@@ -100,23 +103,29 @@ public final class Leadership implements AutoCloseable {
             return start(cluster -> {});
         }
 
-        /** Runs the task in a thread of its own each time this node begins to lead, and again if it throws, until the result is closed. */
+        /** Runs the task in a thread of its own each time this node begins to lead, and again if it throws, until the result is closed or the JVM exits. */
         public Leadership start(LeadTask task) {
             Leadership leadership = new Leadership(this, task);
-            leadership.control.setDaemon(true);
+            leadership.exitHook.add();
             leadership.control.start();
             return leadership;
         }
 
-        /** The same until the JVM exits or this thread is interrupted. Exits the JVM if a task that is not fenced cannot be stopped. */
+        /**
+         * The same until the JVM exits or this thread is interrupted. Exits the JVM if a task that is not fenced cannot be stopped.
+         *
+         * @throws IllegalStateException this thread was interrupted, and the task outlived its grace
+         */
         public void run(LeadTask task) {
             Leadership leadership = start(task);
             leadership.exitsIfStuck = true;
-            Runtime.getRuntime().addShutdownHook(new Thread(leadership::closeAtExit, "ringrift-lead-end"));
             try (leadership) {
                 leadership.control.join();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
+                if (leadership.cutShort) {
+                    throw new IllegalStateException("The leader task did not stop within its grace.", e);
+                }
             }
         }
     }
@@ -158,12 +167,8 @@ public final class Leadership implements AutoCloseable {
                 control.interrupt();
             }
         }
-        Interrupts.deferred(() -> join(control, grace.plusSeconds(2)));
-    }
-
-    private void closeAtExit() {
-        Log.jvmIsExiting();
-        close();
+        Interrupts.deferred(() -> Threads.join(Set.of(control), grace.plusSeconds(2)));
+        exitHook.remove();
     }
 
     private void follow() {
@@ -195,7 +200,7 @@ public final class Leadership implements AutoCloseable {
         Duration pause = FIRST_PAUSE;
         try {
             while (watch.leadsUntil(call::hasFailed)) {
-                ended &= call.stop(Optional.empty());
+                ended &= call.stop(Optional.empty(), grace);
                 pause = call.age().compareTo(STABLE_AFTER) > 0 ? FIRST_PAUSE : pause;
                 Log.write(Level.WARNING, "Restarting the leader task in " + pause.toSeconds() + " s.");
                 long restart = System.nanoTime() + pause.toNanos();
@@ -210,16 +215,17 @@ public final class Leadership implements AutoCloseable {
             // The task is stopped in the same way.
         }
         current = Optional.empty();
-        ended &= call.stop(Optional.of(jobs));
+        boolean stopped = call.stop(Optional.of(jobs), grace.minus(watch.borrowed()));
+        cutShort = closed && !stopped;
         if (!fenced) {
             call.keepInterrupting(this::onStuck);
         }
-        return ended;
+        return ended && stopped;
     }
 
     private LeadCall startCall(LeaderWatch watch) {
         LeadTerm term = new LeadTerm(watch);
-        return LeadCall.start(task, clientOf.apply(term), term, onStop, grace);
+        return LeadCall.start(task, clientOf.apply(term), term, onStop);
     }
 
     private void onStuck() {
@@ -231,14 +237,6 @@ public final class Leadership implements AutoCloseable {
                         + (exits ? " Exiting." : ""));
         if (exits) {
             Runtime.getRuntime().exit(1);
-        }
-    }
-
-    private static void join(Thread thread, Duration limit) {
-        try {
-            thread.join(limit.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

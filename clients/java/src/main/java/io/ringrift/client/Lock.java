@@ -18,11 +18,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * refuse a {@link #token} lower than the highest it has seen.
  */
 public final class Lock implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger("io.ringrift.client");
-
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
     private static final Duration LAST_WORDS = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration SELF_WAIT = Duration.ofSeconds(5);
     private static final String[] GONE = {"NOT_OWNER", "NOT_FOUND"};
     /** The locks of this process that are being renewed. */
     private static final Set<Lock> HELD = ConcurrentHashMap.newKeySet();
@@ -42,8 +41,7 @@ public final class Lock implements AutoCloseable {
         this.lease = lease;
         this.ttl = ttl;
         this.since = since;
-        this.keeper = new Thread(this::keep, "ringrift-lock-" + lease.name());
-        keeper.setDaemon(true);
+        this.keeper = Threads.daemon("ringrift-lock-" + lease.name(), this::keep);
     }
 
     /** @param wait how long to wait for it; empty: as long as it takes */
@@ -99,12 +97,15 @@ public final class Lock implements AutoCloseable {
         }
     }
 
+    /** A pool's thread may have passed this lock on to code that closes it. Only waiting tells that from a deadlock. */
     private boolean blocks(Api other, String wanted) {
-        return acquirer.equals(Thread.currentThread())
-                && api.transport().equals(other.transport())
-                && name().equals(wanted)
-                && !closed.get()
-                && !isLost();
+        if (!acquirer.equals(Thread.currentThread())
+                || !api.transport().equals(other.transport())
+                || !name().equals(wanted)) {
+            return false;
+        }
+        Threads.join(Set.of(keeper), SELF_WAIT);
+        return !closed.get() && !isLost() && !acquirer.isInterrupted();
     }
 
     public String name() {
@@ -128,7 +129,9 @@ public final class Lock implements AutoCloseable {
      */
     public void onLost(Runnable action) {
         lost.thenRun(action).exceptionally(failure -> {
-            LOG.log(Level.ERROR, "The onLost action of the lock " + name() + " threw an exception.", failure);
+            Log.write(
+                    Level.ERROR,
+                    "The onLost action of the lock " + name() + " threw an exception: " + ErrorText.of(failure));
             return null;
         });
     }
@@ -159,18 +162,13 @@ public final class Lock implements AutoCloseable {
     /** A renewal that comes after the release would count as a loss. */
     private void stopKeeping() {
         keeper.interrupt();
-        if (Thread.currentThread() == keeper) {
-            return;
-        }
-        try {
-            keeper.join(LAST_WORDS.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (Thread.currentThread() != keeper) {
+            Threads.join(Set.of(keeper), LAST_WORDS);
         }
     }
 
     private void reportLoss() {
-        LOG.log(Level.WARNING, "Lost the lock " + name() + ".");
+        Log.write(Level.WARNING, "Lost the lock " + name() + ".");
         lost.complete(null);
     }
 
@@ -182,7 +180,7 @@ public final class Lock implements AutoCloseable {
             if (failure instanceof ApiException refused && refused.is(GONE)) {
                 return false;
             }
-            LOG.log(
+            Log.write(
                     Level.WARNING,
                     "The lock " + held.name() + " could not be released, and will expire: " + failure.getMessage());
         }
@@ -200,13 +198,13 @@ public final class Lock implements AutoCloseable {
                         break;
                     }
                 } catch (RingRiftException failure) {
-                    LOG.log(Level.WARNING, "The lock " + name() + " could not be renewed: " + failure.getMessage());
+                    Log.write(Level.WARNING, "The lock " + name() + " could not be renewed: " + failure.getMessage());
                     Thread.sleep(Math.max(0, Patience.shorter(PAUSE, left()).toMillis()));
                 }
             }
             reportLoss();
         } catch (InterruptedException | CancellationException closed) {
-            LOG.log(Level.DEBUG, "Stopped renewing the lock " + name() + ".");
+            Log.write(Level.DEBUG, "Stopped renewing the lock " + name() + ".");
         } finally {
             HELD.remove(this);
         }

@@ -2,7 +2,7 @@ package io.ringrift.client;
 
 import java.lang.System.Logger.Level;
 
-/** The log of workers. */
+/** The log of workers, leaders and locks. */
 final class Log {
     private static final System.Logger LOGGER = System.getLogger("io.ringrift.client");
 

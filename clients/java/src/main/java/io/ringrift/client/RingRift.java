@@ -130,7 +130,7 @@ public final class RingRift {
 
     /** Whether the leader task that got this client has to stop. The threads that it has started should check this. */
     public boolean isStopping() {
-        return term.filter(LeadTerm::isOver).isPresent();
+        return term.filter(LeadTerm::isStopping).isPresent();
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ringrift.client;
 
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -53,7 +54,11 @@ final class Subprocesses {
     }
 
     synchronized void kill() {
-        withDescendants().forEach(ProcessHandle::destroyForcibly);
+        for (ProcessHandle process : withDescendants()) {
+            if (process.isAlive() && process.destroyForcibly()) {
+                Log.write(Level.ERROR, "Killed process " + process.pid() + ", which outlived its grace after SIGTERM.");
+            }
+        }
     }
 
     /** Descendants are remembered, because they can no longer be found once their parent has exited. */

@@ -10,12 +10,15 @@ import java.util.OptionalLong;
 final class Tenure {
     private static final Duration LOST_AFTER = Duration.ofSeconds(2);
     private static final Duration MARGIN = Duration.ofSeconds(1);
+    private static final Duration RECHECK = Duration.ofSeconds(1);
 
     private final long settle;
     private OptionalLong epoch = OptionalLong.empty();
     private boolean superseded;
     private long start;
     private long end;
+    private OptionalLong woke = OptionalLong.empty();
+    private long recheckEnd;
 
     Tenure(Duration grace, boolean fenced) {
         settle = fenced ? 0 : LOST_AFTER.plus(grace).plus(MARGIN).toNanos();
@@ -30,9 +33,10 @@ final class Tenure {
         long lowest = sinceEpoch > 0 ? sinceEpoch : leader.epoch();
         superseded |= epoch.isPresent() && (epoch.getAsLong() < lowest || epoch.getAsLong() > leader.epoch());
         if (superseded || !leader.isSelf()) {
+            recheckEnd = isRechecking(now) ? now : recheckEnd;
             return;
         }
-        if (epoch.isEmpty() || made - end >= 0) {
+        if (epoch.isEmpty() || (made - end >= 0 && !isRechecking(made))) {
             start = now + settle;
         }
         if (mayStart && now - start < 0) {
@@ -42,7 +46,25 @@ final class Tenure {
         end = made + LOST_AFTER.toNanos();
     }
 
-    /** The epoch under which the task may run now. */
+    /** The JVM could not ask in that time. A running task may go on while it asks once more. */
+    void stalled(long since, long now) {
+        if (epoch(since).isPresent()) {
+            woke = OptionalLong.of(now);
+            recheckEnd = now + RECHECK.toNanos();
+        }
+    }
+
+    boolean isRechecking(long now) {
+        return woke.isPresent() && now - recheckEnd < 0;
+    }
+
+    /** How long that question has delayed the stop. This counts towards the grace. */
+    Duration borrowed(long now) {
+        long until = isRechecking(now) ? now : recheckEnd;
+        return Duration.ofNanos(Math.max(0, Math.min(until - woke.orElse(until), until - end)));
+    }
+
+    /** The epoch under which code may start now. */
     OptionalLong epoch(long now) {
         return !superseded && now - start >= 0 && now - end < 0 ? epoch : OptionalLong.empty();
     }

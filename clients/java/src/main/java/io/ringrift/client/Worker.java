@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 
@@ -29,12 +31,14 @@ public final class Worker implements AutoCloseable {
     private final int atOnce;
     private final Semaphore free;
     private final BitSet takenSlots = new BitSet();
+    private final Map<Integer, ExecutorService> slotThreads = new ConcurrentHashMap<>();
     private final Journal journal;
     private final Claimer claimer;
     /** Each piece of work in progress, and the thread that reports it. */
     private final Map<Attempt, Thread> underWay = new ConcurrentHashMap<>();
 
-    private final Thread claiming = daemon(this::claim, "ringrift-worker");
+    private final Thread claiming = Threads.daemon("ringrift-worker", this::claim);
+    private final ExitHook exitHook = new ExitHook(this::close);
     private volatile boolean stopping;
     private volatile boolean separate;
     private volatile boolean stopsIfHung;
@@ -103,7 +107,7 @@ public final class Worker implements AutoCloseable {
         }
 
         /**
-         * Starts to claim work, and returns.
+         * Starts to claim work, and returns. The worker is closed at the latest when the JVM exits.
          *
          * @throws IllegalStateException this process was started by a job
          */
@@ -123,6 +127,7 @@ public final class Worker implements AutoCloseable {
             Worker worker = new Worker(this);
             // Nobody would start a worker again that came up during a proxy's outage.
             api.transport().outlastProxies();
+            worker.exitHook.add();
             worker.claiming.start();
             return worker;
         }
@@ -137,7 +142,6 @@ public final class Worker implements AutoCloseable {
         public void run() {
             Worker worker = start();
             worker.stopsIfHung = true;
-            Runtime.getRuntime().addShutdownHook(new Thread(worker::closeAtExit, "ringrift-worker-end"));
             try (worker) {
                 worker.join();
             } catch (InterruptedException e) {
@@ -216,13 +220,19 @@ public final class Worker implements AutoCloseable {
      */
     @Override
     public synchronized void close() {
-        if (stopping) {
-            return;
+        if (!stopping) {
+            stopping = true;
+            Interrupts.deferred(this::stop);
+            slotThreads.values().forEach(ExecutorService::shutdown);
+            exitHook.remove();
         }
-        stopping = true;
-        await(Set.of(claiming), claimer.stop());
+    }
+
+    private void stop() {
+        underWay.keySet().forEach(Attempt::failIfExiting);
+        Threads.join(Set.of(claiming), claimer.stop());
         claiming.interrupt();
-        await(Set.of(claiming), LAST_WORDS);
+        Threads.join(Set.of(claiming), LAST_WORDS);
         underWay.keySet().stream().filter(Attempt::isHung).forEach(Attempt::abandon);
         if (!underWay.isEmpty()) {
             Log.write(
@@ -232,30 +242,13 @@ public final class Worker implements AutoCloseable {
                                     .map(attempt -> attempt.item().label())
                                     .collect(Collectors.joining(", ")));
         }
-        await(underWay.values(), grace);
-        underWay.keySet().forEach(Attempt::interrupt);
-        await(underWay.values(), LAST_WORDS);
+        Threads.join(underWay.values(), grace);
+        underWay.keySet().forEach(Attempt::interruptAfterGrace);
+        Threads.join(underWay.values(), LAST_WORDS);
         // Functions that take no notice of an interrupt end with the process; their work is given back now.
         underWay.keySet().forEach(Attempt::abandon);
-        await(underWay.values(), LAST_WORDS);
+        Threads.join(underWay.values(), LAST_WORDS);
         underWay.values().forEach(Thread::interrupt);
-    }
-
-    private void closeAtExit() {
-        Log.jvmIsExiting();
-        close();
-    }
-
-    private static void await(Iterable<Thread> threads, Duration atMost) {
-        long end = System.nanoTime() + atMost.toNanos();
-        try {
-            for (Thread thread : threads) {
-                // Zero would be for ever.
-                thread.join(Math.max(1, (end - System.nanoTime()) / 1_000_000));
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     private void claim() {
@@ -293,7 +286,7 @@ public final class Worker implements AutoCloseable {
             takenSlots.set(slot);
         }
         Attempt attempt = attempt(item, slot);
-        Thread thread = daemon(() -> see(attempt, slot), "ringrift-report-" + item.id());
+        Thread thread = Threads.daemon("ringrift-report-" + item.id(), () -> see(attempt, slot));
         underWay.put(attempt, thread);
         thread.start();
     }
@@ -318,18 +311,15 @@ public final class Worker implements AutoCloseable {
     }
 
     private Optional<Attempt> next(Attempt attempt, int slot) {
+        // Libraries keep a connection for each thread, so a slot keeps its thread.
+        ExecutorService thread = slotThreads.computeIfAbsent(
+                slot, any -> Executors.newSingleThreadExecutor(jobs -> Threads.daemon("ringrift-slot-" + slot, jobs)));
         try {
-            Optional<Attempt> next = attempt.run().map(item -> attempt(item, slot));
+            Optional<Attempt> next = attempt.run(thread).map(item -> attempt(item, slot));
             next.ifPresent(following -> underWay.put(following, Thread.currentThread()));
             return next;
         } finally {
             underWay.remove(attempt);
         }
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 }

@@ -66,6 +66,37 @@ class TenureTest {
         assertThat(tenure.latestEpoch()).isEqualTo(4);
     }
 
+    @Test
+    void afterAStallATaskGoesOnIfItsAgentHasLedThroughout() {
+        tenure.heard(leader(4, true), 4, true, 0, 0);
+        tenure.stalled(0, 3 * SECOND);
+        assertThat(tenure.isRechecking(3 * SECOND)).isTrue();
+        assertThat(tenure.epoch(3 * SECOND)).isEmpty();
+
+        tenure.heard(leader(4, true), 4, false, 3 * SECOND, 3 * SECOND);
+        assertThat(tenure.epoch(4 * SECOND)).hasValue(4);
+        assertThat(tenure.borrowed(9 * SECOND)).isZero();
+    }
+
+    @Test
+    void anUnansweredRecheckCountsTowardsTheGraceAndIsNotRepeated() {
+        tenure.heard(leader(4, true), 4, true, 0, 0);
+        tenure.stalled(0, 3 * SECOND);
+        tenure.stalled(3 * SECOND, 4 * SECOND);
+
+        assertThat(tenure.isRechecking(4 * SECOND)).isFalse();
+        assertThat(tenure.borrowed(4 * SECOND)).hasSeconds(1);
+    }
+
+    @Test
+    void anotherLeaderEndsARecheck() {
+        tenure.heard(leader(4, true), 4, true, 0, 0);
+        tenure.stalled(0, 3 * SECOND);
+        tenure.heard(leader(6, false), 0, false, 3 * SECOND, 3 * SECOND);
+
+        assertThat(tenure.isRechecking(3 * SECOND)).isFalse();
+    }
+
     private static Leader leader(long epoch, boolean isSelf) {
         return new Leader(Optional.of("a"), epoch, Optional.empty(), Optional.empty(), isSelf);
     }
