@@ -178,3 +178,4 @@ def test_a_lost_lock_ends_its_command(client: ringrift.Client, programs: Program
 
     assert guard.wait(60) == 75
     assert not alive(child)
+    assert "(--grace=0.2), and was killed" in guard.output()

@@ -9,6 +9,7 @@ import signal
 import sys
 import textwrap
 import threading
+import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -200,6 +201,40 @@ def test_programs_that_share_an_agent_are_warned(programs: Programs, cluster: Cl
     ):
         program.logged("only the first of 2 agent addresses")
         program.logged("also calls lead")
+
+
+def test_two_functions_in_one_process_are_no_duplicates(programs: Programs) -> None:
+    source = """
+        client.start_leader(lambda cluster: None)
+
+        def start(cluster):
+            cluster.sleep(3.5)  # The agent counts duplicates after 2 s.
+            mark("waited")
+    """
+    program = lead(programs, source)
+    programs.marked("waited")
+
+    assert "also calls lead" not in program.output()
+
+
+def test_a_command_outlasts_a_pause_and_its_cut_short_clean_up_is_an_error(
+    programs: Programs, cluster: Cluster
+) -> None:
+    script = MARK + "trap 'exit 0' TERM; (trap '' TERM; mark wrapper; sleep 600) & wait"
+    guard = programs.start(*RINGRIFT, "lead", "--fenced", "--grace=0.5", "--", "sh", "-c", script)
+    wrapper = programs.marked("wrapper")
+
+    guard.send_signal(signal.SIGSTOP)
+    time.sleep(3)
+    guard.send_signal(signal.SIGCONT)
+    guard.logged("stalled")
+    time.sleep(1.5)  # Without an answer, the command is stopped after 1 s.
+    assert alive(wrapper)
+
+    guard.terminate()
+    all_end(wrapper)
+    lose_leadership(guard, cluster)
+    assert guard.wait(30) == 128 + signal.SIGKILL
 
 
 def test_one_process_runs_under_a_name_and_another_takes_over(programs: Programs) -> None:

@@ -51,3 +51,14 @@ def test_a_timeout_ends_the_command_and_says_so(client: ringrift.Client, program
 
     all_end(programs.marked("child"))
     worker.logged("timed out")
+
+
+def test_a_clean_up_that_is_cut_short_is_an_error(client: ringrift.Client, programs: Programs, work_type: str) -> None:
+    worker = programs.run("trap 'sleep 600' TERM; mark began; while :; do sleep 0.1; done", "--grace=0.2")
+    client.work.submit(work_type)
+    programs.marked("began")
+
+    worker.terminate()
+
+    assert worker.wait(60) == 1
+    assert "cut short (grace=0.2)" in worker.output()

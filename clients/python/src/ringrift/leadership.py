@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import logging
 import math
+import os
 import re
 import threading
 import uuid
@@ -45,6 +46,7 @@ _LONGEST_GRACE = 1e9
 _FIRST_PAUSE = 1.0
 _LONGEST_PAUSE = 30.0
 _STABLE_AFTER = 60.0
+_RUN = uuid.uuid4().hex[:8]  # A pid alone is not unique among a pod's containers.
 _NAME = re.compile(r"[A-Za-z0-9._-]{1,64}")
 
 
@@ -115,7 +117,6 @@ class Watch:
     :param grace: see `Tenure`
     :param fenced: see `Tenure`
     :param name: the agent lets only one of its tasks with this name lead
-    :ivar outlasts_stalls: the function runs in this process, so it may be what keeps the questions from being sent
     """
 
     def __init__(self, transport: Transport, grace: float, fenced: bool = False, name: str | None = None) -> None:
@@ -126,12 +127,11 @@ class Watch:
         self._grace = grace
         self._name = name
         self.tenure = Tenure(grace, fenced)
-        self._task: str | None = f"/leader/tasks/{'fenced-' if fenced else ''}{uuid.uuid4().hex}"
+        self._task: str | None = f"/leader/tasks/{'fenced-' if fenced else ''}{uuid.uuid4().hex}.{_RUN}{os.getpid()}"
         self._answered = asyncio.Event()
         self._may_be_running = False
         self._clock = asyncio.get_running_loop().time
         self._looked = self._woke = self._clock()
-        self.outlasts_stalls = False
 
     async def __aenter__(self) -> Watch:
         self._asking = asyncio.create_task(self._ask())
@@ -173,7 +173,7 @@ class Watch:
         self._looked = now
         if now - since > _STALL:
             self._woke = now
-            if self.outlasts_stalls:
+            if self._may_be_running:
                 self.tenure.stalled(since, now)
             if self._may_be_running and not self.tenure.is_confirmed(now):
                 log.warning(
@@ -221,8 +221,8 @@ class Watch:
                 if answer.get("duplicates") and not told_of_duplicates:
                     told_of_duplicates = True
                     log.warning(
-                        "Another process or thread also calls lead at this agent, so both run while it leads. "
-                        "Give them the same name to run only one, or different names if both should run."
+                        "Another process also calls lead at this agent, so both run while it leads. "
+                        "Give each task a name of its own: only one process runs the task with that name."
                     )
                 if self._task is not None:
                     continue
@@ -298,7 +298,6 @@ class Lead(Generic[C]):
         clock = asyncio.get_running_loop().time
         state = CallState(epoch)
         lost = asyncio.create_task(watch.lost(epoch, lambda higher: state.raise_epoch(higher)))
-        watch.outlasts_stalls = True
         pause = _FIRST_PAUSE
         release = self.release_on_return
         try:

@@ -60,9 +60,7 @@ async def as_leader(
     while True:
         async with Watch(client.transport, grace, fenced, name) as watch:
             if (epoch := await watch.begin()) is not None:
-                status = await _guard(
-                    command, {"RINGRIFT_EPOCH": str(epoch)}, partial(watch.lost, epoch), grace, watch.ended
-                )
+                status = await _guard(command, {"RINGRIFT_EPOCH": str(epoch)}, partial(watch.lost, epoch), grace, watch)
                 if status is not None:
                     return status
 
@@ -72,11 +70,11 @@ async def _guard(
     environment: Mapping[str, str],
     lost: Callable[[], Awaitable[Any]],
     grace: float,
-    on_gone: Callable[[], None] | None = None,
+    watch: Watch | None = None,
 ) -> int | None:
     """Returns the command's status as a shell has it, or None if it had to be stopped because `lost` returned.
 
-    :param on_gone: is called if none of the command's processes is left
+    :param watch: is told if none of the command's processes is left
     """
     loop = asyncio.get_running_loop()
     signals: list[int] = []
@@ -94,19 +92,20 @@ async def _guard(
             tree.terminate()
             await asyncio.wait([tree.gone, losing], return_when=asyncio.FIRST_COMPLETED)
         stopped = not losing.cancel() and not tree.gone.done()
-        if stopped:
-            await tree.stop(grace)
-        if on_gone is not None:
+        left = grace - (watch.tenure.borrowed(loop.time()) if watch else 0)
+        if killed := stopped and not await tree.stop(left):
+            log.error("The command did not stop in time (--grace=%g), and was killed.", grace)
+        if watch is not None:
             await asyncio.wait([tree.gone], timeout=_EXIT_SECONDS)
             if tree.gone.done():
-                on_gone()
+                watch.ended()
             else:
                 log.warning("The command left background processes, which will not be stopped when leadership moves.")
         tree.detach()
         await tree.gone
     if stopped and not signals:
         return None
-    status = tree.exited.result()
+    status = -signal.SIGKILL if killed else tree.exited.result()
     if status == -signal.SIGINT and signal.SIGINT in signals:
         raise EndedByCtrlC
     return status if status >= 0 else 128 - status

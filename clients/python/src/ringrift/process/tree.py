@@ -104,12 +104,13 @@ class ProcessTree:
         """Lets the remaining processes live on."""
         self._order(supervisor.DETACH)
 
-    async def stop(self, grace: float) -> None:
-        """Sends SIGTERM, and SIGKILL after `grace` seconds, and waits until no process is left."""
+    async def stop(self, grace: float) -> bool:
+        """Sends SIGTERM, and SIGKILL after `grace` seconds, and waits for all. Returns whether they ended in time."""
         self.terminate()
-        await asyncio.wait([self.gone], timeout=grace)
+        in_time, _ = await asyncio.wait([self.gone], timeout=grace)
         self.kill()
         await asyncio.wait([self.gone])
+        return bool(in_time)
 
     def note_handler(self) -> None:
         """Samples who handles SIGTERM now. Many handlers begin by ignoring further signals, or exit at once."""

@@ -17,7 +17,6 @@ from .claim import CANCELLED, OVER, Claim
 from .execution import Execution, Handler
 from .handle import Work
 from .inline import InlineExecution
-from .isolated import IsolatedHandler
 from .outcome import INTERRUPTED, Outcome
 
 # Work that ends sooner is started by the request that completes it.
@@ -181,7 +180,7 @@ class Attempt:
             stop = self._execution.stop if isinstance(self._execution, InlineExecution) else None
             if not self._killed:
                 self._killed = True
-                self.cut_short = stop.has_clean_up() if stop else isinstance(self.handler, IsolatedHandler)
+                self.cut_short = stop is None or stop.has_clean_up()
                 self.log.error("Work %s did not stop in time (grace=%g), and is cut short.", self.work.id, self._grace)
             self._execution.kill()
         self._later(KILL_SECONDS, self._mark_stuck)

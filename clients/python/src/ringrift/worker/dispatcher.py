@@ -141,7 +141,7 @@ class Worker:
         if cut_short:
             raise CleanupCutShort(
                 f"The clean-up of work {', '.join(cut_short)} was cut short (grace={self._grace:g}). "
-                "Begin it when work.stopping turns true, or increase grace."
+                "Increase grace. A function can begin its clean-up when work.stopping turns true."
             )
         log.info("The worker has stopped.")
 
