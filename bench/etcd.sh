@@ -1,18 +1,25 @@
 # shellcheck shell=bash disable=SC2034
 # Three members of etcd with TLS and otherwise its defaults, for benches that source this after bench/agents.sh, and call with_tls.
 
+# RINGRIFT_BENCH_ETCD names the program. By default it is the released etcd that the tests' API server uses.
+find_etcd() {
+  [ -n "${RINGRIFT_BENCH_ETCD:-}" ] || RINGRIFT_BENCH_ETCD=$(RINGRIFT_KUBE_VERSION=released "$KUBE" server)/etcd
+  [ -x "$RINGRIFT_BENCH_ETCD" ] || die "RINGRIFT_BENCH_ETCD is '$RINGRIFT_BENCH_ETCD': give the path of an etcd program, or unset it"
+  export RINGRIFT_BENCH_ETCD
+}
+
 etcd_tls() {                                                    # sets ETCD_TLS to the options for TLS with clients, and mutual TLS between members
   local tls=$RINGRIFT_TLS_DIR
   ETCD_TLS=(--cert-file "$tls/tls.crt" --key-file "$tls/tls.key"
     --peer-cert-file "$tls/tls.crt" --peer-key-file "$tls/tls.key" --peer-trusted-ca-file "$tls/ca.crt" --peer-client-cert-auth)
 }
 
-etcd_version() { echo "$("$KUBE_HOME/bin/etcd" --version | head -n 1), with TLS and otherwise its defaults"; }
+etcd_version() { echo "$("$RINGRIFT_BENCH_ETCD" --version | head -n 1), with TLS and otherwise its defaults"; }
 
 etcd_member() {                                                 # etcd_member N: starts one
   local cluster=m0=https://127.0.0.1:29900,m1=https://127.0.0.1:29910,m2=https://127.0.0.1:29920
   etcd_tls
-  "$KUBE_HOME/bin/etcd" --name "m$1" --data-dir "$DIR/etcd/m$1" --initial-cluster $cluster --log-level error "${ETCD_TLS[@]}" \
+  "$RINGRIFT_BENCH_ETCD" --name "m$1" --data-dir "$DIR/etcd/m$1" --initial-cluster $cluster --log-level error "${ETCD_TLS[@]}" \
     --listen-peer-urls "https://127.0.0.1:299${1}0" --initial-advertise-peer-urls "https://127.0.0.1:299${1}0" \
     --listen-client-urls "https://127.0.0.1:299${1}1" --advertise-client-urls "https://127.0.0.1:299${1}1" >"$DIR/etcd/m$1.log" 2>&1 &
   STARTED+=($!) ETCD_PIDS[$1]=$!

@@ -5,14 +5,12 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"io"
 	"log"
 	"net/http"
 	"strings"
 
-	"golang.org/x/sys/unix"
-
 	"ringrift.io/bench/peers/kv"
+	"ringrift.io/bench/peers/usage"
 )
 
 const (
@@ -30,12 +28,12 @@ func main() {
 
 	transport := kv.NewTransport()
 	client := &http.Client{Transport: transport}
-	before := cpuMillis(*pid)
+	before := usage.CPUMillis(*pid)
 	switch *load {
 	case "read":
 		// The agent has this document ready, so nothing hides the cost of TLS.
 		for read := int64(0); read < *count*megabyte; {
-			read += get(client, *url+"/openapi.json")
+			read += int64(len(kv.Get(client, *url+"/openapi.json")))
 		}
 	case "write":
 		body := []byte(`{"value": "` + strings.Repeat("v", valueBytes) + `"}`)
@@ -47,35 +45,11 @@ func main() {
 	case "connect":
 		// The client keeps no sessions, so each handshake is a full one.
 		for range *count {
-			get(client, *url+"/health/live")
+			kv.Get(client, *url+"/health/live")
 			transport.CloseIdleConnections()
 		}
 	default:
 		log.Fatalf("-load is %q: allowed are read, write and connect", *load)
 	}
-	fmt.Printf("%.2f\n", (cpuMillis(*pid)-before)/float64(*count))
-}
-
-// get returns the size of the answer.
-func get(client *http.Client, url string) int64 {
-	response, err := client.Get(url)
-	if err != nil {
-		log.Fatal(err)
-	}
-	defer response.Body.Close()
-	size, err := io.Copy(io.Discard, response.Body)
-	if err != nil || response.StatusCode != http.StatusOK {
-		log.Fatalf("GET %s: %s, %v", url, response.Status, err)
-	}
-	return size
-}
-
-// cpuMillis reads the CPU clock of another process, which is exact where /proc counts in steps of 10 ms.
-func cpuMillis(pid int) float64 {
-	const schedulerClock = 2 // The clock's id is built as by clock_getcpuclockid(3).
-	var used unix.Timespec
-	if err := unix.ClockGettime(int32(^pid<<3|schedulerClock), &used); err != nil {
-		log.Fatalf("the CPU time of process %d cannot be read: %v", pid, err)
-	}
-	return float64(used.Nano()) / 1e6
+	fmt.Printf("%.2f\n", (usage.CPUMillis(*pid)-before)/float64(*count))
 }
