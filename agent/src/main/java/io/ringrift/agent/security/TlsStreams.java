@@ -2,18 +2,19 @@ package io.ringrift.agent.security;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.security.cert.CertificateException;
-import java.util.function.Consumer;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 
@@ -22,33 +23,56 @@ import javax.net.ssl.SSLHandshakeException;
  * any may close. The stream below must not block a writer. A read that times out loses nothing.
  */
 public final class TlsStreams implements AutoCloseable {
-    /** With TLS's overhead, this fits into one chunk of the image's buffer pool. */
-    private static final int PIECE = 16_000;
+    private static final int MAX_PLAINTEXT = 16_384;
+
+    /** The header and the longest ciphertext that RFC 5246 allows. */
+    private static final int MAX_RECORD = 5 + MAX_PLAINTEXT + 2_048;
 
     private final InputStream rawIn;
     private final OutputStream rawOut;
-    private final SslHandler handler;
-    private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final byte[] received = new byte[PIECE];
+    private final SSLEngine engine;
+    private final byte[] received = new byte[MAX_RECORD];
+
+    /** BoringSSL would copy buffers that are on the heap. Closing frees this, so check {@link #closed} before each use. */
+    private final ByteBuf memory;
+
+    private final ByteBuffer encryptedIn;
+    private final ByteBuffer plainIn;
+    private final ByteBuffer plainOut;
+    private final ByteBuffer encryptedOut;
+    private volatile boolean established;
     private boolean closed;
 
     /** @param peer the other side's address, which a trust manager gets as the engine's peer host */
     public TlsStreams(SslContext context, String peer, InputStream rawIn, OutputStream rawOut) {
         this.rawIn = rawIn;
         this.rawOut = rawOut;
-        this.handler = context.newHandler(ByteBufAllocator.DEFAULT, peer, -1);
-        // The stream below has the timeout.
-        handler.setHandshakeTimeoutMillis(0);
+        this.engine = context.newEngine(ByteBufAllocator.DEFAULT, peer, -1);
+        this.memory = ByteBufAllocator.DEFAULT.directBuffer(4 * MAX_RECORD);
+        this.encryptedIn = emptyBuffer(0);
+        this.plainIn = emptyBuffer(1);
+        this.plainOut = emptyBuffer(2);
+        this.encryptedOut = emptyBuffer(3);
+    }
+
+    private ByteBuffer emptyBuffer(int index) {
+        return memory.nioBuffer(index * MAX_RECORD, MAX_RECORD).slice().limit(0);
     }
 
     /** Returns when the handshake is complete. Call it once, before anything else. */
     public void handshake() throws IOException {
-        run(pipe -> pipe.pipeline().addLast(handler));
-        while (!handler.handshakeFuture().isSuccess()) {
-            if (!receive()) {
+        beginHandshake();
+        while (!established) {
+            if (!decrypt() && !established && !receive()) {
                 throw new EOFException("the other side closed the connection during the TLS handshake");
             }
         }
+    }
+
+    private synchronized void beginHandshake() throws IOException {
+        checkOpen();
+        engine.beginHandshake();
+        flush(engine.getHandshakeStatus());
     }
 
     public InputStream input() {
@@ -61,13 +85,12 @@ public final class TlsStreams implements AutoCloseable {
 
             @Override
             public int read(byte[] into, int from, int length) throws IOException {
-                int count;
-                while ((count = takeDecrypted(into, from, length)) == 0 && length > 0) {
-                    if (!receive()) {
+                while (!plainIn.hasRemaining() && length > 0) {
+                    if (!decrypt() && !receive()) {
                         return -1;
                     }
                 }
-                return count;
+                return takeDecrypted(into, from, length);
             }
         };
     }
@@ -81,10 +104,8 @@ public final class TlsStreams implements AutoCloseable {
 
             @Override
             public void write(byte[] bytes, int from, int length) throws IOException {
-                for (int done = 0; done < length; done += PIECE) {
-                    int start = from + done;
-                    int count = Math.min(PIECE, length - done);
-                    run(pipe -> pipe.writeOutbound(copy(bytes, start, count)));
+                for (int done = 0; done < length; done += MAX_PLAINTEXT) {
+                    send(bytes, from + done, Math.min(MAX_PLAINTEXT, length - done));
                 }
             }
         };
@@ -92,67 +113,108 @@ public final class TlsStreams implements AutoCloseable {
 
     /** Waits for bytes without the lock, so that writers go on. Returns false at the end of the stream. */
     private boolean receive() throws IOException {
-        int count = rawIn.read(received);
-        if (count > 0) {
-            run(pipe -> pipe.writeInbound(copy(received, 0, count)));
+        int room = MAX_RECORD - encryptedIn.remaining();
+        if (room == 0) {
+            throw new SSLException("a TLS record is longer than " + MAX_RECORD + " bytes");
         }
-        return count >= 0;
+        int count = rawIn.read(received, 0, room);
+        if (count < 0) {
+            return false;
+        }
+        synchronized (this) {
+            checkOpen();
+            encryptedIn.compact().put(received, 0, count).flip();
+        }
+        return true;
     }
 
-    private synchronized int takeDecrypted(byte[] into, int from, int length) {
-        int count = 0;
-        while (count < length && channel.inboundMessages().peek() instanceof ByteBuf first) {
-            int part = Math.min(length - count, first.readableBytes());
-            first.readBytes(into, from + count, part);
-            count += part;
-            if (!first.isReadable()) {
-                channel.<ByteBuf>readInbound().release();
-            }
+    /** Decrypts one record into {@link #plainIn}, which must be empty. Returns false if more bytes are needed. */
+    private synchronized boolean decrypt() throws IOException {
+        checkOpen();
+        // BoringSSL may report the end of the handshake only in the call after its last record.
+        if (established && !encryptedIn.hasRemaining()) {
+            return false;
         }
+        try {
+            SSLEngineResult result = engine.unwrap(encryptedIn, plainIn.clear());
+            flush(nextStep(result));
+            return result.bytesConsumed() > 0 || result.getHandshakeStatus() == HandshakeStatus.NEED_WRAP;
+        } catch (SSLException failure) {
+            sendAlert(failure);
+            // For a refused certificate, BoringSSL's own message is only "General OpenSslEngine problem".
+            throw failure.getCause() instanceof CertificateException refusal
+                    ? new SSLHandshakeException(refusal.getMessage(), refusal)
+                    : failure;
+        } finally {
+            plainIn.flip();
+        }
+    }
+
+    private synchronized int takeDecrypted(byte[] into, int from, int length) throws IOException {
+        checkOpen();
+        int count = Math.min(length, plainIn.remaining());
+        plainIn.get(into, from, count);
         return count;
     }
 
-    private ByteBuf copy(byte[] bytes, int from, int length) {
-        return channel.alloc().directBuffer(length).writeBytes(bytes, from, length);
+    private synchronized void send(byte[] bytes, int from, int length) throws IOException {
+        checkOpen();
+        plainOut.clear().put(bytes, from, length).flip();
+        flush(HandshakeStatus.NOT_HANDSHAKING);
     }
 
-    /** Runs one step of the handler, and sends what it has produced. */
-    private synchronized void run(Consumer<EmbeddedChannel> step) throws IOException {
-        if (closed || !channel.isOpen()) {
-            throw new SocketException("the TLS connection is closed");
+    /** Sends {@link #plainOut}, and whatever the protocol itself has to say. */
+    private void flush(HandshakeStatus first) throws IOException {
+        HandshakeStatus step = first;
+        while (step == HandshakeStatus.NEED_WRAP || plainOut.hasRemaining()) {
+            SSLEngineResult result = sendRecord();
+            step = nextStep(result);
+            if (result.bytesProduced() == 0 && plainOut.hasRemaining()) {
+                throw new SSLException("the other side renegotiates TLS, which is not supported");
+            }
         }
+    }
+
+    private SSLEngineResult sendRecord() throws IOException {
+        SSLEngineResult result = engine.wrap(plainOut, encryptedOut.clear());
+        if (result.bytesProduced() > 0) {
+            byte[] record = new byte[result.bytesProduced()];
+            encryptedOut.get(0, record);
+            rawOut.write(record);
+        }
+        return result;
+    }
+
+    /** Tells the other side why the connection ends. */
+    private void sendAlert(SSLException failure) {
         try {
-            step.accept(channel);
-        } catch (DecoderException failed) {
-            SSLException failure = explain(failed);
-            try {
-                // This is the alert that tells the other side why.
-                send();
-            } catch (IOException gone) {
-                failure.addSuppressed(gone);
-            }
-            throw failure;
+            sendRecord();
+        } catch (IOException unsent) {
+            failure.addSuppressed(new IOException("no TLS alert was sent: " + unsent.getMessage()));
         }
-        send();
     }
 
-    /** For a refused certificate, BoringSSL's own message is only "General OpenSslEngine problem". */
-    private static SSLException explain(DecoderException failed) {
-        if (!(failed.getCause() instanceof SSLException cause)) {
-            return new SSLException(failed);
+    private HandshakeStatus nextStep(SSLEngineResult result) throws IOException {
+        if (result.getStatus() == Status.CLOSED) {
+            throw new EOFException("the TLS connection has ended");
         }
-        return cause.getCause() instanceof CertificateException refusal
-                ? new SSLHandshakeException(refusal.getMessage(), refusal)
-                : cause;
+        if (result.getStatus() == Status.BUFFER_OVERFLOW) {
+            throw new SSLException("a TLS record is longer than " + MAX_RECORD + " bytes");
+        }
+        HandshakeStatus step = result.getHandshakeStatus();
+        if (step == HandshakeStatus.FINISHED) {
+            established = true;
+        }
+        while (step == HandshakeStatus.NEED_TASK) {
+            engine.getDelegatedTask().run();
+            step = engine.getHandshakeStatus();
+        }
+        return step;
     }
 
-    private void send() throws IOException {
-        for (ByteBuf record = channel.readOutbound(); record != null; record = channel.readOutbound()) {
-            byte[] bytes = ByteBufUtil.getBytes(record);
-            record.release();
-            if (bytes.length > 0) {
-                rawOut.write(bytes);
-            }
+    private void checkOpen() throws SocketException {
+        if (closed) {
+            throw new SocketException("the TLS connection is closed");
         }
     }
 
@@ -161,9 +223,8 @@ public final class TlsStreams implements AutoCloseable {
     public synchronized void close() {
         if (!closed) {
             closed = true;
-            var _ = channel.close();
-            channel.releaseInbound();
-            channel.releaseOutbound();
+            ReferenceCountUtil.release(engine);
+            memory.release();
         }
     }
 }

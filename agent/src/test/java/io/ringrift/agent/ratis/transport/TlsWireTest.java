@@ -5,23 +5,33 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.ringrift.agent.security.CertificateTrouble;
 import io.ringrift.agent.security.Certificates;
+import io.ringrift.agent.security.TlsStreams;
 import java.io.EOFException;
 import java.io.File;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,6 +119,89 @@ class TlsWireTest {
         certificates.authority("other").issue("other", "stranger", "EC", stranger);
         assertThatThrownBy(() -> connect(agent, sockets("agent", stranger)))
                 .hasMessageContaining("does not chain to ca.crt");
+    }
+
+    @ParameterizedTest(name = "{0}, {1}, {2} bytes at a time")
+    @CsvSource({
+        "OPENSSL, TLSv1.3, 1",
+        "OPENSSL, TLSv1.3, 99999",
+        "OPENSSL, TLSv1.2, 7",
+        "JDK, TLSv1.3, 7",
+        "JDK, TLSv1.2, 99999"
+    })
+    void splitRecordsOfJavasSocketArriveUntilItSaysGoodbye(SslProvider library, String protocol, int piece)
+            throws Exception {
+        byte[] body = new byte[40_000];
+        new Random(1).nextBytes(body);
+        TlsStreams server = serve(library, piece, raw -> {
+            SSLSocket tls = javaSocket(raw, protocol);
+            tls.getOutputStream().write(body);
+            if (protocol.equals("TLSv1.3")) {
+                // This updates the keys of both sides.
+                tls.startHandshake();
+            }
+            tls.getOutputStream().write(42);
+            tls.getOutputStream().write(tls.getInputStream().read());
+            tls.shutdownOutput();
+        });
+
+        assertThat(server.input().readNBytes(body.length)).isEqualTo(body);
+        server.output().write(server.input().read() + 1);
+        assertThat(server.input().read()).isEqualTo(43);
+        assertThatThrownBy(server.input()::read).isInstanceOf(EOFException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "OPENSSL, 1703030020",
+        "OPENSSL, 170303ffff",
+        "OPENSSL, 474554202f",
+        "JDK, 1703030020",
+        "JDK, 1703035000"
+    })
+    void aDamagedRecordEndsTheConnection(SslProvider library, String header) throws Exception {
+        TlsStreams server = serve(library, 1_000, raw -> {
+            javaSocket(raw, "TLSv1.3").getInputStream().read();
+            raw.getOutputStream().write(Arrays.copyOf(HexFormat.of().parseHex(header), 30_000));
+        });
+
+        server.output().write(1);
+        assertThatThrownBy(server.input()::read).isInstanceOf(SSLException.class);
+    }
+
+    /** Returns the server's end after the handshake. Each of its reads gets at most {@code piece} bytes. */
+    private TlsStreams serve(SslProvider library, int piece, ThrowingConsumer<Socket> client) throws Exception {
+        certificates.issue("ca", "peer", "EC", root);
+        try (var port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Socket calling = new Socket(port.getInetAddress(), port.getLocalPort());
+            Socket called = port.accept();
+            called.setSoTimeout((int) TIMEOUT.toMillis());
+            var in = new FilterInputStream(called.getInputStream()) {
+                @Override
+                public int read(byte[] into, int from, int length) throws IOException {
+                    return super.read(into, from, Math.min(length, piece));
+                }
+            };
+            var context = SslContextBuilder.forServer(
+                            root.resolve("tls.crt").toFile(),
+                            root.resolve("tls.key").toFile())
+                    .sslProvider(library);
+            var server = new TlsStreams(context.build(), "client", in, called.getOutputStream());
+            open.addAll(List.of(calling, called, server));
+            Thread.ofPlatform().daemon().start(() -> client.accept(calling));
+            server.handshake();
+            return server;
+        }
+    }
+
+    private SSLSocket javaSocket(Socket raw, String protocol) throws IOException {
+        var context = (JdkSslContext) SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .trustManager(root.resolve("ca.crt").toFile())
+                .build();
+        var tls = (SSLSocket) context.context().getSocketFactory().createSocket(raw, "peer", raw.getPort(), false);
+        tls.setEnabledProtocols(new String[] {protocol});
+        return tls;
     }
 
     private Sockets sockets(String library, Path directory) {
