@@ -461,8 +461,12 @@ public final class RaftHost implements RaftPort {
             tell();
             return;
         }
-        switch (supervision.look(report(), now())) {
-            case LEAVE -> {}
+        RaftReport own = report();
+        switch (supervision.look(own, now())) {
+            case LEAVE -> {
+                tell(own);
+                return;
+            }
             case START_AGAIN -> {
                 log.log(
                         Level.WARNING,
@@ -510,7 +514,10 @@ public final class RaftHost implements RaftPort {
 
     private void tell() {
         reporting.set(false);
-        RaftReport own = report();
+        tell(report());
+    }
+
+    private void tell(RaftReport own) {
         RaftReport now =
                 own.withReach(Optional.ofNullable(peer).flatMap(running -> connections.follow(running, own, now())));
         supervise(now);

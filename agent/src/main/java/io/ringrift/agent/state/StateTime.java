@@ -1,5 +1,6 @@
 package io.ringrift.agent.state;
 
+import static io.ringrift.agent.time.Durations.divide;
 import static io.ringrift.agent.time.Durations.max;
 import static io.ringrift.agent.time.Durations.min;
 
@@ -33,7 +34,7 @@ public record StateTime(Duration time, Duration at, boolean known) {
         if (time.isZero() || (!known && ahead.isPositive())) {
             return new StateTime(wall, now, known);
         }
-        Duration most = since(now).dividedBy(SLEW);
+        Duration most = divide(since(now), SLEW);
         Duration step = ahead.isNegative() ? max(ahead, Duration.ZERO.minus(most)) : min(ahead, most);
         return new StateTime(expected.plus(step), now, known);
     }
@@ -48,7 +49,7 @@ public record StateTime(Duration time, Duration at, boolean known) {
         if (time.isZero() || late.isNegative()) {
             return new StateTime(entry, now, known);
         }
-        return new StateTime(expected.minus(min(late, since(now).dividedBy(GIVE_IN))), now, known);
+        return new StateTime(expected.minus(min(late, divide(since(now), GIVE_IN))), now, known);
     }
 
     /** The leader told that it is {@code told}: as good as an entry, and from one who knows. */
@@ -79,7 +80,7 @@ public record StateTime(Duration time, Duration at, boolean known) {
      * and leads next ends things early; too little ends them late, by a hundredth of the time without an entry.
      */
     public Duration atLeast(Duration now) {
-        return time.isZero() ? Duration.ZERO : on(now).minus(since(now).dividedBy(SLEW));
+        return time.isZero() ? Duration.ZERO : on(now).minus(divide(since(now), SLEW));
     }
 
     private Duration since(Duration now) {

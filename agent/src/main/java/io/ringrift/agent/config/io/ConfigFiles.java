@@ -17,6 +17,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,29 +112,27 @@ final class ConfigFiles {
     }
 
     /** What tells cheaply that a file of the directory changed: equal stamps mean equal content unless both were just written. */
-    static List<String> stampOfDirectory(Path directory) {
+    static List<Object> stampOfDirectory(Path directory) {
         try {
             Path version = versionOf(directory);
             if (!version.equals(directory)) {
                 return List.of(version.toString());
             }
-            List<String> stamps = new ArrayList<>();
-            keyFiles(directory).stream().sorted().forEach(path -> stamps.add(stamp(path)));
-            return stamps;
+            return stampOfNamed(keyFiles(directory).stream().sorted().toList());
         } catch (IOException e) {
             return List.of(reason(e));
         }
     }
 
     /** The same for files that keys name. */
-    static List<String> stampOfNamed(List<Path> files) {
+    static List<Object> stampOfNamed(List<Path> files) {
         return files.stream().map(ConfigFiles::stamp).toList();
     }
 
-    private static String stamp(Path path) {
+    private static Object stamp(Path path) {
         try {
             BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
-            return path + " " + attributes.fileKey() + " " + attributes.lastModifiedTime() + " " + attributes.size();
+            return Arrays.asList(path, attributes.fileKey(), attributes.lastModifiedTime(), attributes.size());
         } catch (IOException e) {
             return path + " " + reason(e);
         }

@@ -15,11 +15,11 @@ final class Watched<T> {
      */
     private static final int LOOKS_UNTIL_STAMPS_ARE_TRUSTED = 8;
 
-    private final Supplier<List<String>> stamp;
+    private final Supplier<List<?>> stamp;
     private final Supplier<T> read;
     private final Consumer<T> listener;
 
-    private List<String> lastStamp = List.of("never looked at");
+    private List<?> lastStamp = List.of("never looked at");
     private int looksSinceChange;
     private Optional<T> lastRead = Optional.empty();
     private Optional<T> told = Optional.empty();
@@ -29,7 +29,7 @@ final class Watched<T> {
      * @param stamp cheap; another one whenever the content is another one, but for two writes right after each other
      * @param read the content
      */
-    Watched(Supplier<List<String>> stamp, Supplier<T> read, Consumer<T> listener) {
+    Watched(Supplier<List<?>> stamp, Supplier<T> read, Consumer<T> listener) {
         this.stamp = stamp;
         this.read = read;
         this.listener = listener;
@@ -37,7 +37,7 @@ final class Watched<T> {
 
     /** Reads if anything can have changed; blocks. A content counts when it was read twice in a row. */
     void look() {
-        List<String> newStamp = stamp.get();
+        List<?> newStamp = stamp.get();
         looksSinceChange = newStamp.equals(lastStamp) ? looksSinceChange + 1 : 0;
         lastStamp = newStamp;
         if (looksSinceChange > LOOKS_UNTIL_STAMPS_ARE_TRUSTED) {

@@ -26,6 +26,7 @@ public final class ElectionBackoff {
     /** Many times what a heartbeat costs before its code is compiled, so that heartbeats leave CPU for the rest. */
     private static final Duration CPU_BETWEEN_HEARTBEATS = Duration.ofMillis(10);
 
+    private static final Duration LONGEST_HEARTBEAT_INTERVAL = MOST.dividedBy(8);
     private static final long HALVED_AFTER_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long LASTING_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -58,7 +59,8 @@ public final class ElectionBackoff {
      */
     public Duration heartbeatInterval() {
         return Durations.max(
-                usual.dividedBy(2), Durations.min(slowdown.timeFor(CPU_BETWEEN_HEARTBEATS), MOST.dividedBy(8)));
+                Durations.divide(usual, 2),
+                Durations.min(slowdown.timeFor(CPU_BETWEEN_HEARTBEATS), LONGEST_HEARTBEAT_INTERVAL));
     }
 
     /** A voter has answered a request for a vote or pre-vote. */

@@ -63,7 +63,10 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
     private final AtomicReference<TermIndex> askedToStandAt = new AtomicReference<>();
     private volatile long due;
     private volatile Beat heard = new Beat(new byte[0], AppendEntriesRequestProto.getDefaultInstance());
+    private volatile Reply lastReply;
     private volatile boolean closed;
+
+    private record Reply(AppendEntriesReplyProto plain, long extension, long health, AppendEntriesReplyProto whole) {}
 
     /** What was read from the body of a beat: the very same comes again and again. */
     private record Beat(byte[] body, AppendEntriesRequestProto request) {}
@@ -314,8 +317,18 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
             health().probeLinks(this);
         }
         long own = health().own().map(VoterHealth::encode).orElse(0L);
-        return server.appendEntriesAsync(request)
-                .thenApply(reply -> ExtraField.HEALTH.add(ExtraField.LEASE_EXTENSION.add(reply, extension), own));
+        return server.appendEntriesAsync(request).thenApply(reply -> withExtraFields(reply, extension, own));
+    }
+
+    /** Replies to a repeated heartbeat are equal, and comparing one is cheaper than building it. */
+    private AppendEntriesReplyProto withExtraFields(AppendEntriesReplyProto plain, long extension, long health) {
+        Reply last = lastReply;
+        if (last != null && last.extension == extension && last.health == health && last.plain.equals(plain)) {
+            return last.whole;
+        }
+        AppendEntriesReplyProto whole = ExtraField.HEALTH.add(ExtraField.LEASE_EXTENSION.add(plain, extension), health);
+        lastReply = new Reply(plain, extension, health, whole);
+        return whole;
     }
 
     private CompletableFuture<AppendEntriesReplyProto> store(AppendEntriesRequestProto request) throws IOException {
