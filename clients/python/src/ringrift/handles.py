@@ -225,8 +225,19 @@ def _close_at_exit() -> None:
         _close_all()
     else:
         # Those threads may wait for the main thread's end, so it must not wait for them here.
-        with suppress(RuntimeError):  # Early releases of Python 3.12 start no thread now. `atexit` calls this again.
+        try:
             threading.Thread(target=_close_after_host, name=_EXIT_THREAD, daemon=False).start()
+        except RuntimeError:  # Early releases of Python 3.12 start no thread now. `atexit` then waits for the stop.
+            for handle in _open.copy():
+                if not handle.done:
+                    handle._loop.call_soon_threadsafe(_stop_after_host, handle)
+
+
+def _stop_after_host(handle: Handle) -> None:
+    if _host_runs():
+        handle._loop.call_later(_POLL_SECONDS, _stop_after_host, handle)
+    else:
+        handle._stop()
 
 
 def _close_after_host() -> None:
