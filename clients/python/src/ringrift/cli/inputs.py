@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from ..values import describe
+from .tables import ExactNumber
 
 FENCES = ("```", "~~~")
 _MAX_BYTES = 2**30
@@ -96,7 +97,7 @@ def _not_json(text: str, position: int = 0) -> str | None:
 def parse_configs(text: str, source: str) -> list[dict[str, Any]]:
     """The configs in one JSON object, in a list of objects, or in JSON Lines."""
     allowed = """expected a JSON object such as '{"epochs": 3}', a list of them, JSON Lines, or CSV"""
-    decoder = json.JSONDecoder(object_pairs_hook=_object, parse_float=_Written, parse_constant=_Written)
+    decoder = json.JSONDecoder(object_pairs_hook=_object, parse_float=ExactNumber, parse_constant=ExactNumber)
     configs: list[dict[str, Any]] = []
     end = 0
     while (start := _skip_blanks(text, end)) < len(text):
@@ -133,13 +134,6 @@ def read_value(argument: str) -> str:
     return text
 
 
-class _Written(float):
-    """A number that is checked once its field is known."""
-
-    def __init__(self, text: str) -> None:
-        self.text = text
-
-
 def _object(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     document: dict[str, Any] = {}
     for name, value in pairs:
@@ -150,9 +144,10 @@ def _object(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
 
 
 def _numbers(field: str, value: Any) -> Any:
+    """Checks numbers only now, when their field is known."""
     if isinstance(value, list):
         return [_numbers(field, entry) for entry in value]
-    return read_float(repr(field), value.text) if isinstance(value, _Written) else value
+    return read_float(repr(field), value.text) if isinstance(value, ExactNumber) else value
 
 
 def read_float(field: str, text: str) -> float:
