@@ -19,13 +19,14 @@ from .leadership import Lead
 from .locks import AsyncLock
 from .model import Leader, Member, read
 from .names import check_node
+from .older_agents import newer_route
 from .process.tree import refuse_on_windows
 from .settings import Settings, host_name
 from .signals import delaying_sigterm, on_signals
 from .tokens import own_node
 from .transport import Transport, segment
 from .unawaited import require_await
-from .work import AsyncWork, Seconds, newer_route
+from .work import AsyncWork, Seconds
 from .worker import Work, Worker
 from .worker.execution import Handler
 from .worker.inline import InlineHandler

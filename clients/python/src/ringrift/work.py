@@ -15,9 +15,7 @@ from .errors import InvalidRequest, RaftDisabled, RingRiftError, UpgradePending
 from .model import BulkResult, SweepRecord, WorkId, WorkItem, WorkStatus, WorkType, id_of, read
 from .model import Seconds as Seconds
 from .names import check_node, check_type
-from .older_agents import WITHOUT_HEARTBEATS as WITHOUT_HEARTBEATS
-from .older_agents import is_unknown as is_unknown
-from .older_agents import newer_route as newer_route
+from .older_agents import is_unknown, newer_route
 from .output.reader import OutputReader
 from .sweep.bulk import change_chosen, ids_of
 from .sweep.feed import follow
@@ -28,8 +26,7 @@ from .sweep.records import all_records, require_record
 from .sweep.results import collected_results, kept_results
 from .sweep.submitter import Submitter
 from .sweep.window import DEFAULT_WINDOW
-from .transport import Request as Request
-from .transport import segment
+from .transport import Request, segment
 from .values import as_config
 
 if TYPE_CHECKING:

@@ -16,10 +16,10 @@ from ..errors import (
     WrongState,
 )
 from ..model import WorkItem, read
+from ..older_agents import WITHOUT_HEARTBEATS, is_unknown, newer_route
 from ..output.fields import work_log
-from ..transport import ANSWER_SECONDS, segment, warn_once
+from ..transport import ANSWER_SECONDS, Request, segment, warn_once
 from ..values import cut
-from ..work import WITHOUT_HEARTBEATS, Request, is_unknown, newer_route
 from .results import ResultBatcher
 
 # An agent refuses a request with one of these if the attempt is over.

@@ -13,8 +13,8 @@ from typing import Any
 
 from ..errors import ApiError, Forbidden, Internal, InvalidRequest, LimitExceeded, RingRiftError, UpgradePending
 from ..model import WorkItem, read
-from ..transport import warn_once
-from ..work import Request, is_unknown
+from ..older_agents import is_unknown
+from ..transport import Request, warn_once
 from .backoff import Backoff
 from .claim import Claim
 from .outcome import Outcome

@@ -21,8 +21,7 @@ from typing import BinaryIO
 from ..errors import Forbidden, NotFound, RingRiftError
 from ..model import WorkItem, read
 from ..settings import Settings
-from ..transport import segment
-from ..work import Request
+from ..transport import Request, segment
 from .claim import Claim
 from .mailbox import scratch_directory
 

@@ -10,8 +10,8 @@ from typing import Any
 
 from ..errors import ApiError, NotFound
 from ..model import WorkItem
+from ..transport import Request
 from ..values import encode
-from ..work import Request
 
 _MAX_ITEMS = 32
 _MAX_BYTES = 16 * 1024
