@@ -11,6 +11,7 @@ T = TypeVar("T")
 
 Seconds = float | timedelta
 WorkStatus = Literal["pending", "claimed", "running", "completed", "failed", "cancelled"]
+ENDED = ("completed", "failed", "cancelled")
 
 
 def read(kind: type[T], document: Mapping[str, Any]) -> T:
@@ -144,7 +145,7 @@ class WorkItem:
     @property
     def is_over(self) -> bool:
         """Whether it is completed, has failed for good or was cancelled."""
-        return self.status in ("completed", "failed", "cancelled")
+        return self.status in ENDED
 
 
 WorkId = str | WorkItem

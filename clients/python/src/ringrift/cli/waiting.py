@@ -12,7 +12,7 @@ from typing import Any
 
 from ..aio import AsyncClient
 from ..errors import NotFound
-from ..model import SweepRecord, WorkItem
+from ..model import ENDED, SweepRecord, WorkItem
 from ..names import check_type
 from ..sweep.feed import follow
 from ..sweep.filters import WorkFilter
@@ -29,7 +29,6 @@ from .tables import as_json
 CUT_SHORT = 141
 _COUNT_SECONDS = 1
 _FAILURES_SHOWN = 20
-_ENDS = ("completed", "failed", "cancelled")
 
 log = logging.getLogger("ringrift")
 
@@ -78,8 +77,8 @@ class Outcomes:
         whole = {record.name for record in self.records}
         counts = Counter(status for one, status in self.statuses.items() if one.rpartition("-")[0] not in whole)
         for record in self.records:
-            counts.update({status: getattr(record, status) for status in _ENDS})
-        parts = [f"{counts[status]} {status}" for status in _ENDS if counts[status]]
+            counts.update({status: getattr(record, status) for status in ENDED})
+        parts = [f"{counts[status]} {status}" for status in ENDED if counts[status]]
         summary = ", ".join(parts + [f"{self.unfinished} {self.why_unfinished}"] * bool(self.unfinished))
         if counts["failed"] and (chosen.sweep or chosen.prefix):
             summary += f". To run them again: ringrift work retry --status failed {chosen.options}"
@@ -148,7 +147,7 @@ async def _follow_filter(
     ignores_forgotten: bool,
 ) -> None:
     follower = FilterFollower(client.request, chosen, progress, brief=not outcomes.prints_results)
-    needed = ("failed", "cancelled") if ignores_forgotten else _ENDS
+    needed = ("failed", "cancelled") if ignores_forgotten else ENDED
     finder = GapFinder(client.request, chosen, has_results=outcomes.prints_results, needed=needed)
     try:
         async with aclosing(follower.run(until)) as batches:

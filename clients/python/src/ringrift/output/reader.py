@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import Any, Literal
 
 from ..errors import RingRiftError
+from ..model import ENDED
 from ..older_agents import newer_route
 from ..transport import Request, segment
 
@@ -17,7 +18,6 @@ _POLL_SECONDS = 1.0
 # After a timeout or a lost lease the job still prints while it is stopped.
 _POLLS_AFTER_CUT_OFF = 8
 _BEYOND_THE_END = 2**53 - 1
-_FINISHED = ("completed", "failed", "cancelled")
 
 
 @dataclass(frozen=True)
@@ -82,7 +82,7 @@ class OutputReader:
                 extra_polls += 1
             elif page["ended"] or current == 0:
                 following = None if attempt is not None else await self._attempt_after(current)
-                if following is not None or attempt is not None or page["status"] in _FINISHED:
+                if following is not None or attempt is not None or page["status"] in ENDED:
                     for piece in _notes(page):
                         yield piece
                     if following is None:

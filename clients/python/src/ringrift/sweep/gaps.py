@@ -9,7 +9,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 
 from ..errors import NotFound
-from ..model import SweepRecord, WorkItem
+from ..model import ENDED, SweepRecord, WorkItem
 from ..transport import Request, segment
 from .feed import READS_AT_ONCE
 from .filters import WorkFilter
@@ -26,12 +26,7 @@ class GapFinder:
     """
 
     def __init__(
-        self,
-        request: Request,
-        chosen: WorkFilter,
-        *,
-        has_results: bool,
-        needed: Collection[str] = ("completed", "failed", "cancelled"),
+        self, request: Request, chosen: WorkFilter, *, has_results: bool, needed: Collection[str] = ENDED
     ) -> None:
         self._request = request
         self._chosen = chosen

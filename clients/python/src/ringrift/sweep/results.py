@@ -8,7 +8,7 @@ from contextlib import aclosing
 from typing import Any
 
 from ..errors import NotFound, ResultsMissing
-from ..model import WorkItem
+from ..model import ENDED, WorkItem
 from ..names import check_type
 from ..transport import Request
 from .filters import WorkFilter
@@ -26,7 +26,7 @@ async def kept_results(
     items = [item async for item in chosen.items(request, status=None if records else status)]
     ended = sorted((item for item in items if item.is_over), key=by_number)
     yield [item for item in ended if status in (None, item.status)]
-    needed = [one for one in ("completed", "failed", "cancelled") if status in (None, one)]
+    needed = [one for one in ENDED if status in (None, one)]
     finder = GapFinder(request, chosen, has_results=True, needed=needed)
     for item in ended:
         finder.add(item)

@@ -12,7 +12,7 @@ from collections.abc import AsyncGenerator, AsyncIterable, AsyncIterator, Iterab
 from contextlib import contextmanager, suppress
 
 from ..errors import NotFound, RingRiftError, UpgradePending
-from ..model import WorkItem
+from ..model import ENDED, WorkItem
 from ..names import unknown_type
 from ..transport import Request
 from .background import Heartbeat, Repeater
@@ -258,7 +258,7 @@ class Window:
         ):
             cause = "Was the sweep collected or released by somebody else, or a backup restored?"
             self._stalls.say_once("lost", f"Items such as {again[0]} were forgotten unread, and run again. {cause}")
-        earlier = [one["work_id"] for one in receipts if one["status"] in ("completed", "failed", "cancelled")]
+        earlier = [one["work_id"] for one in receipts if one["status"] in ENDED]
         await self._note(await self._follower.read(earlier))
 
     async def _collect(self, wait: int) -> None:
