@@ -57,7 +57,7 @@ class EventReader:
 async def cluster_changes(transport: Transport) -> AsyncIterator[Leader | Member]:
     """The present leader and members, and then every change of them. Goes on after whatever happens to agents and connections."""
     reader = EventReader()
-    known: dict[str, Leader | Member] = {}
+    known: dict[str, object] = {}
     failures = 0
     while True:
         headers = {"Last-Event-ID": reader.last_id} if reader.last_id else {}
@@ -86,13 +86,10 @@ def _change(event: Event) -> Leader | Member | None:
     return None
 
 
-def _differs(known: dict[str, Leader | Member], change: Leader | Member) -> bool:
+def _differs(known: dict[str, object], change: Leader | Member) -> bool:
     """A stream that begins anew tells the present state once more."""
     name = f"member {change.node_id}" if isinstance(change, Member) else "leader"
+    state = change.state if isinstance(change, Member) else (change.leader, change.epoch)
     before = known.get(name)
-    known[name] = change
-    if isinstance(before, Member) and isinstance(change, Member):
-        return before.state != change.state
-    if isinstance(before, Leader) and isinstance(change, Leader):
-        return (before.leader, before.epoch) != (change.leader, change.epoch)
-    return True
+    known[name] = state
+    return state != before
