@@ -96,11 +96,11 @@ class IsolatedExecution(SupervisedExecution):
             # Its helpers, such as the workers of a DataLoader, must live until it has saved its state.
             self._tree.terminate_main()
         else:
-            self._terminate()
+            super().interrupt()
 
     def interrupt(self) -> None:
         self._send({"interrupted": True, "over": self._work.over})
-        self._terminate()
+        super().interrupt()
 
     async def _run(self) -> Outcome:
         try:

@@ -39,10 +39,12 @@ class SupervisedExecution(ABC):
     async def _run(self) -> Outcome: ...
 
     def announce_shutdown(self) -> None:
-        self._terminate()
+        self.interrupt()
 
     def interrupt(self) -> None:
-        self._terminate()
+        self._must_end = True
+        if self._tree is not None:
+            self._tree.terminate()
 
     def kill(self) -> None:
         self._must_end = True
@@ -51,11 +53,6 @@ class SupervisedExecution(ABC):
 
     def stack(self) -> str:
         return ""
-
-    def _terminate(self) -> None:
-        self._must_end = True
-        if self._tree is not None:
-            self._tree.terminate()
 
     async def _start(
         self, command: Sequence[str], environment: Mapping[str, str], pass_fds: Sequence[int] = ()
