@@ -104,14 +104,9 @@ class Settings:
             return environment.get(name, "").strip() or None
 
         # A file comes first: where it is replaced, the variable beside it is of the past.
-        file = variable("RINGRIFT_CLUSTER_AUTH_TOKEN_FILE")
-        credential = (
-            Credential(token=token)
-            if token
-            else Credential(file=Path(file))
-            if file
-            else Credential(token=variable("RINGRIFT_CLUSTER_AUTH_TOKEN"))
-        )
+        file = None if token else variable("RINGRIFT_CLUSTER_AUTH_TOKEN_FILE")
+        token = token or variable("RINGRIFT_CLUSTER_AUTH_TOKEN")
+        credential = Credential(file=Path(file)) if file else Credential(token=token)
         node = node_id or variable("RINGRIFT_NODE_ID")
         if node is not None and not NODE_ID.fullmatch(node):
             raise ConfigurationError(
