@@ -53,8 +53,7 @@ def _hints(page: Page, parsed: Arguments) -> list[Piece]:
     elif not page["parts"]:
         why = "it printed nothing, or its output was not kept" if page["ended"] else "it has printed nothing yet"
         hints.append(f"attempt {page['attempt']} has no output: {why}")
-        if page["enabled"]:
-            hints.append("the output of subprocesses and C libraries is captured only with isolate=True")
+        hints.append("the output of subprocesses and C libraries is captured only with isolate=True")
     others = [str(number) for number in page["attempts"] if number != page["attempt"]]
     if others and (parsed.attempt is None or not page["parts"]):
         hints.append(f"this is attempt {page['attempt']}; --attempt shows {', '.join(others)}")

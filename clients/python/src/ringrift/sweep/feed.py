@@ -46,12 +46,12 @@ class Feed:
         self._cursor: str | None = None
 
     async def skip_to_now(self) -> None:
-        self._cursor = (await self._get("now", 0, timeout=30.0 if self._cursor is None else None))["cursor"]
+        self._cursor = (await self._get("now", 0))["cursor"]
 
     async def poll(self, wait: int) -> News:
         """Once an agent has answered, this outlasts any outage."""
         try:
-            page = await self._get(self._cursor, wait, timeout=30.0 if self._cursor is None else None)
+            page = await self._get(self._cursor, wait)
         except CursorExpired:
             await self.skip_to_now()
             return News(missed=True)
@@ -60,7 +60,8 @@ class Feed:
         ended = [read(WorkItem, {"config": None, **item}) for item in page["items"]]
         return News(ended, missed=page["missed"], more=page["more"])
 
-    async def _get(self, cursor: str | None, wait: int, timeout: float | None) -> Any:
+    async def _get(self, cursor: str | None, wait: int) -> Any:
+        timeout = 30.0 if self._cursor is None else None
         query = {**self.chosen.query, **self._query, "cursor": cursor, "wait_seconds": wait}
         return await newer_route(
             self._request("GET", "/work-ended", query=query, timeout=timeout), "follow a sweep, which needs 0.3.0"
@@ -93,13 +94,13 @@ class Follower:
                 return News(rest.ended, news.gone | rest.gone)
         return news
 
-    async def read(self, ids: Sequence[str], timeout: float | None = None) -> News:
+    async def read(self, ids: Sequence[str]) -> News:
         """Asks for each item, for those that may have ended before the feed began."""
         news = News()
 
         async def one(work_id: str) -> None:
             try:
-                item = read(WorkItem, await self._request("GET", f"/work/{segment(work_id)}", timeout=timeout))
+                item = read(WorkItem, await self._request("GET", f"/work/{segment(work_id)}", timeout=None))
             except NotFound as missing:
                 self._close(work_id)
                 news.gone[work_id] = missing

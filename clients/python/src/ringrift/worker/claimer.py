@@ -47,7 +47,7 @@ class Claimer:
         types: Sequence[str],
         running: Callable[[str], int],
         halted: asyncio.Future[Any],
-        batcher: ResultBatcher | None = None,
+        batcher: ResultBatcher,
     ) -> None:
         self._batcher = batcher
         self._request = request
