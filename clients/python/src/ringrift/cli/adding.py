@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import asyncio
 import itertools
 import logging
 import re
@@ -19,7 +18,7 @@ from ..aio import AsyncClient
 from ..errors import RingRiftError
 from ..model import WorkItem, read
 from ..names import unknown_type
-from ..sweep.feed import READS_AT_ONCE
+from ..sweep.feed import read_each
 from ..sweep.progress import ProgressLine
 from ..sweep.submitter import Document, Submitter, refuse_other_work
 from ..sweep.sweep_submitter import SweepSubmitter
@@ -285,10 +284,7 @@ async def _whole_items(client: AsyncClient, answers: list[Document]) -> list[Any
             return read(WorkItem, answer) if "work_type" in answer else await client.work.get(answer["work_id"])
         return answer
 
-    items: list[Any] = []
-    for start in range(0, len(answers), READS_AT_ONCE):
-        items += await asyncio.gather(*map(whole, answers[start : start + READS_AT_ONCE]))
-    return items
+    return await read_each(whole, answers)
 
 
 async def _warn_of_new_type(client: AsyncClient, work_id: str, suggestion: str | None) -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import json
 from collections.abc import Sequence
 from contextlib import suppress
@@ -11,7 +10,7 @@ from typing import Any
 from ..errors import Forbidden, NotFound
 from ..transport import Request, segment
 from ..values import encode
-from .feed import READS_AT_ONCE
+from .feed import read_each
 
 
 def _number(text: str) -> int | float:
@@ -37,7 +36,4 @@ async def with_stored_configs(request: Request, items: Sequence[dict[str, Any]])
                 return {**item, "config": stored}
         return item
 
-    result: list[dict[str, Any]] = []
-    for start in range(0, len(items), READS_AT_ONCE):
-        result += await asyncio.gather(*map(replaced, items[start : start + READS_AT_ONCE]))
-    return result
+    return await read_each(replaced, items)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import os
 import time
-from collections.abc import AsyncIterator, Collection, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Collection, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
@@ -118,6 +118,13 @@ class Follower:
         was_open = work_id in self.open
         self.open.pop(work_id, None)
         return was_open
+
+
+async def read_each(read_one: Callable[[Any], Awaitable[Any]], items: Sequence[Any]) -> list[Any]:
+    answers: list[Any] = []
+    for start in range(0, len(items), READS_AT_ONCE):
+        answers += await asyncio.gather(*map(read_one, items[start : start + READS_AT_ONCE]))
+    return answers
 
 
 async def follow(request: Request, ids: Collection[str], wait: int = IDLE_SECONDS) -> AsyncIterator[News]:
