@@ -10,6 +10,7 @@ import time
 from collections import deque
 from collections.abc import AsyncGenerator, AsyncIterable, AsyncIterator, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
+from dataclasses import dataclass
 
 from ..errors import NotFound, RingRiftError, UpgradePending
 from ..model import ENDED, WorkItem
@@ -40,6 +41,7 @@ def new_name(work_type: str) -> str:
     return f"{re.sub(r'[^A-Za-z0-9_.]+', '-', work_type)[:80].strip('-') or 'sweep'}-{secrets.token_hex(5)}"
 
 
+@dataclass(eq=False)
 class Window:
     """The cluster holds each result until the caller has it, so a slow or absent caller loses none.
 
@@ -52,24 +54,16 @@ class Window:
     :param ahead: the same items once more, if their source can be read twice
     """
 
-    def __init__(
-        self,
-        request: Request,
-        name: str,
-        size: int,
-        progress: ProgressLine,
-        *,
-        ordered: bool,
-        resumable: bool,
-        ahead: Iterable[Document] | None = None,
-    ) -> None:
-        self.name = name
-        self._request = request
-        self._size = size
-        self._progress = progress
-        self._ordered = ordered
-        self._resumable = resumable
-        self._ahead = ahead
+    request: Request
+    name: str
+    size: int
+    progress: ProgressLine
+    ordered: bool
+    resumable: bool
+    ahead: Iterable[Document] | None
+
+    def __post_init__(self) -> None:
+        request, name, progress = self.request, self.name, self.progress
         self._submitter = SweepSubmitter(request, name, progress.total, progress, holds=True, reads=True)
         self._follower = Follower(request, f"{name}-")
         self._stalls = StallReporter(request, progress)
@@ -124,7 +118,7 @@ class Window:
     async def step(self) -> list[WorkItem]:
         """Acknowledges what was delivered, submits what was taken, and waits a while for items to end."""
         self._heartbeat.note_alive()
-        self._progress.draw()
+        self.progress.draw()
         await self._acknowledge()
         await self._submit()
         await self._note_receipts()
@@ -134,7 +128,7 @@ class Window:
             await self._collect(0 if can_go_on else ROOM_SECONDS if is_full else IDLE_SECONDS)
             ready = self._ready()
         if ready:
-            self._progress.clear()
+            self.progress.clear()
             self._returned_count += len(ready)
             self._is_caller_busy = True
         return ready
@@ -151,13 +145,13 @@ class Window:
             task.stop()
         if not self._started:
             return
-        self._progress.finish()
+        self.progress.finish()
         self._submitter.announce()
         # A loop such as zip(configs, results) never asks for more after the last result.
-        is_unread = self._progress.done > self._delivered_count + 1
-        if self._resumable and (self._follower.open or self._receipts or is_unread):
+        is_unread = self.progress.done > self._delivered_count + 1
+        if self.resumable and (self._follower.open or self._receipts or is_unread):
             options = self.selection.options
-            self._progress.warn(
+            self.progress.warn(
                 f"The submitted items of {self.name} keep running, and their results are held. Use this name again to continue, "
                 f"or: ringrift work cancel {options}"
                 + f"; ringrift work release {options}"
@@ -165,7 +159,7 @@ class Window:
             )
         if not self.is_done:
             with suppress(RingRiftError, asyncio.TimeoutError):
-                await asyncio.wait_for(self._acknowledge() if self._resumable else self._abandon(), _LEAVE_SECONDS)
+                await asyncio.wait_for(self._acknowledge() if self.resumable else self._abandon(), _LEAVE_SECONDS)
 
     async def run(self, items: Iterable[Document] | AsyncIterable[Document]) -> AsyncGenerator[WorkItem, None]:
         """The whole cycle, for callers on the event loop."""
@@ -186,7 +180,7 @@ class Window:
     @property
     def _has_room(self) -> bool:
         in_window = self._taken_count - self._returned_count
-        return not self._exhausted and in_window < self._size and self._submitter.fits_one_request
+        return not self._exhausted and in_window < self.size and self._submitter.fits_one_request
 
     @contextmanager
     def _taking(self) -> Iterator[None]:
@@ -200,30 +194,30 @@ class Window:
     def _add(self, item: Document | None) -> None:
         if item is None:
             self._exhausted = True
-            self._progress.total = self._taken_count
+            self.progress.total = self._taken_count
         else:
             self._taken_count += 1
             self._taken.append(item)
 
     async def _start(self) -> None:
         await self._follower.feed.skip_to_now()
-        self._stalls.suggestion = await unknown_type(self._request, self._taken[0]["work_type"])
-        if self._resumable:
-            await self._submitter.compare(self._taken[0], self._ahead)
+        self._stalls.suggestion = await unknown_type(self.request, self._taken[0]["work_type"])
+        if self.resumable:
+            await self._submitter.compare(self._taken[0], self.ahead)
         self._stalls.old_failures = self._submitter.earlier.failed_attempts if self._submitter.earlier else 0
         self._stalls.note_result()
         self._started = True
 
     async def _acknowledge(self) -> None:
         if self._delivered:
-            await change_many(self._request, "acknowledge", self._delivered)
+            await change_many(self.request, "acknowledge", self._delivered)
             self._delivered = []
 
     async def _abandon(self) -> None:
         """Running items may be hours into their work, so they finish."""
         if self._unfinished:
-            await change_many(self._request, "cancel", None, prefix=f"{self.name}-", status="pending")
-        await change_many(self._request, "acknowledge", None, prefix=f"{self.name}-")
+            await change_many(self.request, "cancel", None, prefix=f"{self.name}-", status="pending")
+        await change_many(self.request, "acknowledge", None, prefix=f"{self.name}-")
 
     async def _submit(self) -> None:
         async with self._submitting:
@@ -234,7 +228,7 @@ class Window:
             while self._taken and self._submitter.fits_one_request:
                 self._submitter.add(item := self._taken.popleft())
                 self._unfinished[item["work_id"]] = item
-                if self._ordered:
+                if self.ordered:
                     self._order.append(item["work_id"])
             if self._exhausted and not self._taken:
                 self._submitter.note_end()
@@ -248,7 +242,7 @@ class Window:
                 await self._submit()
             except RingRiftError as refusal:
                 self._refusal = refusal
-                self._progress.warn(f"The items of {self.name} cannot be submitted: {refusal}")
+                self.progress.warn(f"The items of {self.name} cannot be submitted: {refusal}")
 
     async def _note_receipts(self) -> None:
         receipts, self._receipts = self._receipts, []
@@ -291,14 +285,14 @@ class Window:
         for item in [*news.ended, *(self._deleted(one) for one in news.gone if one not in forgotten)]:
             del self._unfinished[item.work_id]
             self._ended[item.work_id] = item
-            self._progress.done += 1
-            self._progress.failed += item.status != "completed"
+            self.progress.done += 1
+            self.progress.failed += item.status != "completed"
 
     async def _forgotten(self, gone: Mapping[str, NotFound]) -> set[str]:
         """Tells forgotten items from deleted ones. The record is surer than the agent's memory of single ids."""
         if self._submitter.has_record:
             with suppress(UpgradePending):
-                if (record := await find_record(self._request, self.name, None)) is None:
+                if (record := await find_record(self.request, self.name, None)) is None:
                     return set()
                 if not record.deleted:
                     return set(gone)
@@ -316,11 +310,11 @@ class Window:
         if self._submitter.refusal is not None and not self._follower.open and not self._receipts:
             self._stalls.say_once("room", f"No item of {self.name} can be added yet. {self._submitter.refusal}")
         if self._submitter.has_record and not self._stalls.has_shown_error:
-            self._stalls.show_error(filter(None, [await find_record(self._request, self.name)]))
+            self._stalls.show_error(filter(None, [await find_record(self.request, self.name)]))
         await self._stalls.explain(self.selection)
 
     def _ready(self) -> list[WorkItem]:
-        if not self._ordered:
+        if not self.ordered:
             ready, self._ended = list(self._ended.values()), {}
             return ready
         ready = []

@@ -9,6 +9,7 @@ import time
 import uuid
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 from typing import Any
 
 from ..errors import ApiError, Forbidden, Internal, InvalidRequest, LimitExceeded, RingRiftError, UpgradePending
@@ -34,27 +35,22 @@ _TOO_OLD = (
 NOT_BEGUN = "its worker had no time for it"
 
 
+@dataclass(eq=False)
 class Claimer:
     """
     :param running: counts the items of a type whose code runs in this worker
     :param halted: is done when no more work is wanted
     """
 
-    def __init__(
-        self,
-        request: Request,
-        node_id: str,
-        types: Sequence[str],
-        running: Callable[[str], int],
-        halted: asyncio.Future[Any],
-        batcher: ResultBatcher,
-    ) -> None:
-        self._batcher = batcher
-        self._request = request
-        self._node_id = node_id
-        self._running = running
-        self._halted = halted
-        self._backoffs = {work_type: Backoff() for work_type in sorted(types)}
+    request: Request
+    node_id: str
+    types: Sequence[str]
+    running: Callable[[str], int]
+    halted: asyncio.Future[Any]
+    batcher: ResultBatcher
+
+    def __post_init__(self) -> None:
+        self._backoffs = {work_type: Backoff() for work_type in sorted(self.types)}
         self._fenced: bool | None = None
         self._too_old_until = -math.inf
         self._found_work = False
@@ -78,7 +74,7 @@ class Claimer:
 
     def claim_of(self, document: Mapping[str, Any]) -> Claim:
         self._fenced = "attempt" in document
-        return Claim(self._request, self._node_id, read(WorkItem, document), self._batcher)
+        return Claim(self.request, self.node_id, read(WorkItem, document), self.batcher)
 
     async def claim(self, most: int, wait_seconds: int) -> list[Claim]:
         """Claims up to `most` items. If all types rest, it only tells the agent so, for the pending reason."""
@@ -129,7 +125,7 @@ class Claimer:
         spared = [claim for claim in last if self._spares(claim.item.work_type)]
         await asyncio.gather(*(claim.release(NOT_BEGUN) for claim in spared))
         if spared and len(spared) == len(claims):
-            await asyncio.wait([self._halted], timeout=_FAILING_WAIT_SECONDS)
+            await asyncio.wait([self.halted], timeout=_FAILING_WAIT_SECONDS)
         return [claim for claim in claims if claim not in spared]
 
     def _spares(self, work_type: str) -> bool:
@@ -149,7 +145,7 @@ class Claimer:
             held = counts.get("claimed", 0) + counts.get("running", 0)
             self._has_unfinished |= held + counts.get("pending", 0) > 0
             # An item that is being reported counts as another's. That only delays a last attempt.
-            ours = self._running(name) + sum(claim.item.work_type == name for claim in claimed)
+            ours = self.running(name) + sum(claim.item.work_type == name for claim in claimed)
             self._take_in(name, counts.get("completed", 0), held > ours)
 
     def _take_in(self, work_type: str, completed: int, others_hold: bool) -> None:
@@ -165,30 +161,30 @@ class Claimer:
     async def _counts(self, work_type: str) -> Mapping[str, int]:
         """How many items of a type have each status."""
         try:
-            stats = await self._request("GET", "/work/stats", query={"by": "type"}, timeout=_QUICK_SECONDS)
+            stats = await self.request("GET", "/work/stats", query={"by": "type"}, timeout=_QUICK_SECONDS)
         except (InvalidRequest, UpgradePending):
             stats = {}
         # Agents before 0.2.0 only count all types together.
         counts: Mapping[str, int] = (
             stats["types"].get(work_type, {})
             if "types" in stats
-            else await self._request("GET", "/work/stats", timeout=_QUICK_SECONDS)
+            else await self.request("GET", "/work/stats", timeout=_QUICK_SECONDS)
         )
         return counts
 
     async def _ask(
         self, types: Sequence[str], most: int, wait_seconds: int, fields: Mapping[str, Any] | None = None
     ) -> list[Claim]:
-        if self._halted.done() or not types:
+        if self.halted.done() or not types:
             return []
-        wanted = {"node_id": self._node_id, "work_types": types, "max": min(most, 1000), **(fields or {})}
+        wanted = {"node_id": self.node_id, "work_types": types, "max": min(most, 1000), **(fields or {})}
         # Newer agents take back an unanswered claim by themselves, unless it has a key with which it may be repeated.
         key = "" if await self._takes_claims_back() else uuid.uuid4().hex
         asking = asyncio.ensure_future(
-            self._request("POST", "/work/claim", body={**wanted, "wait_seconds": wait_seconds}, key=key, timeout=None)
+            self.request("POST", "/work/claim", body={**wanted, "wait_seconds": wait_seconds}, key=key, timeout=None)
         )
         try:
-            await asyncio.wait([asking, self._halted], return_when=asyncio.FIRST_COMPLETED)
+            await asyncio.wait([asking, self.halted], return_when=asyncio.FIRST_COMPLETED)
         finally:
             answered = not asking.cancel()
         if not answered:
@@ -199,7 +195,7 @@ class Claimer:
             return [self.claim_of(document) for document in asking.result()["items"]]
         except (Internal, LimitExceeded) as refused:
             log.warning("Cannot claim work; retrying in %.0f s: %s", _REFUSED_PAUSE_SECONDS, refused)
-            await asyncio.wait([self._halted], timeout=_REFUSED_PAUSE_SECONDS)
+            await asyncio.wait([self.halted], timeout=_REFUSED_PAUSE_SECONDS)
             return []
 
     async def _takes_claims_back(self) -> bool:
@@ -207,7 +203,7 @@ class Claimer:
         if self._fenced is None:
             with suppress(RingRiftError):
                 try:
-                    self._fenced = "reads" in await self._request("GET", "/status", timeout=_QUICK_SECONDS)
+                    self._fenced = "reads" in await self.request("GET", "/status", timeout=_QUICK_SECONDS)
                 except Forbidden:  # Only newer agents know limited tokens.
                     self._fenced = True
         return bool(self._fenced)
@@ -215,7 +211,7 @@ class Claimer:
     async def _take_back(self, wanted: dict[str, Any], key: str) -> None:
         """Repeats an abandoned claim to learn what it was granted, and releases that."""
         try:
-            answer = await self._request("POST", "/work/claim", body=wanted, key=key, timeout=_QUICK_SECONDS)
+            answer = await self.request("POST", "/work/claim", body=wanted, key=key, timeout=_QUICK_SECONDS)
             for document in answer["items"]:
                 await self.claim_of(document).release(NOT_BEGUN)
         except RingRiftError as error:

@@ -35,6 +35,7 @@ class _Waiting:
     answer: asyncio.Future[Reported | None]
 
 
+@dataclass(eq=False)
 class ResultBatcher:
     """
     :param ahead: counts the items that the worker holds beyond its slots, with those that wait here
@@ -42,19 +43,13 @@ class ResultBatcher:
     :param release: gives back a claimed item that nobody waits for
     """
 
-    def __init__(
-        self,
-        request: Request,
-        node_id: str,
-        ahead: Callable[[], int],
-        on_alone: Callable[[], None],
-        release: Callable[[Document], Awaitable[object]],
-    ) -> None:
-        self._request = request
-        self._node_id = node_id
-        self._ahead = ahead
-        self._on_alone = on_alone
-        self._release = release
+    request: Request
+    node_id: str
+    ahead: Callable[[], int]
+    on_alone: Callable[[], None]
+    release: Callable[[Document], Awaitable[object]]
+
+    def __post_init__(self) -> None:
         self._supported = True
         self._waiting: list[_Waiting] = []
         self._filled = asyncio.Event()
@@ -62,12 +57,12 @@ class ResultBatcher:
 
     async def complete(self, item: WorkItem, result: Any, types: Sequence[str]) -> Reported | None:
         """None means that the caller has to report the item by itself, and deal with any refusal."""
-        if self._ahead() <= 0:
+        if self.ahead() <= 0:
             return None
         if not self._supported or len(encode([item.config, result])) > _MAX_BYTES:
-            self._on_alone()
+            self.on_alone()
             return None
-        report = {"work_id": item.work_id, "node_id": self._node_id, "attempt": item.last_attempt, "result": result}
+        report = {"work_id": item.work_id, "node_id": self.node_id, "attempt": item.last_attempt, "result": result}
         waiting = _Waiting(report, types, asyncio.get_running_loop().create_future())
         self._waiting.append(waiting)
         if self._is_filled():
@@ -82,7 +77,7 @@ class ResultBatcher:
 
     def _is_filled(self) -> bool:
         """Half of the items are reported while the other half runs."""
-        return len(self._waiting) >= min(_MAX_ITEMS, self._ahead() / 2)
+        return len(self._waiting) >= min(_MAX_ITEMS, self.ahead() / 2)
 
     async def _send_all(self) -> None:
         while self._waiting:
@@ -102,14 +97,14 @@ class ResultBatcher:
 
     async def _send(self, batch: list[_Waiting]) -> None:
         body = [{**waiting.report, "next_types": batch[-1].types} for waiting in batch]
-        answer = await self._request("POST", "/work-bulk/complete", body=body, key="", timeout=None, has_fallback=True)
+        answer = await self.request("POST", "/work-bulk/complete", body=body, key="", timeout=None, has_fallback=True)
         refused = {refusal["work_id"] for refusal in answer["refused"]}
         completed = [one for one in batch if one.report["work_id"] not in refused and not one.answer.done()]
         claimed = iter(answer["next"])
         # The surplus goes back first, because a worker that stops waits only for the items that it knows.
         surplus = answer["next"][len(completed) :]
         if surplus:
-            await asyncio.gather(*map(self._release, surplus), return_exceptions=True)
+            await asyncio.gather(*map(self.release, surplus), return_exceptions=True)
         for waiting in completed:
             if not waiting.answer.done():
                 waiting.answer.set_result(Reported(next(claimed, None)))
