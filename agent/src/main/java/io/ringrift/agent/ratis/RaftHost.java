@@ -25,9 +25,6 @@ import io.ringrift.agent.ratis.storage.PeerDiskStore;
 import io.ringrift.agent.ratis.storage.RaftDirectory;
 import io.ringrift.agent.ratis.transport.Sockets;
 import io.ringrift.agent.security.TlsWatch;
-import io.ringrift.agent.state.ReplicatedState;
-import io.ringrift.agent.state.ResumeEntries;
-import io.ringrift.agent.state.model.EntryKinds;
 import io.ringrift.agent.telemetry.OutOfMemoryExit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -80,7 +77,7 @@ public final class RaftHost implements RaftPort {
     private final DiskWatch diskWatch;
     private final LeaderDeath death;
     private final VoterConnections connections = new VoterConnections();
-    private final SuspensionTracker suspensions = new SuspensionTracker();
+    private final EpochStarter epochs;
     private final long startNanos = System.nanoTime();
 
     private Optional<PeerPlan> plan = Optional.empty();
@@ -88,8 +85,6 @@ public final class RaftHost implements RaftPort {
     private Optional<ScheduledFuture<?>> looking = Optional.empty();
     private volatile Optional<String> trouble = Optional.empty();
     private volatile Peer peer;
-    /** What every voter read when the last peer stopped. It stands for those that are away when the queue returns. */
-    private int readBeforeStop = EntryKinds.FIRST;
 
     private boolean abstains;
     private boolean damaged;
@@ -115,6 +110,7 @@ public final class RaftHost implements RaftPort {
         this.maker = maker;
         this.obstacle = obstacle;
         this.localLog = new LocalLog(directory.nodeId(), () -> Optional.ofNullable(peer), () -> latest, this::tellSoon);
+        this.epochs = new EpochStarter(directory.nodeId(), this::now, this::tellSoon);
         this.disk = new PeerDiskStore(directory);
         this.diskWatch = new DiskWatch(directory.root());
         this.thread = new ScheduledThreadPoolExecutor(
@@ -214,7 +210,7 @@ public final class RaftHost implements RaftPort {
 
     /** Tells the host, from any thread, whether the configuration switches the queue off. */
     public void queueConfigured(boolean off) {
-        suspensions.configured(off, now());
+        epochs.queueConfigured(off);
     }
 
     /** The voters' slow disks and packet loss that this node knows of. */
@@ -341,7 +337,7 @@ public final class RaftHost implements RaftPort {
         Peer running = peer;
         peer = null;
         if (running != null) {
-            readBeforeStop = running.kinds().newestAfterStop(readBeforeStop);
+            epochs.stopping(running);
             if (plan.isEmpty()) {
                 // Closing takes seconds. If the stage is raised meanwhile, this peer must not count as the leader.
                 tell();
@@ -385,48 +381,7 @@ public final class RaftHost implements RaftPort {
         if (running == null || latest.term() != term) {
             return;
         }
-        proposeInOrder(running, epoch, firstEntries(running, term, epoch));
-    }
-
-    private void proposeInOrder(Peer running, long epoch, List<byte[]> entries) {
-        if (entries.isEmpty()) {
-            return;
-        }
-        running.propose(entries.getFirst()).whenComplete((applied, failure) -> {
-            if (failure != null) {
-                log.log(Level.DEBUG, "[Raft] Failed to start epoch {0}: {1}", epoch, failure.getMessage());
-            } else if (applied.accepted()) {
-                proposeInOrder(running, epoch, entries.subList(1, entries.size()));
-            }
-            tellSoon();
-        });
-    }
-
-    /** Empty if it is too early to choose. The order to begin is repeated every second. */
-    private List<byte[]> firstEntries(Peer running, long term, long epoch) {
-        byte[] plain = ReplicatedState.begin(epoch, directory.nodeId());
-        if (!running.read(
-                state -> state.work().size() > 0 && state.work().rules().recordsHistory())) {
-            return List.of(plain);
-        }
-        long millis = running.clock().millis();
-        Duration gap = Duration.ofMillis(millis - running.read(ReplicatedState::nowMillis));
-        int kind = running.kinds().newestAfterStop(readBeforeStop);
-        List<byte[]> resume = running.read(state -> ResumeEntries.of(state, epoch, directory.nodeId(), millis));
-        return switch (suspensions.decide(term, gap, kind, now())) {
-            case BEGIN ->
-                kind >= EntryKinds.RESUME && running.read(state -> ResumeEntries.areNeededAgain(state, millis))
-                        ? resume
-                        : List.of(plain);
-            case WAIT -> List.of();
-            case RESUME -> {
-                log.log(
-                        Level.INFO,
-                        "[Raft] The queue resumes after {0} s; running jobs get time to report",
-                        text(gap.toSeconds()));
-                yield resume;
-            }
-        };
+        epochs.begin(running, term, epoch);
     }
 
     private void act(long epoch) {
