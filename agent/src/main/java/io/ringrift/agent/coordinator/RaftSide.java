@@ -57,6 +57,9 @@ final class RaftSide {
     /** A voter whose peer has no leader for so long, while the other members have one, is cut off. */
     private static final Duration CUT_OFF = Duration.ofSeconds(10);
 
+    /** Disks often fill together. A leader with a full one waits this long to hear how the others are doing. */
+    private static final Duration FULL_BEFORE_HANDOVER = Duration.ofSeconds(4);
+
     private final String self;
     private final Bully bully;
     private final RaftAuthority authority;
@@ -69,6 +72,7 @@ final class RaftSide {
     private final Map<String, VoterStatus> heard = new HashMap<>();
     private final Greetings greetings = new Greetings();
     private final Streak leaderless = new Streak();
+    private final Streak full = new Streak();
     private AgentConfig config;
     private RaftReport report = RaftReport.off();
     private Duration reportedAt = Duration.ZERO;
@@ -156,6 +160,7 @@ final class RaftSide {
         tell(describe());
         tellAddresses();
         tellRoom();
+        full.look(room(self).refuses(), now);
         Duty duty = takesPart && isFresh(now) ? protocolSwitch.duty() : Duty.NONE;
         RaftReport aged = report.later(now.minus(reportedAt));
         learnModes(now);
@@ -314,7 +319,8 @@ final class RaftSide {
 
     /** A voter on a new disk is taken in when the leader has heard of it, and a recovery waits for what each has to say. */
     private void tell(VoterStatus now) {
-        nextAsk = now.own().equals(status.own()) && now.disk() == status.disk() ? nextAsk : Duration.ZERO;
+        boolean same = now.own().equals(status.own()) && now.disk() == status.disk() && now.room() == status.room();
+        nextAsk = same ? nextAsk : Duration.ZERO;
         status = now;
     }
 
@@ -333,10 +339,15 @@ final class RaftSide {
     }
 
     /** A voter with room on its disk, if this leader's disk is full or slow, or if it loses packets. */
-    private Optional<String> healthier() {
+    private Optional<String> healthier(Duration now) {
+        // A majority without any room may fail to store the election, and then nobody would answer reads.
+        if (room == DiskUse.Room.NONE) {
+            return Optional.empty();
+        }
         return Retirement.successor(
                 report,
-                nodeId -> (room(self).refuses() || report.health().successors().contains(nodeId))
+                nodeId -> (full.hasLasted(FULL_BEFORE_HANDOVER, now)
+                                || report.health().successors().contains(nodeId))
                         && bully.couldTakeOver(nodeId)
                         && !room(nodeId).refuses());
     }
@@ -451,7 +462,7 @@ final class RaftSide {
                 .<RaftOrder>map(next -> next)
                 .or(() -> VoterChange.successor(own, report, peerConfig().voters())
                         .or(this::preferredLeader)
-                        .or(this::healthier)
+                        .or(() -> healthier(now))
                         .map(RaftOrder.Transfer::new));
         step.ifPresent(order -> {
             outbox.raft(order);

@@ -5,8 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringrift.agent.ratis.SmallDisk;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -71,7 +69,7 @@ class DiskIT {
             client.post("/raft/snapshot", "").expect(200);
             client.put("/kv/probe", "{\"value\": 2}").expect(200);
         }
-        Path other = fill(2 << 20);
+        Path other = disk.fill(2 << 20);
         await().ignoreExceptions()
                 .atMost(AgentCluster.PATIENCE)
                 .until(() -> Set.of("short", "none").contains(disk().getString("room")));
@@ -93,7 +91,7 @@ class DiskIT {
     @Test
     void aDiskThatIsFullFromOneMomentToTheNextIsUsedAgainToo() throws Exception {
         client.put("/kv/one", HALF_A_MEGABYTE).expect(200);
-        Path other = fill(0);
+        Path other = disk.fill(0);
         for (int i = 0; i < 2; i++) {
             client.put("/kv/two", HALF_A_MEGABYTE);
         }
@@ -102,20 +100,6 @@ class DiskIT {
 
         awaitWrites();
         assertThat(client.get("/kv/one").expect(200).getInteger("version")).isEqualTo(1);
-    }
-
-    /** Leaves so much. */
-    private Path fill(int left) throws IOException {
-        Path other = disk.path().resolve("of-somebody-else");
-        byte[] block = new byte[1 << 16];
-        try (OutputStream out = Files.newOutputStream(other)) {
-            while (disk.path().toFile().getUsableSpace() > left) {
-                out.write(block);
-            }
-        } catch (IOException full) {
-            assertThat(left).isZero();
-        }
-        return other;
     }
 
     private JsonObject disk() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -51,6 +52,22 @@ public final class SmallDisk implements AutoCloseable {
     /** Where it is. */
     public Path path() {
         return at;
+    }
+
+    /** Writes a file that leaves at most so many bytes free, and returns it. */
+    public Path fill(int left) throws IOException {
+        Path other = path().resolve("of-somebody-else");
+        byte[] block = new byte[1 << 16];
+        try (OutputStream out = Files.newOutputStream(other)) {
+            while (path().toFile().getUsableSpace() > left) {
+                out.write(block);
+            }
+        } catch (IOException full) {
+            if (left > 0) {
+                throw full;
+            }
+        }
+        return other;
     }
 
     @Override

@@ -42,7 +42,8 @@ class WrongClockTest {
             group.write(next, new Command.Tick());
 
             Peer leads = group.peers.get(next);
-            assertThat(leads.<Boolean>read(state -> state.isFree("l"))).isFalse();
+            assertThat(leads.<Boolean>read(state -> state.longPolls().isFree("l")))
+                    .isFalse();
             assertThat(leads.read(ReplicatedState::nowMillis)).isLessThan(System.currentTimeMillis() + 60_000);
             assertThat(leads.clock().ahead()).isBetween(Duration.ofMinutes(119), Duration.ofMinutes(121));
         }

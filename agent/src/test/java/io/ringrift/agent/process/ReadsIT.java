@@ -1,0 +1,156 @@
+package io.ringrift.agent.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ringrift.agent.ratis.SmallDisk;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Reads of keys and work make no log entries. In each test, n-0 leads. */
+class ReadsIT {
+    private static final List<String> READS =
+            List.of("/kv/key", "/kv?prefix=k", "/work/item", "/work", "/work/stats", "/jobs");
+
+    private static final int ROUNDS = 5;
+
+    @TempDir
+    private Path root;
+
+    @Test
+    void readsNeedAMajorityButNoEntries() {
+        try (AgentCluster cluster = cluster().start()) {
+            StateClient leader = prepare(cluster);
+            assertReadsWithoutEntries(leader, cluster.agents());
+
+            long before = commitIndex(leader);
+            leader.get("/locks/none");
+            assertThat(commitIndex(leader)).as("after the read of a lock").isGreaterThan(before);
+
+            // One of the two is the follower that the leader asks first.
+            for (AgentProcess follower : cluster.agents().subList(1, 3)) {
+                follower.signal("STOP");
+                assertReadsWithoutEntries(leader, cluster.agents().subList(0, 1));
+                follower.signal("CONT");
+                new StateClient(follower).get("/kv/key").expect(200);
+            }
+
+            cluster.agents().subList(1, 3).forEach(AgentProcess::kill);
+            assertThat(leader.get("/kv/key").expect(503).getString("code")).isEqualTo("NO_QUORUM");
+        }
+    }
+
+    @Test
+    @Tag("root")
+    void readsGoOnWhileTheDisksAreFull() throws Exception {
+        try (SmallDisk first = SmallDisk.mount(root.resolve("n-0/data"), 64);
+                SmallDisk second = SmallDisk.mount(root.resolve("n-1/data"), 64);
+                SmallDisk third = SmallDisk.mount(root.resolve("n-2/data"), 64);
+                AgentCluster cluster = cluster().start()) {
+            StateClient leader = prepare(cluster);
+            long epoch = cluster.awaitLeader().getLong("epoch");
+
+            // The leader notices first. A handover would stop all peers, because they cannot store an election.
+            first.fill(0);
+            awaitFull(cluster.agent("n-0"));
+            List<Path> atFollowers = List.of(second.fill(0), third.fill(0));
+            cluster.agents().forEach(ReadsIT::awaitFull);
+            leader.put("/kv/key", "{\"value\": 0}").expect(507);
+            assertReadsWithoutEntries(leader, cluster.agents());
+            assertThat(cluster.awaitLeader().getLong("epoch")).isEqualTo(epoch);
+
+            // Now only the leader's disk is full. Reads go on until it has handed over, and afterwards.
+            for (Path file : atFollowers) {
+                Files.delete(file);
+            }
+            await().atMost(AgentCluster.PATIENCE).until(() -> {
+                READS.forEach(path -> leader.get(path).expect(200));
+                return leader.put("/kv/other", "{\"value\": 0}").status() == 200;
+            });
+            leader.get("/kv/other").expect(200);
+        }
+    }
+
+    @Test
+    @Tag("releases")
+    void votersOfTheFirstAndTheLastReleaseConfirmAndForwardReads() {
+        readBeside("first", "last");
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.ringrift.agent.process.ReleasedVersion#names")
+    @Tag("releases")
+    @Tag("long")
+    void soDoThoseOfEveryRelease(String release) {
+        readBeside(release, release);
+    }
+
+    private void readBeside(String one, String other) {
+        try (AgentCluster cluster = cluster()) {
+            cluster.agent("n-1").use(ReleasedVersion.agentJar(one));
+            cluster.agent("n-2").use(ReleasedVersion.agentJar(other));
+            StateClient leader = prepare(cluster.start());
+            assertReadsWithoutEntries(leader, cluster.agents());
+
+            cluster.agent("n-2").kill();
+            assertReadsWithoutEntries(leader, cluster.agents().subList(0, 2));
+        }
+    }
+
+    private AgentCluster cluster() {
+        return new AgentCluster(root, 3, AgentCluster.THREE_VOTERS);
+    }
+
+    private static StateClient prepare(AgentCluster cluster) {
+        cluster.awaitRaft(cluster.agents());
+        StateClient leader = new StateClient(cluster.agent("n-0"));
+        await().atMost(AgentCluster.PATIENCE).untilAsserted(() -> {
+            leader.post("/raft/transfer", "{\"to\": \"n-0\"}").expect(200);
+            assertThat(cluster.awaitLeader().getString("leader")).isEqualTo("n-0");
+        });
+        leader.post("/work", "{\"work_id\": \"item\", \"work_type\": \"t\", \"config\": {}}")
+                .expect(201);
+        for (AgentProcess agent : cluster.agents()) {
+            leader.put("/kv/key", new JsonObject().put("value", agent.nodeId()).encode())
+                    .expect(200);
+            assertThat(new StateClient(agent).get("/kv/key").expect(200).getString("value"))
+                    .isEqualTo(agent.nodeId());
+        }
+        return leader;
+    }
+
+    /** The leader writes a few entries of its own, but fewer than a single logged kind of read would add. */
+    private static void assertReadsWithoutEntries(StateClient leader, List<AgentProcess> agents) {
+        long before = commitIndex(leader);
+        for (AgentProcess agent : agents) {
+            StateClient client = new StateClient(agent);
+            for (int i = 0; i < ROUNDS; i++) {
+                READS.forEach(path -> client.get(path).expect(200));
+            }
+            assertThat(client.get("/kv/key").expect(200).getString("value")).isEqualTo("n-2");
+        }
+        assertThat(commitIndex(leader) - before).as("new entries").isLessThan(ROUNDS);
+    }
+
+    private static long commitIndex(StateClient voter) {
+        return voter.get("/raft/status").expect(200).getLong("commit_index");
+    }
+
+    private static void awaitFull(AgentProcess voter) {
+        StateClient client = new StateClient(voter);
+        await().atMost(AgentCluster.PATIENCE)
+                .until(
+                        () -> client.get("/raft/status")
+                                .json()
+                                .getJsonObject("disk")
+                                .getString("room"),
+                        "none"::equals);
+    }
+}
