@@ -110,6 +110,7 @@ final class BrokenLinkRun {
         cut("ip saddr LEADER ip daddr MEMBER drop");
         writeOnce("first").forEach(CompletableFuture::join);
         handOutWork(waiting);
+        victims.forEach(this::readThroughRelay);
         long until = System.nanoTime() + BEYOND_LEASE.toNanos();
         await().atMost(PATIENCE).pollInterval(Duration.ofMillis(500)).until(() -> {
             victims.forEach(this::keepAlive);
@@ -125,6 +126,20 @@ final class BrokenLinkRun {
                 .hasSize(3);
         eventually(this::assertReported);
         heal();
+    }
+
+    private void readThroughRelay(AgentProcess victim) {
+        call(leader, "PUT /kv/news", "{'value': 'for " + victim.nodeId() + "'}");
+        long before = commitIndex();
+        for (int i = 0; i < 5; i++) {
+            assertThat(call(victim, "GET /kv/news", "")).contains("for " + victim.nodeId());
+            assertThat(call(victim, "GET /work/ID", "")).contains("running");
+        }
+        assertThat(commitIndex() - before).as("entries during ten reads").isLessThan(3);
+    }
+
+    private long commitIndex() {
+        return new JsonObject(call(leader, "GET /raft/status", "")).getLong("commit_index");
     }
 
     private void keepAlive(AgentProcess victim) {

@@ -34,6 +34,7 @@ final class HistoryCluster implements AutoCloseable {
     private final Function<AgentProcess, Path> version;
     private final Map<AgentProcess, Long> acknowledged = new LinkedHashMap<>();
     private final SlowDisks disks;
+    private final MonotonicClocks monotonicClocks;
     private long generation = 1;
     private int stage = 4;
     private volatile boolean shadow;
@@ -45,6 +46,7 @@ final class HistoryCluster implements AutoCloseable {
     HistoryCluster(Path root, int size, Namespaces networks, Function<AgentProcess, Path> version) {
         this.version = version;
         this.disks = new SlowDisks(root);
+        this.monotonicClocks = new MonotonicClocks(root);
         String peers = IntStream.range(0, size)
                 .mapToObj(i -> "n-" + i + "=" + Namespaces.host(i) + ":" + PORT)
                 .collect(Collectors.joining(","));
@@ -68,6 +70,7 @@ final class HistoryCluster implements AutoCloseable {
             NodeClock clock = new NodeClock(directory);
             clock.set(Duration.ZERO);
             environment.putAll(clock.environment());
+            monotonicClocks.install("n-" + i, environment);
             List<String> within = new ArrayList<>(networks.within(i));
             within.addAll(disks.within("n-" + i));
             AgentProcess agent = new AgentProcess("n-" + i, within, Namespaces.host(i), PORT, directory, environment);
@@ -112,6 +115,10 @@ final class HistoryCluster implements AutoCloseable {
     /** Sets the clock of an agent's node, until {@link #restart} sets it right. */
     void setClock(AgentProcess agent, Duration ahead) {
         clocks.get(agent).set(ahead);
+    }
+
+    MonotonicClocks monotonicClocks() {
+        return monotonicClocks;
     }
 
     /** Makes each sync of an agent take this long, also after a restart. */

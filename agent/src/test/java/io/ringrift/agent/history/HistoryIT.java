@@ -33,6 +33,11 @@ class HistoryIT {
     }
 
     @Test
+    void aReplacedLeaderWhoseClockStandsStillAnswersNoRead() throws Exception {
+        run(List.of("-XX:TieredStopAtLevel=1", StaleLeaderRun.class.getName(), directory.toString()), 0);
+    }
+
+    @Test
     void membersCutOffFromTheLeaderKeepTheirWorkAndLocks() throws Exception {
         run(List.of("-XX:TieredStopAtLevel=1", BrokenLinkRun.class.getName(), directory.toString()), 0);
     }

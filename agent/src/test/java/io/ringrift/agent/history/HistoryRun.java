@@ -159,7 +159,8 @@ final class HistoryRun {
 
     private Runnable nemesis(HistoryCluster cluster, Namespaces networks, SplittableRandom random) {
         PlannedChanges changes = new PlannedChanges(cluster, counts, versions.size() == 1, violations::add);
-        return new Nemesis(cluster, networks, random, counts, changes, this::goesOn);
+        Nemesis nemesis = new Nemesis(cluster, networks, random, counts, changes, this::goesOn);
+        return () -> nemesis.run(() -> StaleLeader.inject(cluster, networks, this::chapter, counts, random.split()));
     }
 
     private Runnable replacements(HistoryCluster cluster) {

@@ -112,6 +112,12 @@ public final class Namespaces implements AutoCloseable {
         cut(other, one);
     }
 
+    /** Cuts a member off from all others in one step. */
+    void isolate(int member) {
+        String rule = "add rule ip cuts forward ip ";
+        run("nft", rule + "saddr " + host(member) + " drop; " + rule + "daddr " + host(member) + " drop");
+    }
+
     /** Drops this share of the packets that a member sends to the others, and of those that it receives from them. */
     void lose(int member, int percent) {
         for (String end : List.of("saddr", "daddr")) {

@@ -10,9 +10,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Breaks one thing after the other, by a seed, and mends it again. */
-final class Nemesis implements Runnable {
+final class Nemesis {
     private static final long MILLI = 1_000_000;
     private static final int FAULTS_PER_ROLLOUT = 20;
+    private static final int FAULTS_PER_STALE_LEADER = 8;
 
     // These are counts of the first cases of fault(int).
     private static final int WITHOUT_PARTITIONS = 7;
@@ -41,12 +42,14 @@ final class Nemesis implements Runnable {
         this.goesOn = goesOn;
     }
 
-    @Override
-    public void run() {
+    /** @param staleLeader injects a {@link StaleLeader}, which programs that rely on leases would not survive */
+    void run(Runnable staleLeader) {
         for (int step = 0; goesOn.getAsBoolean(); step++) {
             sleep(500, 3_000);
             if (step % FAULTS_PER_ROLLOUT == FAULTS_PER_ROLLOUT / 2) {
                 rollBackAndOut();
+            } else if (step % FAULTS_PER_STALE_LEADER == 0) {
+                staleLeader.run();
             } else {
                 fault();
             }

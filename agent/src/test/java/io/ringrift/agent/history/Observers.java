@@ -28,12 +28,14 @@ final class Observers {
             long call = System.nanoTime();
             Optional<JsonObject> answer = agent.get("/leader");
             long end = System.nanoTime();
+            // A lease is only as good as its holder's clock.
+            boolean clockRan = cluster.monotonicClocks().hasRunSince(agent.nodeId(), call);
             answer.filter(said -> said.getString("leader") != null)
                     .ifPresent(said -> note(new LeadershipLog.Said(
                             agent.nodeId() + "/" + wipes,
                             said.getString("leader"),
                             said.getLong("epoch"),
-                            said.getBoolean("is_self") && !mayBeTwo && !cluster.mayBeTwo(),
+                            said.getBoolean("is_self") && clockRan && !mayBeTwo && !cluster.mayBeTwo(),
                             call,
                             end)));
             answer.filter(said -> said.getBoolean("is_self")).ifPresent(this::noteUnbroken);

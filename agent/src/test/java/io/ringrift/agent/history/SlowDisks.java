@@ -1,7 +1,6 @@
 package io.ringrift.agent.history;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,15 +15,7 @@ final class SlowDisks {
     private final Path program;
 
     SlowDisks(Path directory) {
-        program = directory.resolve("slow-disk");
-        Path source = directory.resolve("slow-disk.c");
-        try (InputStream text = SlowDisks.class.getResourceAsStream("/slow-disk.c")) {
-            Files.createDirectories(directory);
-            Files.copy(text, source);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        Namespaces.run("cc", "-Wall", "-Wextra", "-Werror", "-o", program.toString(), source.toString());
+        program = NativeCode.compile("slow-disk", directory);
     }
 
     /** The command that runs another one on the disk of this node. */

@@ -54,7 +54,7 @@ final class Workload implements Runnable {
         }
     }
 
-    private void put(Chapter chapter, String key, OptionalLong ifVersion) {
+    void put(Chapter chapter, String key, OptionalLong ifVersion) {
         String value = name + "." + done;
         JsonObject body = new JsonObject().put("value", value);
         ifVersion.ifPresent(version -> body.put("if_version", version));
