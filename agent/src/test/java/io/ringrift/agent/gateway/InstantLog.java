@@ -11,16 +11,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /** A leader's log that applies each entry at once. */
 final class InstantLog implements StateLog {
     private final ReplicatedState state = new ReplicatedState();
     private Runnable listener = () -> {};
+    volatile LongSupplier clock = System::currentTimeMillis;
+    /** Decides the outcome of each round of heartbeats. */
+    volatile Consumer<Consumer<Boolean>> voters = outcome -> outcome.accept(true);
+
+    synchronized void beginEpoch() {
+        state.apply(ReplicatedState.begin(state.epoch() + 1, "leader"));
+    }
 
     @Override
     public synchronized CompletionStage<List<Outcome>> submit(List<byte[]> commands) {
-        List<byte[]> results =
-                state.apply(ReplicatedState.batch(0, nowMillis(), commands)).results();
+        List<byte[]> results = state.apply(ReplicatedState.batch(state.epoch(), nowMillis(), commands))
+                .results();
         listener.run();
         return CompletableFuture.completedFuture(
                 results.stream().<Outcome>map(Outcome.Answered::new).toList());
@@ -33,7 +41,7 @@ final class InstantLog implements StateLog {
 
     @Override
     public Confirmation confirmLeadership(Consumer<Boolean> outcome) {
-        outcome.accept(true);
+        voters.accept(outcome);
         return () -> {};
     }
 
@@ -54,7 +62,7 @@ final class InstantLog implements StateLog {
 
     @Override
     public long nowMillis() {
-        return System.currentTimeMillis();
+        return clock.getAsLong();
     }
 
     @Override

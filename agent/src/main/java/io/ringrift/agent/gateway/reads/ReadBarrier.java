@@ -16,7 +16,7 @@ import java.util.List;
  * one event loop only.
  */
 public final class ReadBarrier {
-    static final int MAX_WAITING = 16_384;
+    private static final int MAX_WAITING = 16_384;
 
     /** A follower that has just failed delays one round by this much. */
     private static final long FIRST_RETRY_MILLIS = 5;
