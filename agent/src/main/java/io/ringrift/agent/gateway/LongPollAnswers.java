@@ -41,13 +41,14 @@ final class LongPollAnswers {
                     ? new LongPollResult.Open()
                     : called(request);
         }
-        if (state.hasAnswered(request)) {
+        if (state.longPolls().hasAnswered(request)) {
             return new LongPollResult.Answered(LongPollRequests.NOTHING);
         }
         if (hasTime && isBehindOthers(request)) {
             return new LongPollResult.Open();
         }
-        return state.inVain(request, stateMillis)
+        return state.longPolls()
+                .inVain(request, stateMillis)
                 .<LongPollResult>map(
                         answer -> hasTime ? new LongPollResult.Open() : new LongPollResult.Answered(answer.encode()))
                 .orElseGet(() -> called(request));
@@ -77,6 +78,6 @@ final class LongPollAnswers {
         return request.command() instanceof Command.AcquireLock acquire
                 && request.epoch().orElse(state.epoch()) >= state.epoch()
                 && !waiting.isTurnOf(acquire, now)
-                && !state.isHeldBy(acquire, stateMillis);
+                && !state.longPolls().isHeldBy(acquire, stateMillis);
     }
 }

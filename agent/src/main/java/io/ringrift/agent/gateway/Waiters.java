@@ -147,7 +147,7 @@ final class Waiters {
     boolean wouldOvertake(Command.AcquireLock acquire, boolean releasing) {
         return !waiting.isTurnOf(acquire, clock.get())
                 && (releasing
-                        || read(state -> !state.isLocked(acquire.name(), log.nowMillis()))
+                        || read(state -> !state.longPolls().isLocked(acquire.name(), log.nowMillis()))
                                 .orElse(false));
     }
 

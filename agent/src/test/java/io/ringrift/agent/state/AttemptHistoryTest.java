@@ -189,7 +189,7 @@ class AttemptHistoryTest {
         Command.ClaimWork sparing = new Command.ClaimWork("n1", Set.of("t"), 9, Set.of("t"));
         replica.ask(new QueueCommands.Rest("n1", Set.of(), Set.of("t")));
 
-        assertThat(replica.state.offers(sparing)).isEqualTo(2);
+        assertThat(replica.state.longPolls().offers(sparing)).isEqualTo(2);
         assertThat(((Answer.Claimed) replica.ask(sparing)).items())
                 .extracting(WorkItem::id)
                 .containsExactly("t2", "t1");

@@ -39,7 +39,9 @@ class CordonTest {
 
         assertThat(node.oldest()).extracting(NodeWork.Item::id).containsExactly("a");
         assertThat(replica.claim("n1", 1)).isEmpty();
-        assertThat(replica.state.inVain(StateRequest.of(new Command.ClaimWork("n1", Set.of(), 1)), replica.now))
+        assertThat(replica.state
+                        .longPolls()
+                        .inVain(StateRequest.of(new Command.ClaimWork("n1", Set.of(), 1)), replica.now))
                 .isPresent();
         assertThat(replica.ask(new Command.StartWork("a", "n1"))).isInstanceOf(Answer.Work.class);
         assertThat(replica.claim("n2", 1)).containsExactly("b");
@@ -162,7 +164,7 @@ class CordonTest {
         replica.ask(new Command.LimitType("a", OptionalLong.of(2)));
         replica.ask(new Command.PauseType("b", true));
         replica.add("c1", "c");
-        assertThat(replica.state.offers(new Command.ClaimWork("n1", Set.of(), 1)))
+        assertThat(replica.state.longPolls().offers(new Command.ClaimWork("n1", Set.of(), 1)))
                 .isEqualTo(3);
 
         assertThat(replica.claim("n1", 10)).containsExactly("a1", "a2", "c1");

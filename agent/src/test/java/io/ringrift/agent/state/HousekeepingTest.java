@@ -65,7 +65,7 @@ class HousekeepingTest {
         assertThat(next(Set.of(), Set.of())).isEmpty();
         replica.now += 5_000;
         assertThat(next(Set.of(), Set.of())).contains(new Command.Tick());
-        assertThat(replica.state.isFree("l")).isTrue();
+        assertThat(replica.state.longPolls().isFree("l")).isTrue();
         assertThat(next(Set.of(), Set.of())).isEmpty();
     }
 

@@ -40,7 +40,7 @@ class LateAttemptTest {
         replica.ask(new Command.ReleaseLock("l", "x", held.lock().token()));
 
         assertThat(code(ask(same, ACQUIRE))).isEqualTo(Code.LOCKED);
-        assertThat(replica.state.isFree("l")).isTrue();
+        assertThat(replica.state.longPolls().isFree("l")).isTrue();
     }
 
     @ParameterizedTest

@@ -292,10 +292,10 @@ class LeaseTest {
         claim();
         StateRequest lock = StateRequest.of(new Command.AcquireLock("l", "other", 1_000));
         StateRequest work = StateRequest.of(new Command.ClaimWork("n2", Set.of(), 1));
-        assertThat(replica.state.inVain(lock, replica.now + 59_999)).isPresent();
-        assertThat(replica.state.inVain(lock, replica.now + 60_000)).isEmpty();
-        assertThat(replica.state.inVain(work, replica.now + 9_999)).contains(new Answer.Claimed(List.of()));
-        assertThat(replica.state.inVain(work, replica.now + 10_000)).isEmpty();
+        assertThat(replica.state.longPolls().inVain(lock, replica.now + 59_999)).isPresent();
+        assertThat(replica.state.longPolls().inVain(lock, replica.now + 60_000)).isEmpty();
+        assertThat(replica.state.longPolls().inVain(work, replica.now + 9_999)).contains(new Answer.Claimed(List.of()));
+        assertThat(replica.state.longPolls().inVain(work, replica.now + 10_000)).isEmpty();
     }
 
     @Test

@@ -132,7 +132,7 @@ class ReplicatedStateTest {
                 .isEqualTo(10_000);
         replica.pass(10);
 
-        assertThat(replica.state.isFree("l")).isTrue();
+        assertThat(replica.state.longPolls().isFree("l")).isTrue();
         assertThat(code(replica.ask(new Command.RenewLock("l", "x", 1)))).isEqualTo(Code.NOT_OWNER);
         assertThat(lock("l", "y", 10).lock().token()).isEqualTo(2);
         assertThat(lock("m", "x", 10).lock().token()).isEqualTo(3);

@@ -75,7 +75,7 @@ class ResumptionTest {
         replica.pass(1);
         replica.pass(10);
         assertThat(queue.get("job").status()).isEqualTo(Status.RUNNING);
-        assertThat(replica.state.isFree("lock")).isTrue();
+        assertThat(replica.state.longPolls().isFree("lock")).isTrue();
 
         assertThat(ResumeEntries.areNeededAgain(replica.state, replica.now)).isTrue();
         suspendFor(0);

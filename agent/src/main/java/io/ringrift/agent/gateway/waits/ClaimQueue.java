@@ -72,7 +72,7 @@ final class ClaimQueue<T> {
         }
         List<T> called = new ArrayList<>();
         for (Line line : List.copyOf(active)) {
-            long offered = state.offers(line.wanted);
+            long offered = state.longPolls().offers(line.wanted);
             if (now.compareTo(line.reservedUntil) >= 0) {
                 line.reserved = 0;
             }

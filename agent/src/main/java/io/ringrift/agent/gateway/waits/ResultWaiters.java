@@ -24,7 +24,7 @@ final class ResultWaiters<T> {
     List<T> call(ReplicatedState state) {
         List<T> called = new ArrayList<>();
         for (String id : changes.next(state.work().changes(), byId.keySet())) {
-            if (byId.containsKey(id) && state.offers(new Command.GetWork(id)) > 0) {
+            if (byId.containsKey(id) && state.longPolls().offers(new Command.GetWork(id)) > 0) {
                 called.addAll(byId.remove(id));
             }
         }

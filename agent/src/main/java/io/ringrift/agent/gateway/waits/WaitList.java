@@ -50,8 +50,8 @@ public final class WaitList<T> {
     public List<T> call(ReplicatedState state, Predicate<T> gone, Duration now) {
         List<T> called = new ArrayList<>(claims.call(state, gone, now));
         called.addAll(results.call(state));
-        lockChanges.next(state.lockChanges(), locks.names()).forEach(locks::changed);
-        called.addAll(locks.call(state::isFree, gone, now));
+        lockChanges.next(state.longPolls().lockChanges(), locks.names()).forEach(locks::changed);
+        called.addAll(locks.call(state.longPolls()::isFree, gone, now));
         feeds.forEach(feed -> called.addAll(feed.call(state)));
         return called;
     }

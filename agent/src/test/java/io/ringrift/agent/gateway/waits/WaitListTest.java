@@ -30,7 +30,9 @@ class WaitListTest {
             Duration now = Duration.ZERO;
             for (int step = 1; step <= 300; step++) {
                 Command wait = randomWait(random, step);
-                if (state.inVain(StateRequest.of(wait), state.nowMillis()).isPresent()) {
+                if (state.longPolls()
+                        .inVain(StateRequest.of(wait), state.nowMillis())
+                        .isPresent()) {
                     list.add(wait, step);
                     waiting.put(step, wait);
                 }
@@ -47,7 +49,8 @@ class WaitListTest {
                 assertThat(list.size()).isEqualTo(waiting.size());
                 assertThat(waiting.values())
                         .as("seed %d, step %d", seed, step)
-                        .allMatch(left -> state.inVain(StateRequest.of(left), state.nowMillis())
+                        .allMatch(left -> state.longPolls()
+                                .inVain(StateRequest.of(left), state.nowMillis())
                                 .isPresent());
             }
         }
