@@ -130,16 +130,14 @@ final class BrokenLinkRun {
 
     private void readThroughRelay(AgentProcess victim) {
         call(leader, "PUT /kv/news", "{'value': 'for " + victim.nodeId() + "'}");
-        long before = commitIndex();
+        long before = leader.proposedEntries();
         for (int i = 0; i < 5; i++) {
             assertThat(call(victim, "GET /kv/news", "")).contains("for " + victim.nodeId());
             assertThat(call(victim, "GET /work/ID", "")).contains("running");
         }
-        assertThat(commitIndex() - before).as("entries during ten reads").isLessThan(3);
-    }
-
-    private long commitIndex() {
-        return new JsonObject(call(leader, "GET /raft/status", "")).getLong("commit_index");
+        assertThat(leader.proposedEntries() - before)
+                .as("entries during ten reads")
+                .isLessThan(3);
     }
 
     private void keepAlive(AgentProcess victim) {

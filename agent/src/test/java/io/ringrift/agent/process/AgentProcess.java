@@ -188,6 +188,18 @@ public final class AgentProcess implements AutoCloseable {
         return text(path).map(JsonObject::new);
     }
 
+    /** The entries that it has proposed so far. The commit index in its status can be half a second old. */
+    public long proposedEntries() {
+        String name = "ringrift_raft_entries_total ";
+        return text("/metrics")
+                .orElseThrow()
+                .lines()
+                .filter(line -> line.startsWith(name))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** What stands at {@code path}; empty while the agent does not answer. */
     public Optional<String> text(String path) {
         HttpRequest request =

@@ -28,16 +28,18 @@ class ReadsIT {
     void readsNeedAMajorityButNoEntries() {
         try (AgentCluster cluster = cluster().start()) {
             StateClient leader = prepare(cluster);
-            assertReadsWithoutEntries(leader, cluster.agents());
+            assertReadsWithoutEntries(cluster.agents());
 
-            long before = commitIndex(leader);
+            long before = cluster.agent("n-0").proposedEntries();
             leader.get("/locks/none");
-            assertThat(commitIndex(leader)).as("after the read of a lock").isGreaterThan(before);
+            assertThat(cluster.agent("n-0").proposedEntries())
+                    .as("after the read of a lock")
+                    .isGreaterThan(before);
 
             // One of the two is the follower that the leader asks first.
             for (AgentProcess follower : cluster.agents().subList(1, 3)) {
                 follower.signal("STOP");
-                assertReadsWithoutEntries(leader, cluster.agents().subList(0, 1));
+                assertReadsWithoutEntries(cluster.agents().subList(0, 1));
                 follower.signal("CONT");
                 new StateClient(follower).get("/kv/key").expect(200);
             }
@@ -57,13 +59,17 @@ class ReadsIT {
             StateClient leader = prepare(cluster);
             long epoch = cluster.awaitLeader().getLong("epoch");
 
-            // The leader notices first. A handover would stop all peers, because they cannot store an election.
+            // A handover to n-2 would stop the other two peers, because they cannot store an election.
+            Path atSecond = second.fill(0);
+            awaitFull(cluster.agent("n-1"));
             first.fill(0);
             awaitFull(cluster.agent("n-0"));
-            List<Path> atFollowers = List.of(second.fill(0), third.fill(0));
+            assertReadsWithoutEntries(cluster.agents());
+
+            List<Path> atFollowers = List.of(atSecond, third.fill(0));
             cluster.agents().forEach(ReadsIT::awaitFull);
             leader.put("/kv/key", "{\"value\": 0}").expect(507);
-            assertReadsWithoutEntries(leader, cluster.agents());
+            assertReadsWithoutEntries(cluster.agents());
             assertThat(cluster.awaitLeader().getLong("epoch")).isEqualTo(epoch);
 
             // Now only the leader's disk is full. Reads go on until it has handed over, and afterwards.
@@ -96,11 +102,11 @@ class ReadsIT {
         try (AgentCluster cluster = cluster()) {
             cluster.agent("n-1").use(ReleasedVersion.agentJar(one));
             cluster.agent("n-2").use(ReleasedVersion.agentJar(other));
-            StateClient leader = prepare(cluster.start());
-            assertReadsWithoutEntries(leader, cluster.agents());
+            prepare(cluster.start());
+            assertReadsWithoutEntries(cluster.agents());
 
             cluster.agent("n-2").kill();
-            assertReadsWithoutEntries(leader, cluster.agents().subList(0, 2));
+            assertReadsWithoutEntries(cluster.agents().subList(0, 2));
         }
     }
 
@@ -126,9 +132,9 @@ class ReadsIT {
         return leader;
     }
 
-    /** The leader writes a few entries of its own, but fewer than a single logged kind of read would add. */
-    private static void assertReadsWithoutEntries(StateClient leader, List<AgentProcess> agents) {
-        long before = commitIndex(leader);
+    /** The first agent leads. It writes a few entries of its own, but fewer than a single logged kind of read would add. */
+    private static void assertReadsWithoutEntries(List<AgentProcess> agents) {
+        long before = agents.getFirst().proposedEntries();
         for (AgentProcess agent : agents) {
             StateClient client = new StateClient(agent);
             for (int i = 0; i < ROUNDS; i++) {
@@ -136,11 +142,9 @@ class ReadsIT {
             }
             assertThat(client.get("/kv/key").expect(200).getString("value")).isEqualTo("n-2");
         }
-        assertThat(commitIndex(leader) - before).as("new entries").isLessThan(ROUNDS);
-    }
-
-    private static long commitIndex(StateClient voter) {
-        return voter.get("/raft/status").expect(200).getLong("commit_index");
+        assertThat(agents.getFirst().proposedEntries() - before)
+                .as("new entries")
+                .isLessThan(ROUNDS);
     }
 
     private static void awaitFull(AgentProcess voter) {
