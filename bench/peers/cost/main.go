@@ -72,9 +72,10 @@ func (all clusters) rest(started time.Time) {
 	time.Sleep(time.Until(started.Add(restFrom)))
 	perVoter := func(c *cluster) float64 { return c.sum(usage.CPUMillis) / float64(len(c.pids)) }
 	printRatios("a voter's first 25 s, ms of CPU", "", all.each(perVoter))
-	used := all.growth(func(c *cluster) float64 { return perVoter(c) / (restUntil - restFrom).Seconds() })
+	used, written := all.rate(perVoter), all.rate(diskKilobytes)
 	time.Sleep(restUntil - restFrom)
 	printRatios("a voter at rest, 25 to 40 s after the start, ms/s", "3 times", used())
+	printCounts("written to disk at rest, KB/s", "", written())
 	printCounts("the largest voter at rest, MB resident", "118", all.each(func(c *cluster) (largest float64) {
 		for _, pid := range c.pids {
 			largest = max(largest, usage.ResidentMegabytes(pid))
@@ -96,13 +97,13 @@ func (all clusters) writes() {
 func (all clusters) reads() {
 	read := func(c *cluster, key string) { c.leader.read(key) }
 	all.cpuPerRequest(1000, read)
-	written := all.growth(func(c *cluster) float64 { return c.sum(usage.DiskBytes) })
+	written := all.rate(diskKilobytes)
 	entries := all.growth(func(c *cluster) float64 {
 		_, index := c.leader.status()
 		return float64(index)
 	})
 	printRatios("a linearizable read at the leader, after 1,000, ms", "1.25 times", all.cpuPerRequest(1000, read))
-	printCounts("bytes written to disk during 1,000 reads", "0", written())
+	printCounts("written to disk during 1,000 reads, KB/s", "as at rest", written())
 	printCounts("log entries during 1,000 reads", "0", entries())
 }
 
@@ -162,6 +163,20 @@ func (all clusters) growth(counter func(*cluster) float64) func() []float64 {
 		return now
 	}
 }
+
+// rate is like growth, but for each second.
+func (all clusters) rate(counter func(*cluster) float64) func() []float64 {
+	since, growth := time.Now(), all.growth(counter)
+	return func() []float64 {
+		values := growth()
+		for i := range values {
+			values[i] /= time.Since(since).Seconds()
+		}
+		return values
+	}
+}
+
+func diskKilobytes(c *cluster) float64 { return c.sum(usage.DiskBytes) / 1024 }
 
 func printRatios(what, target string, values []float64) {
 	fmt.Printf("| %s | %s | %.2f |", what, target, values[0])
