@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The heap that the image's flags give, under every option that a released operator sets. */
 class HeapIT {
     @ParameterizedTest
-    @CsvSource({"'', 128, 16", "-Xmx32m, 32, 4", "-Xmx96m, 96, 12", "-Xmx256m -Xms16m -Xmn8m, 256, 8"})
+    @CsvSource({"'', 128, 8", "-Xmx32m, 32, 2", "-Xmx96m, 96, 6", "-Xmx256m -Xms16m -Xmn8m, 256, 8"})
     void theYoungGenerationIsFixedAndLeavesMostOfTheHeapToTheState(String options, long heap, long young)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
