@@ -8,6 +8,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +27,7 @@ class ReadsIT {
 
     @Test
     void readsNeedAMajorityButNoEntries() {
-        try (AgentCluster cluster = cluster().start()) {
+        try (AgentCluster cluster = patientCluster().start()) {
             StateClient leader = prepare(cluster);
             assertReadsWithoutEntries(cluster.agents());
 
@@ -55,7 +56,7 @@ class ReadsIT {
         try (SmallDisk first = SmallDisk.mount(root.resolve("n-0/data"), 64);
                 SmallDisk second = SmallDisk.mount(root.resolve("n-1/data"), 64);
                 SmallDisk third = SmallDisk.mount(root.resolve("n-2/data"), 64);
-                AgentCluster cluster = cluster().start()) {
+                AgentCluster cluster = patientCluster().start()) {
             StateClient leader = prepare(cluster);
             long epoch = cluster.awaitLeader().getLong("epoch");
 
@@ -114,6 +115,13 @@ class ReadsIT {
         return new AgentCluster(root, 3, AgentCluster.THREE_VOTERS);
     }
 
+    /** A busy machine must not cause an election. The first releases lack this profile. */
+    private AgentCluster patientCluster() {
+        AgentCluster cluster = cluster();
+        cluster.agents().forEach(agent -> agent.configure(Map.of("RINGRIFT_RAFT_PROFILE", "patient")));
+        return cluster;
+    }
+
     private static StateClient prepare(AgentCluster cluster) {
         cluster.awaitRaft(cluster.agents());
         StateClient leader = new StateClient(cluster.agent("n-0"));
@@ -142,6 +150,8 @@ class ReadsIT {
             }
             assertThat(client.get("/kv/key").expect(200).getString("value")).isEqualTo("n-2");
         }
+        assertThat(agents.getFirst().get("/raft/status").orElseThrow().getString("role"))
+                .isEqualTo("leader");
         assertThat(agents.getFirst().proposedEntries() - before)
                 .as("new entries")
                 .isLessThan(ROUNDS);
