@@ -43,7 +43,7 @@ class ReadRoundTest {
                 applied++;
                 now = new Facts<>(TERM, true, applied + 3, applied, voters, former);
             } else if (!inFlight.isEmpty()) {
-                int peer = inFlight.remove(random.nextInt(inFlight.size()));
+                int peer = inFlight.remove(/* index */ random.nextInt(inFlight.size()));
                 if (movedOn.contains(peer) || event == 2) {
                     round.answered(peer, List.of(0L, TERM - 1, TERM + 1).get(random.nextInt(3)));
                 } else {
