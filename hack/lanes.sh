@@ -17,6 +17,7 @@ simulations      idle   classes
 unit             any    classes
 unit-slow        any    classes
 python-unit      any    python
+python-versions  any    python-versions
 smoke            quiet  jars linux python
 operator-smoke   quiet  jars released-api-server helm
 plugin           any    go
@@ -116,6 +117,7 @@ SLOW_UNIT_TESTS=$(printf '**/%s.java,' '*PropertyTest' '*ArchitectureTest' agent
 lane_unit() { junit simulation surefire:test -pl clients/java,agent,operator,e2e "-Dsurefire.excludes=$SLOW_UNIT_TESTS$PROPERTY_TESTS,**/chart/*"; }
 lane_unit_slow() { junit simulation surefire:test -pl clients/java,agent,operator "-Dsurefire.includes=${SLOW_UNIT_TESTS%,}"; }
 lane_python_unit() { "$ROOT/hack/python" marked 'not agents and not long'; }
+lane_python_versions() { "$ROOT/hack/python" versions; }
 lane_smoke() { "$ROOT/hack/python" marked smoke; }
 
 lane_operator_smoke() {

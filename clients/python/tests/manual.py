@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import re
+import sys
+from pathlib import Path
 
 from .agents import ROOT
 
@@ -10,3 +12,22 @@ from .agents import ROOT
 def blocks(page: str, language: str) -> list[str]:
     """The code blocks of one language on a page of docs/use."""
     return re.findall(rf"(?ms)^```{language}\n(.*?)^```$", (ROOT / "docs/use" / page).read_text())
+
+
+def server_files() -> dict[str, str]:
+    """The examples of servers.md, by the file name in their first line."""
+    return {block.split()[1]: block for block in blocks("servers.md", "python")}
+
+
+def fencing_example() -> str:
+    return next(block for block in blocks("locks-and-leaders.md", "python") if "psycopg" in block)
+
+
+def write_files(directory: Path, files: dict[str, str]) -> None:
+    for name, content in files.items():
+        (directory / name).parent.mkdir(parents=True, exist_ok=True)
+        (directory / name).write_text(content)
+
+
+if __name__ == "__main__":  # hack/python checks the types of these.
+    write_files(Path(sys.argv[1]), {**server_files(), "fencing.py": fencing_example()})

@@ -14,7 +14,7 @@ import psycopg
 import pytest
 
 from .agents import TOKEN, Cluster, until
-from .manual import blocks
+from .manual import blocks, fencing_example
 from .programs import Programs
 
 PG_CTL = shutil.which("pg_ctl") or max(Path("/usr/lib/postgresql").glob("*/bin/pg_ctl"), default=None)
@@ -57,7 +57,7 @@ def test_the_database_rejects_a_leader_that_wakes_up_late(
         return [epoch for (epoch,) in database.execute("SELECT epoch FROM reports ORDER BY id")]
 
     database.execute(blocks("locks-and-leaders.md", "sql")[0])
-    example = next(block for block in blocks("locks-and-leaders.md", "python") if "psycopg" in block)
+    example = fencing_example()
     # A slow on_stop delays the interruption, so the old leader is sure to try another write.
     example = example.replace("lead(start,", "lead(start, lambda: time.sleep(60), grace=120,")
     with Cluster(tmp_path, 3, profile="throttled").running() as three:
