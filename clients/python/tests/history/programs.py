@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 import asyncio
+import ctypes
 import inspect
 import logging
 import os
+import signal
 import subprocess
+import sys
 import threading
 import time
 import uuid
-from collections.abc import Callable
+from collections.abc import AsyncIterator, Callable
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import asynccontextmanager, suppress
 from typing import Any
+from wsgiref.simple_server import demo_app
 
 import ringrift
 
@@ -101,12 +105,13 @@ def python_executor() -> None:
     lead(start)
 
 
-def python_subprocess() -> None:
-    def start(cluster: ringrift.Client) -> None:
-        run = leading(cluster)
-        subprocess.run(os.environ["WRITER"], env={**os.environ, "RUN": run.name, "TOKEN": str(run.token())})
+def run_writer(cluster: Any) -> None:
+    run = leading(cluster)
+    subprocess.run(os.environ["WRITER"], env={**os.environ, "RUN": run.name, "TOKEN": str(run.token())})
 
-    lead(start)
+
+def python_subprocess() -> None:
+    lead(run_writer)
 
 
 def python_raises() -> None:
@@ -141,6 +146,120 @@ def python_sleeps() -> None:
 def python_coroutine() -> None:
     async def start(cluster: Any) -> None:
         await leading(cluster).work_async()
+
+    lead(start)
+
+
+def since_0_6(shape: Callable[[], None]) -> Callable[[], None]:
+    """Older clients lack handles, or are known to fail in this shape. Their pods run a plain loop instead."""
+    return shape if hasattr(ringrift.Client, "start_leader") else python_loop
+
+
+@since_0_6
+def python_uvicorn() -> None:
+    import fastapi
+    import uvicorn
+
+    async def start(cluster: ringrift.AsyncClient) -> None:
+        run = leading(cluster)
+        try:
+            await run.work_async()
+        finally:
+            await run.work_async(0.4)
+
+    @asynccontextmanager
+    async def lifespan(app: fastapi.FastAPI) -> AsyncIterator[None]:
+        async with ringrift.AsyncClient() as client, client.start_leader(start, grace=GRACE, release_on_return=True):
+            yield
+
+    uvicorn.run(fastapi.FastAPI(lifespan=lifespan), host="127.0.0.1", port=0)
+
+
+def wsgi_app() -> Any:
+    """Each of gunicorn's workers calls this. Nobody closes the handle."""
+    ringrift.Client().start_leader(run_writer, grace=GRACE, name="history")
+    return demo_app
+
+
+@since_0_6
+def python_gunicorn() -> None:
+    from gunicorn.app.wsgiapp import run
+
+    sys.argv[1:] = ["--workers=2", "--bind=127.0.0.1:0", "--no-control-socket", "__main__:wsgi_app()"]
+    run()
+
+
+@since_0_6
+def python_django() -> None:
+    import django
+    from django.conf import settings
+    from django.core.management import BaseCommand
+
+    class Command(BaseCommand):
+        requires_system_checks = ()
+
+        def handle(self, **options: Any) -> None:
+            client = ringrift.Client()
+            client.worker("history")(lambda work: None)
+            with client.start_leader(work_and_flush, grace=GRACE, release_on_return=True):
+                client.run()
+
+    settings.configure()
+    django.setup()
+    Command().run_from_argv(["manage.py", "work"])
+
+
+@since_0_6
+def python_daemon_thread() -> None:
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+    threading.Thread(target=lead, args=(run_writer,), daemon=True).start()
+    while True:
+        time.sleep(STEP_SECONDS)
+
+
+@since_0_6
+def python_wait_for() -> None:
+    async def start(cluster: ringrift.AsyncClient) -> None:
+        await asyncio.wait_for(asyncio.to_thread(run_writer, cluster), 3600)
+
+    asyncio.run(ringrift.AsyncClient().lead(start, grace=GRACE))
+
+
+@since_0_6
+def python_logging() -> None:
+    class SlowHandler(logging.Handler):
+        """Its lock is nearly always held or waited for, at little cost in CPU."""
+
+        def emit(self, record: logging.LogRecord) -> None:
+            time.sleep(0.02)
+
+    rows = logging.getLogger("rows")
+    rows.propagate = False
+    rows.addHandler(SlowHandler())
+
+    def log_requests() -> None:
+        while True:
+            rows.info("request")
+            time.sleep(0.001)
+
+    def start(cluster: ringrift.Client) -> None:
+        run = leading(cluster)
+        while True:
+            rows.info("row")
+            run.write()
+
+    threading.Thread(target=log_requests, daemon=True).start()
+    lead(start)
+
+
+@since_0_6
+def python_stall() -> None:
+    def start(cluster: ringrift.Client) -> None:
+        ctypes.PyDLL(None).sleep(3)  # This call holds the GIL.
+        run = leading(cluster)
+        while True:
+            run.write()
+            cluster.sleep(STEP_SECONDS)
 
     lead(start)
 

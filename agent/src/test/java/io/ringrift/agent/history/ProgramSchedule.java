@@ -95,6 +95,18 @@ final class ProgramSchedule {
                     .filter(write -> write.node().equals(successor) && write.shape() == shape)
                     .isPresent();
         });
+        if (shape == Shape.PYTHON_GUNICORN && pods.hasCurrentClients(successor)) {
+            reload(container, shape);
+        }
+    }
+
+    private void reload(Container container, Shape shape) {
+        int runs = pods.seen(Guard.LEAD).runs().getOrDefault(shape, 0);
+        begin("reload", " of " + shape);
+        container.reload();
+        pods.endFault();
+        await(() -> pods.seen(Guard.LEAD).runs().getOrDefault(shape, 0) > runs);
+        awaitWork();
     }
 
     private void changeStage() {

@@ -52,12 +52,19 @@ public final class Container implements AutoCloseable {
         run(shape);
     }
 
+    /** Tells a server to replace its workers. */
+    public synchronized void reload() {
+        processes.forEach(process -> output(List.of("kill", "-HUP", Long.toString(process.pid()))));
+    }
+
     /** Whether each process has started up far enough to have a connection, which can only be to its agent. */
     public synchronized boolean isConnected() {
         List<String> command = new ArrayList<>(within);
         command.addAll(List.of("ss", "--tcp", "--numeric", "--processes"));
         String sockets = output(command);
-        return processes.stream().allMatch(process -> sockets.contains("pid=" + process.pid() + ","));
+        return processes.stream()
+                .allMatch(process ->
+                        withDescendants(process).anyMatch(each -> sockets.contains("pid=" + each.pid() + ",")));
     }
 
     /** Only {@code ringrift lock} is meant to exit by itself. */
@@ -75,11 +82,15 @@ public final class Container implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of("kill", "-" + name));
         processes.stream()
                 .filter(Process::isAlive)
-                .flatMap(process -> Stream.concat(Stream.of(process.toHandle()), process.descendants()))
+                .flatMap(Container::withDescendants)
                 .forEach(process -> command.add(Long.toString(process.pid())));
         if (command.size() > 2) {
             output(command);
         }
+    }
+
+    private static Stream<ProcessHandle> withDescendants(Process process) {
+        return Stream.concat(Stream.of(process.toHandle()), process.descendants());
     }
 
     private static String output(List<String> command) {
