@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from .cleanups import enclosing_statements, is_last_clean_up, stack_of
+from .errors import StaleEpoch
 from .exiting import exit_now
 from .process.owned import POLL_SECONDS
 from .running import ASK_SECONDS, CallThread, Running, until
@@ -143,7 +144,10 @@ class LeadCall:
         error = asyncio.CancelledError() if result.cancelled() else result.exception()
         if error is None or (self._state.stopping and not isinstance(error, Exception)):
             return
-        log.error("The leader function raised an exception.", exc_info=error)
+        if isinstance(error, StaleEpoch):  # Any handover can overtake a request.
+            log.warning("The leader function has ended: %s", error)
+        else:
+            log.error("The leader function raised an exception.", exc_info=error)
         if not self._state.stopping:
             self.failed.set_result(None)
 

@@ -88,7 +88,10 @@ final class LeadCall {
             task.run(cluster);
         } catch (Exception | Error thrown) {
             boolean isInterrupt = thrown instanceof InterruptedException || thrown instanceof CancellationException;
-            if (!isInterrupt || !term.isOver()) {
+            if (thrown instanceof ApiException refused && refused.is("STALE_EPOCH")) {
+                Log.write(Level.WARNING, "The leader task has ended: " + refused.getMessage());
+                failed = true;
+            } else if (!isInterrupt || !term.isOver()) {
                 Log.write(Level.ERROR, "The leader task threw an exception: " + ErrorText.of(thrown));
                 failed = true;
             } else if (term.hasSeenEnd()) {
