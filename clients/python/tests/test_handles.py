@@ -1,13 +1,17 @@
 """Leaders and workers as guests of a program: their handles, its signals, its event loops and its exit."""
 
 import asyncio
+import gc
 import signal
 import threading
+import weakref
 
 import pytest
 
 import ringrift
+from ringrift.process.hooks import current_owners
 
+from .agents import until
 from .programs import alive, given_back
 from .test_lead_programs import lead
 
@@ -49,6 +53,44 @@ def test_an_async_job_runs_on_its_hosts_loop_and_may_close_its_handle(work_type)
             assert (await client.work.get(item.work_id)).result is True
 
     asyncio.run(main())
+
+
+def test_closing_the_client_leaves_a_blocking_lead_running():
+    async def main():
+        calls = asyncio.Queue()
+        async with ringrift.AsyncClient() as client:
+            leading = asyncio.create_task(client.lead(calls.put, fenced=True))
+            cluster = await calls.get()
+        assert not cluster.stopping
+        client.stop()
+        await leading
+
+    asyncio.run(main())
+
+
+def test_a_worker_with_no_items_left_returns(client):
+    client.worker("any")(print)
+    assert client.start_worker(max_items=0).wait(30)
+
+
+def test_healthy_work_leaves_no_record_and_no_warning(client, work_type, caplog):
+    owners = []
+
+    @client.worker(work_type)
+    def use(_):
+        with client.lock(work_type):
+            owners.extend(map(weakref.ref, current_owners()))
+
+    for _ in range(5):
+        use(client.work.submit(work_type))
+    with client.start_leader(use, fenced=True):
+        assert client.start_worker(max_items=5).wait(30)
+        until("all calls", lambda: len(owners) == 5 + 2 * 6)
+
+    # An idle connection keeps the context of the call that opened it.
+    client.close()
+    until("the release of all records", lambda: gc.collect() >= 0 and not any(owner() for owner in owners))
+    assert not [record for record in caplog.records if record.levelname != "INFO"]
 
 
 def test_bad_arguments_raise_at_once(client):
@@ -196,8 +238,22 @@ def test_a_leader_is_stopped_when_its_process_exits(programs, shape):
     assert not alive(programs.marked("child"))
 
 
+SLOW_START = """
+from ringrift.worker.claim import Claim
+async def slow(claim, start=Claim.start):
+    await start(claim)
+    await asyncio.sleep(1)
+Claim.start = slow
+"""
+
+
 @pytest.mark.parametrize(
-    "host", ["client.start_worker(grace=0); began.wait()", "asyncio.run(embed_async(aio.start_worker))"]
+    "host",
+    [
+        "client.start_worker(grace=0); began.wait()",
+        SLOW_START + "asyncio.run(embed_async(lambda: aio.start_worker(max_items=1)))",
+    ],
+    ids=["thread", "loop"],
 )
 def test_a_job_is_given_back_when_its_process_exits(client, programs, work_type, host):
     item = client.work.submit(work_type)

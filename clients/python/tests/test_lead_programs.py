@@ -140,7 +140,7 @@ async def exit_in_a_task(status: object) -> None:
 def test_an_exit_with_status_0_is_a_return(start: Callable[[object], object], status: object) -> None:
     async def is_restarted() -> bool:
         call = LeadCall(start, status, CallState())
-        await asyncio.wait([call._running.result])
+        await asyncio.wait([call.result])
         return call.failed.done()
 
     assert asyncio.run(is_restarted()) == bool(status)

@@ -17,7 +17,7 @@ import pytest
 
 import ringrift
 from ringrift.locks import AsyncLock
-from ringrift.running import Interruptible
+from ringrift.stop_rule import Interruptible
 
 from .agents import until
 from .manual import blocks

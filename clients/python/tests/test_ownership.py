@@ -21,11 +21,15 @@ from multiprocessing.pool import ThreadPool
 from pathlib import Path
 from types import ModuleType
 
+import anyio
+import loky
 import pytest
+import uvloop
 
 from ringrift.errors import Interrupted
 from ringrift.lock_block import Block
-from ringrift.running import Interruptible, Running, until
+from ringrift.running import Running
+from ringrift.stop_rule import Interruptible, until
 
 from .programs import MARK, alive
 
@@ -53,11 +57,13 @@ OWNED = {
     "local threads": "with ThreadPoolExecutor() as pool: pool.submit(subprocess.run, ARGV)",
     "shared threads": "THREADS.submit(subprocess.run, ARGV).result()",
     "global that it waits for": "global server; server = Popen(ARGV); server.wait()",
-    "lock's block": "block = Block('inner', sys._getframe()); block.enter(); Popen(ARGV); block.leave(); block.disown()",
+    "lock's block": "block = Block('inner', sys._getframe()); block.enter(); Popen(ARGV); block.leave(); block.processes.disown()",
     "asyncio": "await (await asyncio.create_subprocess_exec(*ARGV)).wait()",
     "task": "await (await asyncio.create_task(asyncio.create_subprocess_shell(SCRIPT))).wait()",
     "wait_for": "await asyncio.wait_for(asyncio.to_thread(subprocess.run, ARGV), 60)",
     "run_in_executor": "await asyncio.get_running_loop().run_in_executor(None, os.system, SCRIPT)",
+    "anyio's thread": "await anyio.to_thread.run_sync(subprocess.run, ARGV)",
+    "anyio's process": "await anyio.run_process(ARGV, check=False)",
     "async generator": "async def rows(): yield await asyncio.to_thread(subprocess.run, ARGV)\nasync for _ in rows(): pass",
 }
 SPARED = {
@@ -81,7 +87,7 @@ def program(tmp_path, monkeypatch):
     module, file = ModuleType("program"), tmp_path / "pid"
     script = f"{MARK} mark {file}; exec sleep 60"
     argv = ["/bin/sh", "-c", script]
-    used = (asyncio, os, pty, subprocess, sys, time, Block, Running, ProcessPoolExecutor, ThreadPoolExecutor)
+    used = (anyio, asyncio, os, pty, subprocess, sys, time, Block, Running, ProcessPoolExecutor, ThreadPoolExecutor)
     vars(module).update(
         {one.__name__: one for one in (*used, subprocess.Popen, threading.Thread, multiprocessing.get_context)},
         FILE=file,
@@ -107,8 +113,8 @@ async def is_stopped_with(running: Running, file: Path) -> bool:
     await soon(lambda: file.exists() and bool(file.read_text()))
     pid = int(file.read_text())  # noqa: ASYNC240
     try:
-        running.processes().kill()
-        await soon(lambda: not running.processes().any_running())
+        running.processes.kill()
+        await soon(lambda: not running.processes.any_running())
         return not alive(pid)
     finally:
         with suppress(ProcessLookupError):
@@ -124,7 +130,7 @@ def is_stopped(program, body: str, run=asyncio.run) -> bool:
         if body in SPARED.values() and not body.startswith(("with", "await")):
             await running.result  # A process is shared only once it is assigned.
         elif "server.wait()" in body:
-            await soon(running.processes().note_awaited)
+            await soon(running.processes.note_awaited)
         stopped = await is_stopped_with(running, program.FILE)
         if isinstance(server := vars(program).get("server"), asyncio.subprocess.Process):
             await server.wait()
@@ -142,6 +148,23 @@ def test_a_process_ends_with_the_code_that_started_it(program, shape: str) -> No
 def test_a_shared_process_is_spared(program, shape: str, caplog) -> None:
     assert not is_stopped(program, SPARED[shape])
     assert ("a global variable shares them" in caplog.text) == ("'s" not in shape)
+
+
+@pytest.mark.parametrize("body", [OWNED["asyncio"], OWNED["task"], OWNED["run_in_executor"], SPARED["asyncio"]])
+def test_the_same_holds_under_uvloop(program, body: str) -> None:
+    assert is_stopped(program, body, uvloop.run) == (body in OWNED.values())
+
+
+@pytest.mark.long
+def test_the_reusable_pool_of_joblib_is_spared() -> None:
+    async def main() -> None:
+        running = Running(lambda: loky.get_reusable_executor(1).submit(os.getpid).result())
+        worker = await running.result
+        running.processes.kill()
+        with loky.get_reusable_executor(1) as pool:
+            assert pool.submit(os.getpid).result() == worker
+
+    asyncio.run(main())
 
 
 @pytest.mark.parametrize("other", ["host", "job"])
@@ -166,8 +189,8 @@ def test_a_thread_that_goes_on_is_reported_and_loses_its_later_processes(caplog)
     async def main() -> None:
         thread = threading.Thread(target=loop, name="looping", daemon=True)
         running = Running(thread.start)
-        await soon(running.processes().any_running)
-        running.processes().kill()
+        await soon(running.processes.any_running)
+        running.processes.kill()
         await soon(lambda: len(statuses) >= 4 and "the thread looping goes on" in caplog.text)
         done.set()
         thread.join()
@@ -182,7 +205,7 @@ def test_records_of_ended_processes_are_dropped(program, monkeypatch) -> None:
     async def main() -> None:
         running = Running(lambda: [os.system(line) for line in (f"sh -c '{program.SCRIPT}' &", *["true"] * 50)])
         await running.result
-        assert len(running.processes()._starts) < 12
+        assert len(running.processes._starts) < 12
         assert await is_stopped_with(running, program.FILE)
 
     asyncio.run(main())
@@ -208,16 +231,17 @@ def test_a_new_program_is_hooked_by_its_first_call_and_keeps_the_helpers_of_mult
     script = """
 import asyncio, multiprocessing, os, posix
 from os import system
-from ringrift.running import Running, until
+from ringrift.running import Running
+from ringrift.stop_rule import until
 assert os.system is posix.system
 def job():
     process = multiprocessing.get_context("forkserver").Process()
     process.start(); process.join()
 async def main():
     await (running := Running(job)).result
-    await until(lambda: not running.processes())
+    await until(lambda: not running.processes.any_running())
     running = Running(lambda: system("sleep 60"))
-    await until(lambda: running.processes().send(9))
+    await until(lambda: running.processes.send(9))
     assert await running.result
 asyncio.run(main())
 """
@@ -236,7 +260,7 @@ def test_an_interruption_leaves_no_lock_of_logging_held(caplog) -> None:
     assert "went on" in caplog.text
 
 
-@pytest.mark.parametrize("way", ["with", "contextmanager", "for", "ExitStack", "by hand", "by the pool"])
+@pytest.mark.parametrize("way", ["with", "contextmanager", "for", "ExitStack", "by hand", "by the pool", "by anyio"])
 def test_a_thread_is_inside_a_block_unless_a_pool_has_entered_it(way: str) -> None:
     class Lock:
         def __enter__(self):
@@ -256,12 +280,16 @@ def test_a_thread_is_inside_a_block_unless_a_pool_has_entered_it(way: str) -> No
         with manager as block:
             return is_inside(block)
 
+    async def as_fastapi_does():
+        return await anyio.to_thread.run_sync(is_inside, await anyio.to_thread.run_sync(manager.__enter__))
+
     manager, stack = contextmanager(rows)(), ExitStack()
     ways = {
         "with": lambda: by_with(Lock()),
         "contextmanager": lambda: by_with(manager),
         "for": lambda: all([is_inside(block) for block in rows()]),  # noqa: C419 (a generator would hide the loop)
         "ExitStack": lambda: is_inside(stack.enter_context(manager)),
+        "by anyio": lambda: not anyio.run(as_fastapi_does),
         "by hand": lambda: is_inside(Lock().__enter__()),
     }
     with ThreadPool(1) as pool:

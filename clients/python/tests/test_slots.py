@@ -42,13 +42,13 @@ def test_a_cancelled_job_is_asked_before_it_is_interrupted(client: ringrift.Clie
         if not pids:
             pids.append(subprocess.Popen(["sleep", "60"]).pid)
             client.work.cancel(work.id)
-            while not (heeds and work.stopping):
+            while not (heeds and work.over):
                 time.sleep(0.01)
-            returned.append(work.id)
+            returned.append(work.stopping)  # A job would save on this flag, over its successor's checkpoint.
 
     with working(client):
         client.work.submit(work_type, heartbeat_seconds=5)
         assert client.work.wait(client.work.submit(work_type).work_id, 60).status == "completed"
 
     all_end(*pids)
-    assert (bool(returned), len(threads)) == (heeds, 1 if heeds else 2)
+    assert (returned, len(threads)) == (([False], 1) if heeds else ([], 2))

@@ -9,6 +9,7 @@ import pytest
 from ringrift import Interrupted
 from ringrift.lead_call import CallState, LeadCall
 
+from .programs import all_end
 from .test_lead_programs import lead
 
 
@@ -62,7 +63,7 @@ def stopped(function, grace):
     async def main():
         call = LeadCall(function, state := CallState(), state)
         assert await call.stop(None, grace, fenced=True) and not call.cut_short
-        return call._running.result
+        return call.result
 
     return asyncio.run(main())
 
@@ -91,7 +92,8 @@ def start(c):
 """
 HOSTS = {
     "lead": "client.lead(start, grace=0.5, fenced=True)",
-    "exit": "signal.signal(15, lambda *_: sys.exit()); client.start_leader(start, grace=0.5, fenced=True).wait()",
+    "handler": "signal.signal(15, lambda *_: sys.exit()); client.lead(start, grace=0.5, fenced=True)",
+    "with": "signal.signal(15, lambda *_: sys.exit())\nwith client.start_leader(start, grace=0.5, fenced=True) as h: h.wait()",
     "run": "client.work.submit(TYPE); client.worker(TYPE)(start); client.run(grace=0.5)",
 }
 
@@ -122,3 +124,18 @@ def test_a_wedged_process_exits(environment, programs, reason):
 
     assert program.wait(20) == 1
     assert reason in program.output()
+
+
+def test_a_job_that_blocks_its_event_loop_loses_its_processes(environment, client, programs, work_type):
+    client.work.submit(work_type)
+    program = programs.python(f"""
+@client.worker({work_type!r})
+async def job(work):
+    subprocess.run("echo $$ > pid; mv pid child; exec sleep 600", shell=True)
+client.run(grace=0)""")
+    child = programs.marked("child")
+
+    program.terminate()
+
+    assert program.wait(20) == 1
+    all_end(child)

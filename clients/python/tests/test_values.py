@@ -198,7 +198,7 @@ def test_a_profiled_thread_goes_on_after_an_interruption() -> None:
     script = """
 import sys, time
 from ringrift.errors import Interrupted
-from ringrift.running import Interruptible
+from ringrift.stop_rule import Interruptible
 try:
     with Interruptible() as inside:
         inside.interrupt()

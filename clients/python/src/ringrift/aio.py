@@ -79,7 +79,7 @@ class AsyncClient:
         await self.close()
 
     async def close(self) -> None:
-        """Closes this client's handles, leaders and connections. `run` goes on, and so does work that calls this."""
+        """Closes this client's handles and connections. `lead` and `run` go on, and so does work that calls this."""
         for handle in handles.stop_for_close(self):
             await handle.aclose()
         await self.transport.close()
@@ -180,7 +180,7 @@ class AsyncClient:
 
     def start_leader(
         self,
-        start: Callable[[AsyncClient], Any],
+        on_start: Callable[[AsyncClient], Any],
         on_stop: Callable[[], Any] | None = None,
         *,
         grace: Seconds = 5.0,
@@ -189,7 +189,7 @@ class AsyncClient:
         name: str | None = None,
     ) -> Handle:
         """Starts `lead` in the background, on the running event loop and without signal handlers."""
-        return self._start(self._leader(start, on_stop, grace, fenced, release_on_return, name), blocking=False)
+        return self._start(self._leader(on_start, on_stop, grace, fenced, release_on_return, name), blocking=False)
 
     def _leader(self, start: Callable[[AsyncClient], Any], *options: Any) -> handles.Service:
         def make_client(state: CallState) -> AsyncClient:
@@ -309,8 +309,7 @@ class AsyncClient:
         self.transport.outlasts_proxies = True
         seconds = to_seconds("grace", grace)
         max_idle = None if idle is None else to_seconds("max_idle", idle)
-        limits = ("at_once", at_once, 1), ("grace", seconds, 0), ("max_items", items, 1), ("max_idle", max_idle, 0)
-        for name, value, least in limits:
+        for name, value, least in ("at_once", at_once, 1), ("max_items", items, 0):
             if value is not None and not value >= least:
                 raise ValueError(f"{name}={value}: must be {least} or more")
 

@@ -92,7 +92,7 @@ class Client:
         self.close()
 
     def close(self) -> None:
-        """Closes this client's handles, leaders and connections. `run` goes on, and so does work that calls this."""
+        """Closes this client's handles and connections. `lead` and `run` go on, and so does work that calls this."""
         for handle in handles.stop_for_close(self):
             handle.close()
         if self._portal.is_running and not handles.any_on(self._portal.loop):
@@ -182,7 +182,7 @@ class Client:
 
     def start_leader(
         self,
-        start: Callable[[Client], Any] | Callable[[AsyncClient], Awaitable[Any]],
+        on_start: Callable[[Client], Any] | Callable[[AsyncClient], Awaitable[Any]],
         on_stop: Callable[[], Any] | None = None,
         *,
         grace: Seconds = 5.0,
@@ -191,7 +191,7 @@ class Client:
         name: str | None = None,
     ) -> Handle:
         """Starts `lead` in the background, without signal handlers."""
-        lead = self._leader(start, on_stop, grace, fenced, release_on_return, name)
+        lead = self._leader(on_start, on_stop, grace, fenced, release_on_return, name)
         return Handle(self, lead, self._portal.loop, blocking=False)
 
     def _leader(self, start: Callable[[Any], Any], *options: Any) -> handles.Service:

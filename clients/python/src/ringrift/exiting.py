@@ -7,7 +7,6 @@ import atexit
 # Exit hooks run in reverse order, so the executors must register theirs first.
 import concurrent.futures.process
 import concurrent.futures.thread
-import ctypes
 import multiprocessing.util
 import os
 import sys
@@ -42,13 +41,6 @@ def awaited_threads() -> list[threading.Thread]:
         if not (thread.daemon or thread in pooled or thread is threading.main_thread())
         and not type(thread).__name__.endswith("ExecutorManagerThread")
     ]
-
-
-def fail_exit() -> None:
-    """Makes the status 1, once Python has done all of its own clean-up. It ignores `sys.exit` in an exit hook."""
-    with suppress(AttributeError, OSError, TypeError):  # Windows has no such library.
-        libc = ctypes.CDLL(None)
-        libc["__cxa_atexit"](libc["_exit"], ctypes.c_void_p(1), None)
 
 
 def limit_exit(status: int) -> None:

@@ -17,7 +17,7 @@ from typing import Protocol
 
 from .durations import to_seconds
 from .errors import CleanupCutShort
-from .exiting import awaited_threads, before_exit, fail_exit
+from .exiting import awaited_threads, before_exit
 from .process import hooks
 from .work import Seconds
 
@@ -25,11 +25,8 @@ log = logging.getLogger("ringrift")
 
 # Waiting takes no lock, because a signal handler may close a handle for which its thread already waits.
 _POLL_SECONDS = 0.05
-_EXIT_THREAD = "ringrift-close"
 
 _open: set[Handle] = set()
-# The clean-ups of these were cut short, and the program has not seen the error.
-_unreported: set[Handle] = set()
 
 
 class Service(Protocol):
@@ -48,10 +45,10 @@ class Handle:
     """A running leader or worker, from `start_leader` or `start_worker`. A `with` or `async with` closes it.
 
     It installs no signal handler, and is closed when the process exits. In a forked child it counts as ended.
+    Leaving the `with` raises `CleanupCutShort` if that is its error.
     """
 
     _error: BaseException | None = None
-    _task: asyncio.Task[None] | None = None
 
     def __init__(self, client: object, service: Service, loop: asyncio.AbstractEventLoop, blocking: bool) -> None:
         self._client = client
@@ -67,12 +64,14 @@ class Handle:
 
     def __exit__(self, *raised: object) -> None:
         self.close()
+        self._raise_if_cut_short()
 
     async def __aenter__(self) -> Handle:
         return self
 
     async def __aexit__(self, *raised: object) -> None:
         await self.aclose()
+        self._raise_if_cut_short()
 
     @property
     def done(self) -> bool:
@@ -84,7 +83,6 @@ class Handle:
     @property
     def error(self) -> BaseException | None:
         """The error with which it has ended, if any. It is also logged."""
-        _unreported.discard(self)
         return self._error
 
     def close(self) -> None:
@@ -139,9 +137,11 @@ class Handle:
         self._error = error = self._error or error
         if error is not None and self._caller is None:
             log.error("The %s has ended with an error.", self._service.kind, exc_info=error)
-        if isinstance(error, CleanupCutShort):
-            _unreported.add(self)
         _open.discard(self)
+
+    def _raise_if_cut_short(self) -> None:
+        if isinstance(self._error, CleanupCutShort):
+            raise self._error
 
     def _result(self) -> bool:
         if (done := self.done) and (error := self.error) is not None:
@@ -173,8 +173,8 @@ class Handle:
 
 
 def _enclosing() -> tuple[Handle, ...]:
-    """The handles whose work the calling code is, the innermost last. Its threads inherit only their owners."""
-    return hooks.handles.get() or tuple(handle for owner in hooks.current_owners() for handle in owner.handles)
+    """The handles whose work the calling code is, the innermost last."""
+    return tuple(handle for owner in hooks.current_owners() for handle in owner.handles)
 
 
 def running_loop() -> asyncio.AbstractEventLoop | None:
@@ -192,11 +192,11 @@ def stop_all(client: object, has_jobs: bool) -> None:
 
 
 def stop_for_close(client: object) -> list[Handle]:
-    """Begins to stop what ends with a client. `run` does not, and a job's `with client` ends nothing."""
+    """Begins to stop what ends with a client. `lead` and `run` do not, and a job's `with client` ends nothing."""
     own = [handle for handle in _open.copy() if handle._client is client]
     if any(handle in _enclosing() for handle in own):
         return []
-    ending = [handle for handle in own if handle._caller is None or handle._service.kind == "leader"]
+    ending = [handle for handle in own if handle._caller is None]
     for handle in ending:
         handle._stop()
     return ending
@@ -217,7 +217,7 @@ def _host_runs() -> bool:
     """Whether the program goes on in other threads. An executor's thread counts while it is in `lead` or `run`."""
     callers = {handle._caller for handle in _open.copy() if handle._caller and not handle._caller.daemon}
     threads = {*awaited_threads(), *callers} - {threading.main_thread()}
-    return any(thread not in hooks.handles_threads and thread.name != _EXIT_THREAD for thread in threads)
+    return any(thread not in hooks.handles_threads for thread in threads)
 
 
 def _close_at_exit() -> None:
@@ -225,19 +225,9 @@ def _close_at_exit() -> None:
         _close_all()
     else:
         # Those threads may wait for the main thread's end, so it must not wait for them here.
-        try:
-            threading.Thread(target=_close_after_host, name=_EXIT_THREAD, daemon=False).start()
-        except RuntimeError:  # Early releases of Python 3.12 start no thread now. `atexit` then waits for the stop.
-            for handle in _open.copy():
-                if not handle.done:
-                    handle._loop.call_soon_threadsafe(_stop_after_host, handle)
-
-
-def _stop_after_host(handle: Handle) -> None:
-    if _host_runs():
-        handle._loop.call_later(_POLL_SECONDS, _stop_after_host, handle)
-    else:
-        handle._stop()
+        hooks.handles_threads.add(closer := threading.Thread(target=_close_after_host, daemon=False))
+        with suppress(RuntimeError):  # Python 3.12.0 to 3.12.2 start no thread now, so `atexit` has to close them.
+            closer.start()
 
 
 def _close_after_host() -> None:
@@ -252,10 +242,7 @@ def _close_all() -> None:
         handle._stop()
     for handle in ending:
         handle.close()
-    if _unreported or any(isinstance(handle._error, CleanupCutShort) for handle in ending):
-        fail_exit()
 
 
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_open.clear)
-    os.register_at_fork(after_in_child=_unreported.clear)

@@ -17,8 +17,8 @@ from .cleanups import enclosing_statements, is_last_clean_up, stack_of
 from .errors import StaleEpoch
 from .exiting import exit_now
 from .process.owned import POLL_SECONDS
-from .running import ASK_SECONDS, CallThread, Running, until
-from .stop_rule import Stop, abort
+from .running import CallThread, Running
+from .stop_rule import ASK_SECONDS, until
 from .worker.stacks import format_stack
 
 log = logging.getLogger("ringrift")
@@ -52,12 +52,12 @@ class CallState:
             yield max(0.0, min(end - time.monotonic(), POLL_SECONDS))
             if time.monotonic() >= end and (cleans_up or not self.interrupted):
                 return
-        if (call := _call.get(None)) is not None:
+        if (call := _call.get(None)) is not None and call._state is self:
             call.note_woken()
         raise error
 
 
-class LeadCall:
+class LeadCall(Running):
     """Starts the function.
 
     :ivar failed: is done if the function has raised an exception before it was told to stop
@@ -66,41 +66,38 @@ class LeadCall:
 
     def __init__(self, function: Callable[[Any], Any], client: object, state: CallState) -> None:
         self._state = state
-        self._stop: Stop | None = None
         self._on_stop_thread = CallThread()  # Python 3.12 starts no thread while it exits.
         self.cut_short = False
         self.failed: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         _call.set(self)
-        self._running = Running(function, client, name="ringrift-lead")
-        self._running.result.add_done_callback(self._on_end)
+        super().__init__(function, client, name="ringrift-lead")
+        self.result.add_done_callback(self._on_end)
 
     def note_woken(self) -> None:
         """If `cluster.sleep` raises in the function itself, that needs no other interruption."""
         with suppress(RuntimeError):  # This is another thread, without an event loop.
-            task, thread = self._running.task, self._running.thread
-            if self._stop and (asyncio.current_task() is task if task else threading.current_thread() is thread):
-                self._stop.interrupted = self._stop.delivered = True
+            if asyncio.current_task() is self.task if self.task else threading.get_ident() == self._thread:
+                self.interrupted = self.delivered = True
 
     async def stop(self, on_stop: Callable[[], Any] | None, grace: float, fenced: bool) -> bool:
         """Calls `on_stop`, then stops the function. Returns whether both have ended within the grace period."""
         grace, began = max(grace, _SHORTEST_GRACE), time.monotonic()
-        running = self._running
-        stop = self._stop = Stop(running, grace * 0.9)  # Killed processes need a moment to disappear.
+        self.begin_stop(grace * 0.9)  # Killed processes need a moment to disappear.
         self._state.stopping = True
         asking = Running(on_stop or bool, name="ringrift-lead-stop", thread=self._on_stop_thread)
         asking.result.add_done_callback(_log_on_stop_failure)
         self._on_stop_thread.calls.put(None)
 
         def ended() -> bool:
-            return running.ended and asking.ended and not running.processes().any_running()
+            return self.ended and asking.ended and not self.processes.any_running()
 
         with suppress(asyncio.CancelledError):  # `asyncio.run` cancels all tasks, and then waits for them.
             await asyncio.wait([asking.result], timeout=grace / 2)
         self._state.interrupted = True
-        await stop.run(max(2 * POLL_SECONDS, began + min(ASK_SECONDS, grace / 4) - time.monotonic()))
+        await self.finish_stop(max(2 * POLL_SECONDS, began + min(ASK_SECONDS, grace / 4) - time.monotonic()))
         await until(ended, began + grace)
-        self.cut_short = stop.has_clean_up() or not asking.ended
-        for name, call in ("on_stop", asking), ("The leader function", running):
+        self.cut_short = self.has_clean_up() or not asking.ended
+        for name, call in ("on_stop", asking), ("The leader function", self):
             if not call.ended:
                 log.error(
                     "%s did not stop within the grace period of %g s. "
@@ -110,29 +107,20 @@ class LeadCall:
                     format_stack(call.frame()),
                 )
         if fenced:
-            stop.force()
-        elif not running.ended:
-            _overdue.add(task := asyncio.create_task(self._force(stop, grace)))
+            self.force()
+        elif not self.ended:
+            _overdue.add(task := asyncio.create_task(self._keep_interrupting(grace)))
             task.add_done_callback(_overdue.discard)
         return ended()
 
-    def exit_if_blocking(self, grace: float) -> None:
-        """Runs in a thread, because an `async def` that blocks its event loop keeps `stop` from running."""
-        deadline = time.monotonic() + grace + _REPEAT_SECONDS
-        while (task := self._running.task) is not None and not task.done():
-            if time.monotonic() > deadline and getattr(task.get_coro(), "cr_running", False):
-                reason = f"the leader function blocks its event loop beyond grace={grace:g}. Use asyncio.to_thread."
-                abort(self._running, reason)
-            time.sleep(POLL_SECONDS)
-
-    async def _force(self, stop: Stop, grace: float) -> None:
+    async def _keep_interrupting(self, grace: float) -> None:
         """A blocked thread is harmless, because the exception awaits it. One that catches it would work for ever."""
-        patience = _REPEAT_SECONDS if stop.delivered else max(grace, _REPEAT_SECONDS)
+        patience = _REPEAT_SECONDS if self.delivered else max(grace, _REPEAT_SECONDS)
         for seconds in (patience, _REPEAT_SECONDS, _REPEAT_SECONDS):
-            stop.interrupt()
-            await until(lambda: stop.delivered or self._running.ended)
-            await asyncio.wait([self._running.result], timeout=seconds)
-            if self._running.ended:
+            self._interrupt()
+            await until(lambda: self.delivered or self.ended)
+            await asyncio.wait([self.result], timeout=seconds)
+            if self.ended:
                 return
         log.critical(
             "Exiting: the leader function ignored three interruptions, and may be running beside the new leader. "

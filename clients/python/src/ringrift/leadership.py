@@ -7,7 +7,7 @@ import logging
 import math
 import os
 import re
-import threading
+import time
 import uuid
 from collections.abc import Callable
 from contextlib import suppress
@@ -277,9 +277,7 @@ class Lead(Generic[C]):
         if self._task is not None and not stopped:
             self._task.get_loop().call_soon_threadsafe(self._task.cancel)
             if self._call is not None:
-                threading.Thread(
-                    target=self._call.exit_if_blocking, args=[self._grace], name="ringrift-stop", daemon=True
-                ).start()
+                self._call.exit_if_wedged(time.monotonic() + self._grace)
 
     async def run(self) -> None:
         warn_of_several_agents(self.transport)

@@ -3,43 +3,42 @@
 from __future__ import annotations
 
 import asyncio
-import dis
 import inspect
 import logging
 import os
 import sys
 import threading
 import time
-import traceback
 from types import FrameType
 
-from .errors import Interrupted
-from .process.owned import Processes
-from .running import Interruptible, until
-from .stop_rule import Stop
+from .cleanups import stack_of
+from .handles import running_loop
+from .running import CallThread
+from .stop_rule import Stoppable, until
 
 log = logging.getLogger("ringrift")
 
 _ENTERING = {"__enter__", "enter_context"}
-# A frame that calls with one of these is at a `with` or a `for`, and goes on to run that statement's body.
-_STATEMENTS = {"SETUP_WITH", "BEFORE_WITH", "LOAD_SPECIAL", "FOR_ITER"}
+# These packages call functions in the threads of pools.
+_POOLS = {"anyio", "concurrent", "multiprocessing", "ringrift", "trio"}
 
 
-class Block:
+class Block(Stoppable):
     """The thread or task that takes the lock makes it.
 
     :param caller: the frame that enters a synchronous `with`; None for an `async with`
     """
 
     def __init__(self, name: str, caller: FrameType | None = None) -> None:
+        super().__init__(f"The block of the lock {name}")
         self.task = asyncio.current_task() if caller is None else None
-        self.interrupted = False
-        self._name = f"The block of the lock {name}"
         self._thread = threading.get_ident()
         self._frames = _frames_if_pooled(caller)
-        self._inside = Interruptible()
-        self._processes = Processes(self._name)
-        self.ended = False
+        self._is_left = False
+
+    @property
+    def ended(self) -> bool:
+        return self._is_left
 
     def encloses(self, other: Block) -> bool:
         """Whether the other block, which waits for its lock, is inside this one."""
@@ -48,58 +47,46 @@ class Block:
     def _occupies(self, thread: int) -> bool:
         if self._frames is None:
             return thread == self._thread
-        top = sys._current_frames().get(thread)
-        return top is not None and any(frame in self._frames for frame, _ in traceback.walk_stack(top))
+        return any(frame in self._frames for frame in stack_of(sys._current_frames().get(thread)))
+
+    def _is_thread_elsewhere(self) -> bool:
+        return self.task is None and threading.get_ident() == self._thread and not self._occupies(self._thread)
 
     def enter(self) -> None:
-        if self.task is None:
-            self._processes.applies = lambda: threading.get_ident() != self._thread or self._occupies(self._thread)
-        self._processes.enter(nested=True)
+        self.processes.enter(nested=True, unless=self._is_thread_elsewhere)
         self._inside.__enter__()
 
     def leave(self) -> None:
-        self._inside.__exit__(None, None, None)
-        self._processes.leave()
-        self.ended, self._frames = True, []
-
-    def disown(self) -> None:
-        self._processes.applies = lambda: False
+        self._inside.__exit__()
+        self.processes.leave()
+        self._is_left, self._frames = True, []
 
     def is_left_by_fork(self, error: BaseException | None) -> bool:
-        if (is_fork := self._processes.pid != os.getpid()) and not isinstance(error, SystemExit):
+        if (is_fork := self.processes.pid != os.getpid()) and not isinstance(error, SystemExit):
             log.warning(
                 "%s was left by a forked child. The lock stays with the parent. "
                 "End the child inside the block, or fork first and take the lock in the child.",
-                self._name,
+                self.name,
             )
         return is_fork
 
     async def stop(self, patience: float, margin: float) -> None:
         """Waits `patience` seconds for it to notice the loss. Then it ends the block within `margin`, or logs an error."""
-        stop, processes = Stop(self, patience + margin / 2), self._processes
-        await stop.run(patience)
-        if stop.has_clean_up() and not stop.interrupted:
-            log.error("%s is still cleaning up, and is cut short. Increase ttl for a longer grace.", self._name)
-        stop.force()
-        await until(lambda: self.ended and not processes.any_running(), time.monotonic() + margin / 4)
-        if not self.ended or processes.any_running():
+        self.begin_stop(patience + margin / 2)
+        await self.finish_stop(patience)
+        if self.has_clean_up() and not self.interrupted:
+            log.error("%s is still cleaning up, and is cut short. Increase ttl for a longer grace.", self.name)
+        self.force()
+        await until(lambda: self.ended and not self.processes.any_running(), time.monotonic() + margin / 4)
+        if not self.ended or self.processes.any_running():
             log.error(
                 "%s has not ended, and may run beside the next holder. "
                 "Check lock.lost between short steps, and let the store check lock.token.",
-                self._name,
+                self.name,
             )
 
     def frame(self) -> FrameType | None:
-        return sys._current_frames().get(self._thread) if self._occupies(self._thread) else None
-
-    def processes(self) -> Processes:
-        return self._processes
-
-    def interrupt(self, kind: type[Interrupted]) -> None:
-        if self.task is not None:
-            self.interrupted = self.task.cancel()
-        elif self._occupies(self._thread):
-            self._inside.interrupt(kind)
+        return super().frame() if self._occupies(self._thread) else None
 
 
 def _frames_if_pooled(frame: FrameType | None) -> list[FrameType] | None:
@@ -111,11 +98,8 @@ def _frames_if_pooled(frame: FrameType | None) -> list[FrameType] | None:
     while frame is not None and (frame.f_code.co_flags & inspect.CO_GENERATOR or frame.f_code.co_name in _ENTERING):
         generators += [frame] if frame.f_code.co_flags & inspect.CO_GENERATOR else []
         frame = frame.f_back
-    if frame is None or thread is threading.main_thread() or thread.name.startswith("ringrift"):
+    if frame is None or thread is threading.main_thread() or isinstance(thread, CallThread) or running_loop():
         return None
-    executed = [one.opname for one in dis.get_instructions(frame.f_code) if one.offset <= frame.f_lasti]
-    if _STATEMENTS.intersection(executed[-2:]):
-        return None
-    if _ENTERING.intersection(frame.f_code.co_names):
-        return [*generators, frame] if generators else None
-    return generators
+    if str(frame.f_globals.get("__name__")).partition(".")[0] in _POOLS:
+        return generators
+    return [*generators, frame] if generators else None

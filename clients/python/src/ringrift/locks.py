@@ -17,8 +17,8 @@ from typing import Any
 from .durations import to_seconds
 from .errors import Locked, LockLost, NotFound, NotOwner, RingRiftError
 from .lock_block import Block
-from .running import ASK_SECONDS
 from .settings import host_name
+from .stop_rule import ASK_SECONDS
 from .transport import Transport, segment
 
 log = logging.getLogger("ringrift")
@@ -161,7 +161,7 @@ class AsyncLock:
             if self._stopping is not None:
                 await self._stopping  # The program may exit next, and would leave the block's processes running.
             elif self._block is not None:
-                self._block.disown()
+                self._block.processes.disown()
         finally:
             self._block = self._stopping = None
             self._turn.release()

@@ -11,6 +11,8 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from types import FrameType
 
+from .errors import RingRiftError
+
 _active: list[_Handler] = []
 _postponed: list[BaseException] = []
 _HANDLED = [number for number in signal.Signals if number.name in ("SIGTERM", "SIGINT", "SIGHUP")]
@@ -83,7 +85,8 @@ def on_signals(
                 handler.pass_on(sys._getframe())
         if _postponed and not _active:
             error, _postponed[:] = _postponed[0], []
-            raise error
+            if not isinstance(sys.exc_info()[1], RingRiftError):  # An exit with status 0 would hide that failure.
+                raise error
 
 
 @contextmanager

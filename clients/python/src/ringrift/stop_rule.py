@@ -3,133 +3,218 @@
 from __future__ import annotations
 
 import asyncio
+import ctypes
 import logging
+import math
 import os
 import signal
+import sys
 import threading
 import time
+from abc import ABC, abstractmethod
+from collections.abc import Callable
 from contextlib import suppress
-from contextvars import Context
 from types import FrameType
-from typing import Any, NoReturn, Protocol
+from typing import Any
 
 from . import errors
 from .cleanups import enclosing_statements, is_last_clean_up, stack_of
 from .exiting import exit_now
-from .process.owned import POLL_SECONDS, Processes
-from .running import logging_locks, until
+from .process.owned import POLL_SECONDS, Processes, call_in_thread
 
 log = logging.getLogger("ringrift")
 
 _WEDGED_POLLS = 20
+# Code that is asked to stop has at most this long before it is interrupted.
+ASK_SECONDS = 1.0
 
 
-class Code(Protocol):
-    task: asyncio.Task[Any] | None
-
-    @property
-    def ended(self) -> bool: ...
-
-    def frame(self) -> FrameType | None: ...
-
-    def processes(self) -> Processes: ...
-
-    def interrupt(self, kind: type[errors.Interrupted]) -> None: ...
+async def until(condition: Callable[[], bool], deadline: float = math.inf) -> None:
+    """Polls until the deadline, by `time.monotonic`."""
+    while not condition() and (left := deadline - time.monotonic()) > 0:  # noqa: ASYNC110 (processes send no event)
+        await asyncio.sleep(min(left, POLL_SECONDS))
 
 
-class Stop:
-    """The stop of code that has just been asked to end.
+class Stoppable(ABC):
+    """A user's code, in a task or a thread. Call `begin_stop` when asking it to end, and then `finish_stop`.
 
     :ivar delivered: the last interruption has reached the code, which a blocking call delays
     :ivar terminated: its processes were signalled while it ran
     """
 
-    def __init__(self, code: Code, seconds: float) -> None:
+    def __init__(self, name: str) -> None:
+        self.name = name
+        self.task: asyncio.Task[Any] | None = None
+        self.processes = Processes(name)
         self.interrupted = self.delivered = self.terminated = False
-        self._code = code
-        self._seconds = seconds
-        self._deadline = time.monotonic() + seconds
-        self._thread: int | None = None
-        # The processes that a clean-up starts are spared until it ends.
-        self._starts = code.processes().starts()
+        self._thread = 0
+        self._inside = Interruptible()
 
-    async def run(self, patience: float) -> None:
+    @property
+    @abstractmethod
+    def ended(self) -> bool: ...
+
+    def frame(self) -> FrameType | None:
+        """Where its thread is at the moment. None for a task, and after its end."""
+        return None if self.task or self.ended else sys._current_frames().get(self._thread)
+
+    def begin_stop(self, seconds: float) -> None:
+        self._deadline = time.monotonic() + seconds
+        self._halfway = self._deadline - seconds / 2
+        # The processes that a clean-up starts after this are spared until it ends.
+        self._to_terminate = self.processes.starts()
+
+    async def finish_stop(self, patience: float) -> None:
         """Interrupts the code after `patience` seconds. Returns when it has ended with its processes, or time is up."""
         interrupt_at = time.monotonic() + patience
         while True:
             with suppress(asyncio.CancelledError):  # `asyncio.run` cancels all tasks, and then waits for them.
-                await until(lambda: self._code.ended or self.interrupted, interrupt_at)
-                await until(self._step, self._deadline)
+                await until(lambda: self.ended or self.interrupted, interrupt_at)
+                await until(self._advance_stop, self._deadline)
                 break
-        self._code.processes().kill()
+        self.processes.kill()
 
     def force(self) -> None:
         """Ends even a clean-up that was spared."""
-        if not self.interrupted and not self._code.ended:
-            self.interrupt()
-        self._code.processes().kill()
+        if not self.interrupted and not self.ended:
+            self._interrupt()
+        self.processes.kill()
 
     def has_clean_up(self) -> bool:
         """Whether ending the process now would cut a clean-up short, or skip it."""
-        return not self._code.ended and (self.delivered or any(kind != "loop" for kind in self._statements()))
+        return not self.ended and (self.delivered or any(kind != "loop" for kind in self._statements()))
 
-    def interrupt(self) -> None:
-        stop = self
+    def exit_if_wedged(self, deadline: float) -> None:
+        """Ends the process if the code blocks its event loop or `logging` after the deadline. A stop needs both."""
+        call_in_thread(0, self._watch, deadline)
+
+    def _watch(self, deadline: float) -> None:
+        while not self.ended and time.monotonic() < deadline:
+            time.sleep(POLL_SECONDS)
+        polls = 0
+        while not self.ended:
+            if self.task is not None:
+                blocked = getattr(self.task.get_coro(), "cr_running", False)
+                reason = "blocks its event loop beyond its grace. Use asyncio.to_thread"
+            else:
+                blocked = self.delivered and _is_logging_blocked()
+                reason = "holds a lock of `logging` beyond its grace. Make it end when it is asked to"
+            if (polls := polls + 1 if blocked else 0) == _WEDGED_POLLS:
+                log.disabled = True
+                self.processes.kill()
+                with suppress(OSError):
+                    os.write(2, f"ringrift: Exiting. {self.name} {reason}.\n".encode())
+                exit_now(1)
+            time.sleep(POLL_SECONDS)
+
+    def _interrupt(self) -> None:
+        code = self
 
         class Interrupted(errors.Interrupted):
             def __init__(self) -> None:  # Python makes the instance when the exception reaches the thread.
-                stop.delivered, stop._thread = True, threading.get_ident()
+                code.delivered = True
 
-        if not self.interrupted and self._code.task is None:
-            with suppress(RuntimeError):  # Python is exiting.
-                Context().run(threading.Thread(target=self._exit_if_wedged, name="ringrift-stop", daemon=True).start)
-        self.interrupted, self.delivered = True, self._code.task is not None
-        self._code.interrupt(Interrupted)
+        if not self.interrupted and self.task is None:
+            self.exit_if_wedged(self._deadline)
+        self._to_terminate = self.processes.starts()
+        self.interrupted, self.delivered = True, self.task is not None
+        if self.task is not None:
+            self.task.cancel()
+        elif self.frame() is not None:
+            self._inside.interrupt(Interrupted)
 
-    def _step(self) -> bool:
-        code, processes = self._code, self._code.processes()
-        if code.ended:
-            return not processes.send(signal.SIGTERM)
-        if not self.interrupted and (code.task or code.frame()) and not self._is_spared():
-            self._starts = processes.starts()
-            self.interrupt()
-        if self._starts:
-            self.terminated |= processes.send(signal.SIGTERM, among=self._starts)
-            self._starts = set()
+    def _advance_stop(self) -> bool:
+        if self.ended:
+            return not self.processes.send(signal.SIGTERM)
+        if not self.interrupted and (self.task or self.frame()) and not self._is_spared():
+            self._interrupt()
+        if self._to_terminate:
+            self.terminated |= self.processes.send(signal.SIGTERM, among=self._to_terminate)
+            self._to_terminate = set()
         return False
 
     def _is_spared(self) -> bool:
         if "finally" not in (statements := self._statements()):
             return False
-        if not is_last_clean_up(statements) and time.monotonic() > self._deadline - self._seconds / 2:
+        if not is_last_clean_up(statements) and time.monotonic() > self._halfway:
             log.warning("Interrupting a `finally` inside a loop: half of the grace period has passed.")
             return False
         return True
 
     def _statements(self) -> list[str]:
-        frames = [] if self._code.task else stack_of(self._code.frame())
-        coroutine: Any = self._code.task and self._code.task.get_coro()
+        frames = stack_of(self.frame())
+        coroutine: Any = self.task and self.task.get_coro()
         while getattr(coroutine, "cr_frame", None) is not None:
             frames.append(coroutine.cr_frame)
             coroutine = coroutine.cr_await
         return list(enclosing_statements(frames))
 
-    def _exit_if_wedged(self) -> None:
-        """Code that ends frees the locks of `logging`. Until then the event loop may hang on them, so this is a thread."""
-        polls = 0
-        while not self._code.ended:
-            time.sleep(POLL_SECONDS)
-            holds = time.monotonic() > self._deadline and f"owner={self._thread} " in repr(logging_locks())
-            is_leaked = holds and not any(frame.f_globals is vars(logging) for frame in stack_of(self._code.frame()))
-            polls = polls + is_leaked if holds else 0
-            if polls == _WEDGED_POLLS:
-                abort(self._code, "interrupted code holds a lock of `logging` beyond its grace.")
+
+class Interruptible:
+    """What the thread that enters this does until it leaves it may be ended by any other, by an `Interrupted`.
+
+    That reaches Python code alone: a call into C that does not come back is not ended.
+    """
+
+    def __init__(self) -> None:
+        self._mutex = threading.Lock()
+        self._thread: int | None = None
+        self.interrupted = False
+
+    def __enter__(self) -> Interruptible:
+        self._thread = threading.get_ident()
+        return self
+
+    def __exit__(self, *raised: object) -> None:
+        with self._mutex:
+            thread, self._thread = self._thread, None
+        if thread is not None and self.interrupted:
+            _discard_pending_exception()  # It may have come too late to be raised inside.
+            _release_logging_locks()
+
+    def interrupt(self, kind: type[BaseException] = errors.Interrupted) -> None:
+        with self._mutex:
+            if self._thread is not None:
+                self.interrupted = True
+                _raise_in(self._thread, kind)
 
 
-def abort(code: Code, reason: str) -> NoReturn:
-    """Ends the process for code that cannot be stopped. It does not depend on `logging`, which that code may block."""
-    log.disabled = True
-    code.processes().kill()
-    with suppress(OSError):
-        os.write(2, f"ringrift: Exiting: {reason}\n".encode())
-    exit_now(1)
+def _raise_in(thread: int, kind: type[BaseException]) -> None:
+    ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread), ctypes.py_object(kind))
+
+
+class _Discarded(BaseException):
+    """Takes the place of a pending exception."""
+
+
+def _discard_pending_exception() -> None:
+    """Replaces it and catches the replacement. Clearing it with NULL makes Python 3.11 hang under a profiler."""
+    try:
+        _raise_in(threading.get_ident(), _Discarded)
+        while True:
+            time.sleep(0)
+    except _Discarded:
+        pass
+
+
+def _logging_locks() -> list[Any]:
+    loggers = [logging.root, *logging.root.manager.loggerDict.copy().values()]
+    handlers = [logging.lastResort, *(handler for logger in loggers for handler in getattr(logger, "handlers", ()))]
+    locks = [getattr(logging, "_lock", None), *(getattr(handler, "lock", None) for handler in handlers)]
+    return [lock for lock in locks if isinstance(lock, type(threading.RLock()))]
+
+
+def _release_logging_locks() -> None:
+    """An exception that is injected into `logging` can leave this thread holding a lock that all others need."""
+    for lock in _logging_locks():
+        with suppress(RuntimeError):  # This thread does not hold it.
+            while True:
+                lock.release()
+
+
+def _is_logging_blocked() -> bool:
+    for lock in _logging_locks():
+        if not lock.acquire(timeout=POLL_SECONDS):
+            return True
+        lock.release()
+    return False

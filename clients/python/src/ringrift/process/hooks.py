@@ -30,16 +30,17 @@ if TYPE_CHECKING:
     from .owned import Processes
 
 _Call = Callable[..., Any]
-# For each owner, the threads and tasks through which its work has come here.
-Owners = dict["Processes", tuple[weakref.ref[Any], ...]]
+# The threads and tasks through which an owner's work has come here.
+Delegates = tuple[weakref.ref[Any], ...]
+Owners = dict["Processes", Delegates]
 _MAX_DELEGATES = 8
 # These pools end their workers themselves, and may hang if one is missing.
 _POOLS = ("multiprocessing.pool", "torch.utils.data._utils.worker")
 
 owners: ContextVar[Owners] = ContextVar("ringrift_owners")
-# The handles of the leaders and workers inside which the present code runs.
+# A handle sets this for the owners that its leader or worker creates.
 handles: ContextVar[tuple[Any, ...]] = ContextVar("ringrift_handles", default=())
-# The threads that such code has started.
+# The threads that those owners have started.
 handles_threads: weakref.WeakSet[threading.Thread] = weakref.WeakSet()
 # For each thread that waits for a process, that process's pid and the thread's owners.
 waits: dict[int, tuple[int, Owners]] = {}
@@ -52,7 +53,7 @@ class Start:
 
     mark: str
     pid: int = 0
-    handles: tuple[weakref.ref[Any], ...] = ()
+    objects: tuple[weakref.ref[Any], ...] = ()  # The program holds the process by these, such as a Popen.
     is_pool_worker: bool = False
     is_complete: bool = False
 
@@ -68,10 +69,12 @@ def current_owners(thread: threading.Thread | None = None) -> Owners:
     for owner, path in owners.get({}).items():
         with suppress(RuntimeError):
             task = asyncio.current_task()
-        if owner.pid == os.getpid() and owner.applies():
+        if owner.owns_caller():
             # `asyncio.to_thread` restores a context that does not name its task.
             path = max(path, owner.threads.get(threading.current_thread(), ()), key=len)
-            steps = (weakref.ref(step) for step in (task, thread) if step is not None and step is not owner.task())
+            steps = (
+                weakref.ref(step) for step in (task, thread) if step is not None and weakref.ref(step) != owner.task
+            )
             found[owner] = (*path, *steps)[:_MAX_DELEGATES]
     return found
 
@@ -109,8 +112,8 @@ def _submit(original: _Call, pool: object, function: _Call, /, *arguments: Any, 
 
 
 @contextmanager
-def _recording(*handles: object) -> Iterator[Start]:
-    start, found = Start(os.urandom(8).hex(), handles=tuple(map(weakref.ref, handles))), current_owners()
+def _recording(*objects: object) -> Iterator[Start]:
+    start, found = Start(os.urandom(8).hex(), objects=tuple(map(weakref.ref, objects))), current_owners()
     try:
         for owner, path in found.items():
             owner.expect(start, path)
@@ -150,7 +153,7 @@ async def _uvloop_process(original: _Call, /, *arguments: Any, env: Any = None, 
         transport, protocol = await original(*arguments, env=_marked(env, start), **options)
         start.pid = transport.get_pid()
         with suppress(TypeError):
-            start.handles = (weakref.ref(protocol),)
+            start.objects = (weakref.ref(protocol),)
     return transport, protocol
 
 
@@ -210,6 +213,11 @@ def record_waits() -> None:
 
 def install() -> None:
     """Only the first owner pays for this, and an import does not."""
+    _install(getattr(sys.modules.get("uvloop"), "Loop", None))
+
+
+@cache
+def _install(uvloop: type | None) -> None:
     record_waits()
     _wrap(threading.Thread, "start", _start_thread)
     _wrap(ThreadPoolExecutor, "submit", _submit)
@@ -222,6 +230,6 @@ def install() -> None:
         _wrap(os, "forkpty", _fork)
         _wrap(os, "posix_spawn", _posix_spawn)
         _wrap(os, "posix_spawnp", _posix_spawn)
-        if (loop := getattr(sys.modules.get("uvloop"), "Loop", None)) is not None:
-            _wrap(loop, "subprocess_exec", _uvloop_process)
-            _wrap(loop, "subprocess_shell", _uvloop_process)
+        if uvloop is not None:
+            _wrap(uvloop, "subprocess_exec", _uvloop_process)
+            _wrap(uvloop, "subprocess_shell", _uvloop_process)

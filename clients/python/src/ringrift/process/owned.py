@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from . import hooks
-from .hooks import Start
+from .hooks import Delegates, Start
 from .shared import shared_among
 from .supervisor import send
 
@@ -30,7 +30,6 @@ _HELPER_THREADS = ("ringrift", "AnyIO", "asyncio-waitpid", "waitpid")  # These m
 _SPARE_RECORDS = 256
 _TICKS_PER_SECOND = 100  # Linux uses this unit in /proc, whatever its timer's frequency.
 
-_Path = tuple[weakref.ref[Any], ...]
 _Identity = tuple[int, int]  # A start time and a pid, because pids are reused.
 
 
@@ -39,28 +38,29 @@ class Processes:
 
     It uses no mutex, because an interruption could leave that held.
 
-    :ivar applies: whether the calling code, whose context names this owner, still works for it
+    :ivar handles: the leaders and workers inside which the code runs
     :ivar threads: the other threads that work for it now
     """
 
-    def __init__(self, name: str = "") -> None:
+    def __init__(self, name: str) -> None:
         self.pid = os.getpid()
-        self.applies: Callable[[], bool] = lambda: True
-        self.task: Callable[[], object] = lambda: None
-        self.threads: dict[threading.Thread, _Path] = {}
+        self.task: weakref.ref[Any] | None = None
+        self.threads: dict[threading.Thread, Delegates] = {}
         self.handles = hooks.handles.get()
         self._name = name
         self._began = time.clock_gettime(time.CLOCK_BOOTTIME) if sys.platform == "linux" else 0.0
-        self._starts: dict[Start, _Path] = {}
+        self._starts: dict[Start, Delegates] = {}
         self._max_starts = _SPARE_RECORDS
         self._origins: dict[_Identity, Start] = {}
         self._is_shared: dict[Start, bool] = {}
         self._signalled: dict[int, set[_Identity]] = {}
-        self._killed = self._reported = False
+        self._unless: Callable[[], bool] | None = None
+        self._killed = self._reported = self._disowned = False
 
-    def enter(self, nested: bool = False) -> None:
+    def enter(self, nested: bool = False, unless: Callable[[], bool] | None = None) -> None:
         """Owns what the present context starts from now on. If it is `nested`, the outer owners do so too."""
         hooks.install()
+        self._unless = unless
         with suppress(RuntimeError, TypeError):  # There is no task.
             self.task = weakref.ref(asyncio.current_task())
         hooks.owners.set({**(_outer_owners(self) if nested else {}), self: ()})
@@ -68,25 +68,32 @@ class Processes:
     def leave(self) -> None:
         hooks.owners.set(_outer_owners(self))
 
-    def expect(self, start: Start, path: _Path) -> None:
+    def disown(self) -> None:
+        """Gives up the tasks and threads that outlive the code."""
+        self._disowned, self._unless = True, None
+
+    def owns_caller(self) -> bool:
+        """Whether the calling code, whose context names this owner, still works for it."""
+        unless = self._unless
+        return self.pid == os.getpid() and not self._disowned and not (unless and unless())
+
+    def expect(self, start: Start, path: Delegates) -> None:
         if len(self._starts) > self._max_starts:
             self._scan()
             self._max_starts = 2 * len(self._starts) + _SPARE_RECORDS
         self._starts[start] = path
         if self._killed:
-            _later(POLL_SECONDS, self._kill_late, start)
+            call_in_thread(POLL_SECONDS, self._kill_late, start)
 
     def add(self, start: Start) -> None:
         for tick, pid, _ in _stat(start.pid):
             # One hook can run inside another, as `os.fork` does in `Process.start`.
             if (inner := self._origins.setdefault((tick, pid), start)) is not start:
-                inner.handles += start.handles
+                inner.objects += start.objects
                 inner.is_pool_worker = start.is_pool_worker
 
     def any_running(self) -> bool:
         return bool(self._running())
-
-    __bool__ = any_running
 
     def starts(self) -> set[Start | None]:
         """The starts so far, for `send`. None stands for the processes that have no record."""
@@ -104,7 +111,7 @@ class Processes:
     def kill(self) -> None:
         """Also kills what is started later."""
         if not self._killed and self.threads:
-            _later(_THREADS_END_SECONDS, self._report_threads)
+            call_in_thread(_THREADS_END_SECONDS, self._report_threads)
         self._killed = True
         number = getattr(signal, "SIGKILL", signal.SIGTERM)  # Windows has no SIGKILL.
         if self.send(number):
@@ -117,7 +124,7 @@ class Processes:
         is_complete = start.is_complete
         self.kill()
         if not is_complete and not self._is_shared.get(start):
-            _later(POLL_SECONDS, self._kill_late, start)
+            call_in_thread(POLL_SECONDS, self._kill_late, start)
 
     def _report_threads(self) -> None:
         threads = self.threads.copy()
@@ -142,7 +149,7 @@ class Processes:
             return {(0, pid) for pid in awaited}
         origins = self._scan() if self._starts else {}
         starts = {start for start in origins.values() if not start.is_pool_worker}
-        new = {start: start.handles + self._starts.get(start, ()) for start in starts if start not in self._is_shared}
+        new = {start: start.objects + self._starts.get(start, ()) for start in starts if start not in self._is_shared}
         shared = shared_among(holder() for holders in new.values() for holder in holders)
         self._is_shared.update({start: any(id(holder()) in shared for holder in new[start]) for start in new})
         if spared := [pid for (_, pid), start in origins.items() if start in new and self._is_shared.get(start)]:
@@ -171,10 +178,10 @@ class Processes:
 
 
 def _outer_owners(inner: Processes) -> hooks.Owners:
-    return {owner: path for owner, path in hooks.owners.get({}).items() if owner is not inner and owner.applies()}
+    return {owner: path for owner, path in hooks.owners.get({}).items() if owner is not inner and owner.owns_caller()}
 
 
-def _later(seconds: float, action: Callable[..., None], *arguments: object) -> None:
+def call_in_thread(seconds: float, action: Callable[..., None], *arguments: object) -> None:
     timer = threading.Timer(seconds, action, arguments)
     timer.daemon = True
     with suppress(RuntimeError):  # Python is exiting.

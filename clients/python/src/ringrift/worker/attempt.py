@@ -13,6 +13,7 @@ from ..errors import ApiError, InvalidRequest, RingRiftError
 from ..model import WorkItem
 from ..output.fields import work_log
 from ..output.sender import AttemptOutput
+from ..running import Running
 from .claim import CANCELLED, OVER, Claim
 from .execution import Execution, Handler
 from .handle import Work
@@ -95,9 +96,9 @@ class Attempt:
                 timer.cancel()
             ended()
         took = time.monotonic() - began
-        await self._output.finish(hurry=self.work._stopping())
-        if self._started is not None:
-            await self._started
+        await self._output.finish(hurry=self.work.stopping)
+        if self._started is not None and not self._started.done():
+            await asyncio.wait([self._started])  # An ending event loop cancels it, which must not skip the report.
         if self.work.over is not None:
             await self._acknowledge_loss(took)
             return None
@@ -111,6 +112,11 @@ class Attempt:
         else:
             await self._fail(outcome, took)
         return None
+
+    @property
+    def call(self) -> Running | None:
+        """Its function, while that runs in this process. Any thread may read this."""
+        return self._execution.call if isinstance(self._execution, InlineExecution) else None
 
     def announce_shutdown(self) -> None:
         if self._execution is not None and not self.ended:
@@ -164,7 +170,7 @@ class Attempt:
             return INTERRUPTED
 
     async def _execute(self) -> Outcome:
-        if self._interrupted or self.work.stopping:
+        if self._interrupted or self.work.stopping or self.work.over is not None:
             return INTERRUPTED
         try:
             self._execution = self.handler.prepare(self.work, self._grace)
@@ -177,10 +183,9 @@ class Attempt:
 
     def _kill(self) -> None:
         if self._execution is not None:
-            stop = self._execution.stop if isinstance(self._execution, InlineExecution) else None
             if not self._killed:
                 self._killed = True
-                self.cut_short = stop is None or stop.has_clean_up()
+                self.cut_short = self.call is None or self.call.has_clean_up()
                 self.log.error("Work %s did not stop in time (grace=%g), and is cut short.", self.work.id, self._grace)
             self._execution.kill()
         self._later(KILL_SECONDS, self._mark_stuck)
@@ -235,7 +240,7 @@ class Attempt:
         self.log.warning("Work %s stopped after %.1f s: %s", self.item.work_id, took, self.work.over)
 
     async def _give_back(self, outcome: Outcome) -> None:
-        if self._started is None:
+        if self._started is None or self._started.cancelled():
             await self._start()
         free = await self.claim.release(WORKER_ENDED)
         self.log.info(

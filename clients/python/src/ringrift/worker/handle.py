@@ -51,9 +51,7 @@ class Work:
 
     @property
     def stopping(self) -> bool:
-        """The job has to stop. Unless it is `over`, the worker is shutting down: save and raise `Retry`, or finish soon."""
-        if self.over is not None:
-            return True
+        """The worker is shutting down: save your state and raise `Retry`, or finish soon."""
         return bool(self._mailbox.state().get("stopping")) if self._in_child() else self._stopping()
 
     @property

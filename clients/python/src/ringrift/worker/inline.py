@@ -13,9 +13,9 @@ from typing import Any
 from ..errors import Interrupted
 from ..output.pipes import Sink
 from ..output.streams import copy_streams_to
-from ..running import ASK_SECONDS, CallThread, Running
+from ..running import CallThread, Running
 from ..signals import pass_on_sigterm
-from ..stop_rule import Stop
+from ..stop_rule import ASK_SECONDS
 from .execution import CLEANUP_SECONDS, COLLECT_AFTER_SECONDS, function_name
 from .handle import Work
 from .outcome import INTERRUPTED, SIGNALLED, Outcome
@@ -51,17 +51,12 @@ class InlineExecution:
     def __init__(self, function: Callable[[Work], Any], work: Work, grace: float) -> None:
         self._function = function
         self._work = work
-        self._running: Running | None = None
+        self.call: Running | None = None
         self._began = time.monotonic()
         self._grace = grace
         self._loop = asyncio.get_running_loop()
         self._sigterm: SigtermWatch | None = None
-        self.stop: Stop | None = None
         self._stopping: asyncio.Task[None] | None = None
-
-    @property
-    def _interrupted(self) -> bool:
-        return self.stop is not None and self.stop.interrupted
 
     async def run(self, output: Sink | None) -> Outcome:
         copy_streams_to(output)
@@ -72,8 +67,8 @@ class InlineExecution:
             self._begin_stop(0, self._grace)
         if self._stopping is not None:
             await asyncio.wait([self._stopping])  # Its processes may be saving their state.
-        terminated = self.stop is not None and self.stop.terminated
-        self._running = self.stop = None
+        terminated = self.call is not None and self.call.terminated
+        self.call = self._stopping = None
         # Models usually contain cycles, and the next attempt needs their memory.
         if time.monotonic() - self._began > COLLECT_AFTER_SECONDS:
             gc.collect()
@@ -86,19 +81,19 @@ class InlineExecution:
         slot = (self._loop, self._work.slot)
         thread = None if inspect.iscoroutinefunction(self._function) else _idle_threads.pop(slot, None) or CallThread()
         body = self._as_task if thread is None else self._in_thread
-        self._running = Running(body, name=f"ringrift-{self._work.id}", thread=thread)
+        self.call = Running(body, name=f"ringrift-{self._work.id}", thread=thread)
         try:
-            outcome: Outcome = await asyncio.shield(self._running.result)
+            outcome: Outcome = await asyncio.shield(self.call.result)
         except Interrupted:  # It arrived just before or after the function.
             outcome = INTERRUPTED
         except asyncio.CancelledError:
-            if self.stop is not None:
+            if self._stopping is not None:
                 raise
             self.interrupt()  # The event loop is ending, and nobody has closed the worker.
             outcome = INTERRUPTED
         finally:
             # An interruption may have left a thread-local connection in the middle of a request.
-            is_sound = self._running.result.done() and not self._interrupted
+            is_sound = self.call.ended and not self.call.interrupted
             if thread is not None and not (is_sound and _idle_threads.setdefault(slot, thread) is thread):
                 thread.calls.put(None)
         return outcome
@@ -113,16 +108,16 @@ class InlineExecution:
             self._begin_stop(min(ASK_SECONDS, self._grace / 4), self._grace)
 
     def _begin_stop(self, patience: float, seconds: float) -> None:
-        if self._running is not None and self.stop is None:
-            self.stop = Stop(self._running, seconds)
-            self._stopping = asyncio.create_task(self.stop.run(patience))
+        if self.call is not None and self._stopping is None:
+            self.call.begin_stop(seconds)
+            self._stopping = asyncio.create_task(self.call.finish_stop(patience))
 
     def kill(self) -> None:
-        if self.stop is not None:
-            self.stop.force()
+        if self.call is not None and self._stopping is not None:
+            self.call.force()
 
     def stack(self) -> str:
-        return format_stack(self._running.frame() if self._running is not None else None)
+        return format_stack(self.call.frame() if self.call is not None else None)
 
     def _in_thread(self) -> Outcome | Awaitable[Outcome]:
         try:
@@ -148,7 +143,7 @@ class InlineExecution:
             return Outcome.of_result(value)
         if self._sigterm is not None and self._sigterm.handled:
             return SIGNALLED
-        return INTERRUPTED if self._interrupted else Outcome.of_result(value)
+        return INTERRUPTED if self.call and self.call.interrupted else Outcome.of_result(value)
 
     def _raised(self, error: BaseException) -> Outcome:
         handled = self._sigterm is not None and self._sigterm.handled and not self._work._finished

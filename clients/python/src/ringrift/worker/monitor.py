@@ -157,6 +157,8 @@ class Monitor:
         self._unanswered_ticks = 0
 
     async def _give_back(self, attempt: Attempt) -> None:
+        if (call := attempt.call) is not None:
+            call.processes.kill()
         claim = attempt.claim.through(self._transport.request)
         with suppress(RingRiftError):
             await claim.start()
