@@ -28,7 +28,7 @@ import uvloop
 
 from ringrift.errors import Interrupted
 from ringrift.lock_block import Block
-from ringrift.running import Running
+from ringrift.running import CallThread, Running
 from ringrift.stop_rule import Interruptible, until
 
 from .programs import MARK, alive
@@ -157,12 +157,15 @@ def test_the_same_holds_under_uvloop(program, body: str) -> None:
 
 @pytest.mark.long
 def test_the_reusable_pool_of_joblib_is_spared() -> None:
+    def job() -> int:
+        return loky.get_reusable_executor(1).submit(os.getpid).result()
+
     async def main() -> None:
-        running = Running(lambda: loky.get_reusable_executor(1).submit(os.getpid).result())
-        worker = await running.result
+        slot = CallThread()  # loky keeps a pool for each thread.
+        worker = await (running := Running(job, thread=slot)).result
         running.processes.kill()
-        with loky.get_reusable_executor(1) as pool:
-            assert pool.submit(os.getpid).result() == worker
+        assert await Running(job, thread=slot).result == worker
+        slot.calls.put(None)
 
     asyncio.run(main())
 
