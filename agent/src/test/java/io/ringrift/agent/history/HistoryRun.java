@@ -250,8 +250,7 @@ final class HistoryRun {
             long began = System.nanoTime();
             List<String> found = chapter.violations();
             checkingNanos += System.nanoTime() - began;
-            found.forEach(violation ->
-                    System.out.println("found: " + violation.lines().findFirst().orElse("")));
+            found.forEach(violation -> System.out.println("found: " + violation));
             violations.addAll(found);
             operations += chapter.size();
             checked++;

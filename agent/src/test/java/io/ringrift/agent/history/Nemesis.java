@@ -160,7 +160,11 @@ final class Nemesis {
 
     /** Somebody's clock is wrong from now on, by seconds or by hours, while other things break; or right again. */
     private void setClock() {
-        if (!NodeClock.canBeSet()) {
+        // After all voters were down, the first leader's clock is trusted, and would expire every idempotency key.
+        boolean raftLeads = leader().get("/leader")
+                .filter(answer -> "raft".equals(answer.getString("source")))
+                .isPresent();
+        if (!NodeClock.canBeSet() || !raftLeads) {
             return;
         }
         Duration ahead = random.nextInt(4) == 0
