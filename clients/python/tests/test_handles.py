@@ -68,9 +68,12 @@ def test_closing_the_client_leaves_a_blocking_lead_running():
     asyncio.run(main())
 
 
-def test_a_worker_with_no_items_left_returns(client):
-    client.worker("any")(print)
-    assert client.start_worker(max_items=0).wait(30)
+@pytest.mark.parametrize(("option", "value"), [("at_once", 0), ("grace", -1), ("max_items", 0), ("max_idle", -1)])
+def test_an_option_that_is_too_low_is_refused_at_once(option, value):
+    with ringrift.Client() as client:
+        client.worker("any")(print)
+        with pytest.raises(ValueError, match=f"{option}={value}.*or more"):
+            client.start_worker(**{option: value})
 
 
 def test_healthy_work_leaves_no_record_and_no_warning(client, work_type, caplog):

@@ -309,7 +309,8 @@ class AsyncClient:
         self.transport.outlasts_proxies = True
         seconds = to_seconds("grace", grace)
         max_idle = None if idle is None else to_seconds("max_idle", idle)
-        for name, value, least in ("at_once", at_once, 1), ("max_items", items, 0):
+        limits = ("at_once", at_once, 1), ("grace", seconds, 0), ("max_items", items, 1), ("max_idle", max_idle, 0)
+        for name, value, least in limits:
             if value is not None and not value >= least:
                 raise ValueError(f"{name}={value}: must be {least} or more")
 
