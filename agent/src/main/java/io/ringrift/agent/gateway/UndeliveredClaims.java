@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /** Gives back what was claimed for clients that do not know of it, however long it takes until somebody leads. On one event loop only. */
 final class UndeliveredClaims {
     private static final Set<ErrorCode> FOR_NOW =
-            Set.of(ErrorCode.NO_QUORUM, ErrorCode.OUTCOME_UNKNOWN, ErrorCode.OVERLOADED);
+            Set.of(ErrorCode.NO_QUORUM, ErrorCode.OUTCOME_UNKNOWN, ErrorCode.OVERLOADED, ErrorCode.UPGRADE_PENDING);
     private static final long AGAIN_MILLIS = 500;
 
     /** The leaders remember an agent's requests for longer. */

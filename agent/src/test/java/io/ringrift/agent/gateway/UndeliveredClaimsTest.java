@@ -41,7 +41,7 @@ class UndeliveredClaimsTest {
 
     private Future<byte[]> ask(StateRequest request) {
         ErrorCode code = trouble.poll();
-        if (code == ErrorCode.NO_QUORUM) {
+        if (code == ErrorCode.NO_QUORUM || code == ErrorCode.UPGRADE_PENDING) {
             return Future.failedFuture(new ApiException(code, "nobody leads"));
         }
         byte[] answer = apply(request);
@@ -70,6 +70,14 @@ class UndeliveredClaimsTest {
         byte[] answer = apply(claim);
         assertThat(isPending()).isFalse();
         trouble.addAll(List.of(ErrorCode.NO_QUORUM, ErrorCode.OUTCOME_UNKNOWN));
+        untaken.giveBack("n1", Receiver.claimed(answer));
+        await().until(() -> trouble.isEmpty() && isPending());
+    }
+
+    @Test
+    void itGoesBackOnceAnAbsentVoterHasToldItsVersion() {
+        byte[] answer = apply(claim);
+        trouble.add(ErrorCode.UPGRADE_PENDING);
         untaken.giveBack("n1", Receiver.claimed(answer));
         await().until(() -> trouble.isEmpty() && isPending());
     }
