@@ -10,11 +10,12 @@ import signal
 import sys
 import threading
 import time
-import traceback
 from collections.abc import Iterator
 from contextlib import suppress
 from typing import Protocol
 
+from .cancellation import outlast_cancellation
+from .cleanups import stack_of
 from .durations import to_seconds
 from .errors import CleanupCutShort
 from .exiting import awaited_threads, before_exit
@@ -97,14 +98,7 @@ class Handle:
     async def aclose(self) -> None:
         """Like `close`, on any event loop. A cancellation takes effect after the stop."""
         self._stop()
-        cancelled = None
-        while not self.done and self not in _enclosing():
-            try:
-                await self._sleep_async(_POLL_SECONDS)
-            except asyncio.CancelledError as error:
-                cancelled = error
-        if cancelled is not None:
-            raise cancelled
+        await outlast_cancellation(lambda: self.done or self in _enclosing(), lambda: self._sleep_async(_POLL_SECONDS))
 
     def wait(self, timeout: Seconds | None = None) -> bool:
         """Waits for its end, and raises its `error`. Returns False if it still runs after `timeout` seconds."""
@@ -150,7 +144,7 @@ class Handle:
 
     def _can_block(self) -> bool:
         # A signal handler may have interrupted a log call, whose lock the stop needs.
-        logs = any(frame.f_globals is vars(logging) for frame, _ in traceback.walk_stack(sys._getframe()))
+        logs = any(frame.f_globals is vars(logging) for frame in stack_of(sys._getframe()))
         return not logs and self not in _enclosing() and running_loop() is not self._loop
 
     def _pauses(self, timeout: Seconds | None) -> Iterator[float]:

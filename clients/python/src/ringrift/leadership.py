@@ -12,8 +12,10 @@ import uuid
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any, Generic, TypeVar
 
+from .cancellation import outlast_cancellation
 from .durations import to_seconds
 from .errors import (
     CleanupCutShort,
@@ -310,7 +312,8 @@ class Lead(Generic[C]):
                         call.stop(self.on_stop, self._grace - watch.tenure.borrowed(clock()), self.fenced)
                     )
                     try:
-                        await _outlast_cancellation(stop)
+                        # A deleted pod loses its leadership and gets SIGTERM at about the same time.
+                        await outlast_cancellation(stop.done, partial(asyncio.wait, [stop]))
                     finally:
                         self._cut_short |= call.cut_short
                         release = release and not stop.cancelled() and stop.exception() is None and stop.result()
@@ -323,18 +326,6 @@ class Lead(Generic[C]):
             lost.cancel()
             if release:
                 watch.ended()
-
-
-async def _outlast_cancellation(task: asyncio.Task[Any]) -> None:
-    """A deleted pod loses its leadership and gets SIGTERM at about the same time, which must not cut the stop short."""
-    cancelled = None
-    while not task.done():
-        try:
-            await asyncio.wait([task])
-        except asyncio.CancelledError as error:
-            cancelled = error
-    if cancelled is not None:
-        raise cancelled
 
 
 def _check(transport: Transport, name: str | None) -> None:
