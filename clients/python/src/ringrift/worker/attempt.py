@@ -14,6 +14,7 @@ from ..model import WorkItem
 from ..output.fields import work_log
 from ..output.sender import AttemptOutput
 from ..running import Running
+from ..stop_rule import until
 from .claim import CANCELLED, OVER, Claim
 from .execution import Execution, Handler
 from .handle import Work
@@ -38,6 +39,7 @@ class Attempt:
     :ivar cut_short: its function had not finished cleaning up when its time was over
     :ivar must_end_by: when its code must have ended, by `time.monotonic`
     :ivar sent_progress: the last progress that the agent has got
+    :ivar sending_progress: the progress of a heartbeat that is not answered yet
     """
 
     def __init__(
@@ -61,6 +63,7 @@ class Attempt:
         self.ended = False
         self.must_end_by = math.inf
         self.sent_progress: Any = None
+        self.sending_progress: Any = None
         self._grace = grace
         self._on_stuck = on_stuck
         self._record = record
@@ -226,7 +229,10 @@ class Attempt:
             self.log.warning("Work %s could not be marked as running: %s", self.item.work_id, error)
 
     async def _flush_progress(self) -> None:
-        if (progress := self.work._latest_progress()) is not self.sent_progress:
+        progress = self.work._latest_progress()
+        # An older value that is still on its way could arrive later, and replace this one.
+        await until(lambda: self.sending_progress is None or self.sending_progress is progress)
+        if progress is not self.sent_progress:
             with suppress(ApiError):  # The report that follows meets the same refusal, and deals with it.
                 await self.claim.heartbeat(progress)
 

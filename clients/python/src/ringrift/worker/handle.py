@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 import socket
+import threading
 from collections.abc import Callable
 from typing import Any
 
@@ -43,6 +44,7 @@ class Work:
         self._mailbox = mailbox or Mailbox()
         self._pid = os.getpid()
         self._progress: Any = None
+        self._taking_progress = threading.Lock()
         self._over: str | None = None
         self._finished = False
 
@@ -103,9 +105,11 @@ class Work:
         self._progress = value
 
     def _latest_progress(self) -> Any:
-        if (value := self._mailbox.take_progress()) is not None:
-            self._progress = value
-        return self._progress
+        # Without the lock, the last report would miss a value that the heartbeats' thread is just taking.
+        with self._taking_progress:
+            if (value := self._mailbox.take_progress()) is not None:
+                self._progress = value
+            return self._progress
 
 
 def _for_child(item: WorkItem, slot: int, mailbox: str, host: str) -> Work:

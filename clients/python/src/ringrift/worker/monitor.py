@@ -121,9 +121,12 @@ class Monitor:
 
     async def _renew(self, attempt: Attempt, claim: Claim, interval: float) -> float:
         """Returns the seconds until the next heartbeat."""
-        progress = attempt.work._progress
-        answer = await claim.heartbeat(progress, answer_within=max(interval, 1.0))
-        attempt.sent_progress = progress
+        progress = attempt.sending_progress = attempt.work._progress
+        try:
+            answer = await claim.heartbeat(progress, answer_within=max(interval, 1.0))
+            attempt.sent_progress = progress
+        finally:
+            attempt.sending_progress = None
         if answer.get("cancelled"):
             attempt.lose(CANCELLED)
         elif not claim.beats and (why := await claim.lost()) is not None:
