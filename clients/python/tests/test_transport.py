@@ -156,11 +156,14 @@ def test_a_redirect_is_named_and_not_followed() -> None:
         client.kv.get("a")
 
 
-def test_a_deadline_that_cuts_the_last_attempt_keeps_the_reason() -> None:
+@pytest.mark.parametrize(
+    ("first", "reason"), [(refusal(503, "NO_QUORUM"), "^made up A majority"), (HANGS_UP, "Server disconnected")]
+)
+def test_a_deadline_that_cuts_the_last_attempt_keeps_the_reason(first, reason) -> None:
     with (
-        answering(refusal(503, "NO_QUORUM"), SILENT) as (url, _),
+        answering(first, SILENT) as (url, _),
         ringrift.Client(url) as client,
-        pytest.raises(ringrift.AgentUnreachable, match=r"^made up A majority"),
+        pytest.raises(ringrift.AgentUnreachable, match=reason),
     ):
         client.request("GET", "/kv/a", timeout=1)
 

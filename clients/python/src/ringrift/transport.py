@@ -171,7 +171,7 @@ class Transport:
         size = len(data or b"")
         failures = refused_sends = 0
         warn_at = -math.inf
-        reason: ApiError | None = None
+        reason: RingRiftError | None = None
         may_repeat = True
         while True:
             left = math.inf if until is None else max(0.05, until - clock())
@@ -205,11 +205,12 @@ class Transport:
                     if is_wasted
                     else _pause(0.05, failures, _LONGEST_PAUSE)
                 )
+                timed_out = isinstance(error.__cause__, asyncio.TimeoutError)
                 if until is not None and clock() + pause >= until:
-                    if reason is not None and isinstance(error.__cause__, asyncio.TimeoutError):
+                    if reason is not None and timed_out:
                         raise AgentUnreachable(f"{reason} The next attempt timed out.") from reason
                     raise
-                reason = error if isinstance(error, ApiError) else None
+                reason = None if timed_out else error
                 failures += 1
                 if failures >= 5 and until is None and clock() >= warn_at:
                     warn_at = clock() + _WARN_AGAIN_SECONDS

@@ -171,7 +171,7 @@ final class Transport {
         Call call = wanted;
         int failures = 0;
         AtomicInteger sends = new AtomicInteger();
-        Optional<ApiException> reason = Optional.empty();
+        Optional<RingRiftException> reason = Optional.empty();
         while (true) {
             int agent = preferred.get();
             Duration spent = Duration.ofNanos(System.nanoTime() - began);
@@ -206,7 +206,7 @@ final class Transport {
                 }
                 Duration pause = doubled(FIRST_PAUSE_MS, failures, LONGEST_PAUSE_MS);
                 pause(call, began, pause, failures++, withReason(silent, reason));
-                reason = Optional.empty();
+                reason = hasTimedOut(silent) ? Optional.empty() : Optional.of(silent);
             }
             preferred.compareAndSet(agent, agent + 1);
         }
@@ -256,12 +256,16 @@ final class Transport {
         }
     }
 
-    /** The deadline may cut the last attempt short. What an agent said just before is then the cause. */
-    private static UnreachableException withReason(UnreachableException silent, Optional<ApiException> reason) {
-        return reason.filter(earlier -> silent.getCause() instanceof TimeoutException)
+    /** The deadline may cut the last attempt short. The failure just before is then the cause. */
+    private static UnreachableException withReason(UnreachableException silent, Optional<RingRiftException> reason) {
+        return reason.filter(earlier -> hasTimedOut(silent))
                 .map(earlier ->
                         new UnreachableException(earlier.getMessage() + " The next attempt timed out.", earlier))
                 .orElse(silent);
+    }
+
+    private static boolean hasTimedOut(UnreachableException silent) {
+        return silent.getCause() instanceof TimeoutException;
     }
 
     /** Whether a repeat could take effect a second time. */

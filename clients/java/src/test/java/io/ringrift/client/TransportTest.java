@@ -85,6 +85,23 @@ class TransportTest {
     }
 
     @Test
+    void aDeadlineThatCutsTheLastAttemptKeepsAFailedConnectionAsTheReason() throws IOException {
+        AtomicInteger asks = new AtomicInteger();
+        try (StubAgent agent = new StubAgent(asked -> switch (asks.incrementAndGet()) {
+            case 1 -> Answer.ok("{\"epoch\": 1}");
+            case 2 -> throw new IllegalStateException("The stub hangs up.");
+            default -> StubAgent.silence();
+        })) {
+            client(agent).build().leader();
+            RingRift hurried = client(agent).retryFor(Duration.ofSeconds(2)).build();
+            assertThatExceptionOfType(UnreachableException.class)
+                    .isThrownBy(() -> hurried.keys().put("a", 1))
+                    .withMessageEndingWith("The next attempt timed out.")
+                    .withRootCauseInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
     void anEmptyTokenFileIsNamed(@TempDir Path directory) throws IOException {
         Path file = Files.createFile(directory.resolve("token"));
         try (StubAgent agent = StubAgent.inTurn(Answer.refused(401, "UNAUTHORIZED"))) {
