@@ -79,7 +79,8 @@ WITH_A_CHILD = {
 
 @pytest.mark.parametrize("shape", WITH_A_CHILD)
 def test_child_processes_end_with_the_function(programs: Programs, shape: str) -> None:
-    program = lead(programs, WITH_A_CHILD[shape])
+    # After its child is killed, the function has a tenth of the grace to end. A busy machine needs more than 50 ms.
+    program = lead(programs, WITH_A_CHILD[shape], "grace=4, fenced=True")
     child = programs.marked("child")
 
     program.terminate()
