@@ -291,7 +291,10 @@ class JavaSweepIT {
             assertThatExceptionOfType(ApiException.class).isThrownBy(() -> queue.get("large-1"));
             configs.set(0, Map.of("n", 0));
             try (Stream<JsonNode> other = sweep.map(lazy(configs))) {
-                assertThat(other.iterator().next().asText()).isEqualTo("0");
+                Iterator<JsonNode> changed = other.iterator();
+                assertThat(changed.next().asText()).isEqualTo("0");
+                // The digest of lazy configs is compared only when the last of them is submitted.
+                assertThat(changed).toIterable().hasSize(59);
             }
             awaitLog("had other configs");
         } finally {
