@@ -2,6 +2,8 @@
 
 import pytest
 
+from .programs import given_back
+
 SLOW_MAILBOX = """
     from ringrift.worker.mailbox import Mailbox
 
@@ -57,3 +59,31 @@ def test_the_last_progress_reaches_the_next_attempt(client, programs, work_type,
     programs.worker(delay + JOB)
 
     assert client.work.wait(client.work.submit(work_type).work_id, 60).result == "saved"
+
+
+def test_a_worker_with_a_blocked_loop_reports_the_last_progress_of_a_child(client, programs, work_type):
+    work_id = client.work.submit(work_type).work_id
+    worker = programs.worker(
+        """
+        import logging
+
+        async def job(work):
+            def report_just_before_the_exit(record):
+                if "Exiting" in record.msg:
+                    child = multiprocessing.get_context("fork").Process(target=work.progress, args=("saved",))
+                    child.start()
+                    child.join()
+                return True
+
+            logging.getLogger("ringrift").addFilter(report_just_before_the_exit)
+            mark("blocked")
+            time.sleep(600)
+        """,
+        options="grace=0",
+    )
+    programs.marked("blocked")
+
+    worker.terminate()
+
+    assert worker.wait(20) == 1
+    assert given_back(client, work_id).progress == "saved"

@@ -105,7 +105,7 @@ class Attempt:
         if self.work.over is not None:
             await self._acknowledge_loss(took)
             return None
-        await self._flush_progress()
+        await self.flush_progress(self.claim)
         if outcome.kind == "completed":
             return await self._complete(outcome, next_types(), took)
         if outcome.kind == "postponed":
@@ -228,13 +228,14 @@ class Attempt:
         except RingRiftError as error:
             self.log.warning("Work %s could not be marked as running: %s", self.item.work_id, error)
 
-    async def _flush_progress(self) -> None:
+    async def flush_progress(self, claim: Claim) -> None:
+        """Sends the last progress. Any thread may call this, with a claim that belongs to its event loop."""
         progress = self.work._latest_progress()
         # An older value that is still on its way could arrive later, and replace this one.
         await until(lambda: self.sending_progress is None or self.sending_progress is progress)
         if progress is not self.sent_progress:
             with suppress(ApiError):  # The report that follows meets the same refusal, and deals with it.
-                await self.claim.heartbeat(progress)
+                await claim.heartbeat(progress)
 
     async def _acknowledge_loss(self, took: float) -> None:
         self.work._mailbox.discard_progress()

@@ -165,7 +165,7 @@ class Monitor:
         claim = attempt.claim.through(self._transport.request)
         with suppress(RingRiftError):
             await claim.start()
-            await claim.heartbeat(attempt.work._progress)
+            await attempt.flush_progress(claim)
             await claim.release(WORKER_ENDED)
 
 
