@@ -77,6 +77,9 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
 
     private boolean watching;
 
+    /** This lasts until the next plan, because a scale-in takes effect a step after it was planned. */
+    private List<String> notAwaited = List.of();
+
     SimulatedOperator(String spec) {
         cluster = Clusters.cluster(spec);
         cluster.getMetadata().setGeneration(1L);
@@ -158,6 +161,7 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
                     .mountsExist(true)
                     .build();
             DisruptionPlan planned = DisruptionPlanner.plan(view, roll -> world.standings());
+            notAwaited = downWhileQueueIsUnreadable(observed);
             planned.applyTo(this);
             report(observed, plan, planned);
         }
@@ -194,8 +198,19 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
         world.delete(member);
     }
 
+    /** The operator does not wait for these members, because that could delay the queue's repair. */
+    private List<String> downWhileQueueIsUnreadable(Observation observed) {
+        boolean unreadable = Optional.ofNullable(status().suspension())
+                .map(suspension -> "Resuming".equals(suspension.cause()))
+                .orElse(!(observed.queue() instanceof QueueObservation.Read));
+        return world.alive().stream()
+                .filter(member -> unreadable && !world.runs(member))
+                .toList();
+    }
+
     private void assertNoJobIsCutShort(String member) {
         if (world.jobs.containsKey(member)
+                && !notAwaited.contains(member)
                 && cluster.getSpec().knownWork().patience().isPresent()) {
             assertThat(deadlines().get(member))
                     .as(() -> "the deadline of " + member + ", which goes with a job at " + world.now + "\n"
