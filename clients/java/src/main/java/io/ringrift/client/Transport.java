@@ -151,6 +151,11 @@ final class Transport {
             return body.filter(bytes -> bytes.length > LARGE_BYTES).isPresent();
         }
 
+        /** A request that gives up sooner leaves the report to its caller, which may repeat it all day. */
+        private boolean logsRetries() {
+            return patience.total().compareTo(Duration.ofMillis(LONGEST_PAUSE_MS)) > 0;
+        }
+
         private String name() {
             return method + " " + target.split("\\?", 2)[0];
         }
@@ -179,7 +184,7 @@ final class Transport {
             try {
                 Duration limit = call.patience().attempt(call.held(), spent);
                 JsonNode answer = inTurn(call, room, url(agent), limit, sends);
-                if (failures >= WORTH_A_WORD) {
+                if (failures >= WORTH_A_WORD && call.logsRetries()) {
                     LOG.log(Level.INFO, call.name() + ": succeeded after retrying.");
                 }
                 return answer;
@@ -300,7 +305,7 @@ final class Transport {
         if (pause.compareTo(call.patience().left(call.held(), spent)) >= 0) {
             throw failure;
         }
-        if ((failures + 1) % LOG_AGAIN == WORTH_A_WORD) {
+        if ((failures + 1) % LOG_AGAIN == WORTH_A_WORD && call.logsRetries()) {
             LOG.log(Level.WARNING, call.name() + ": " + failure.getMessage() + " Retrying.");
         }
         sleep(pause, call.name());

@@ -10,8 +10,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +69,21 @@ class TransportTest {
             await().atMost(PATIENCE).until(() -> count(agent, "/work/w/complete") == 1);
             assertThat(asks).hasValue(questions);
         }
+    }
+
+    @Test
+    void aLeaderTaskWarnsOfAnOutageButNotOfEachRequest() throws IOException {
+        Logger logger = Logger.getLogger("io.ringrift.client");
+        List<String> lines = new CopyOnWriteArrayList<>();
+        logger.setFilter(line -> lines.add(line.getMessage()));
+        try (StubAgent agent = new StubAgent(asked -> Answer.refused(503, "NOT_READY"));
+                Leadership leadership = client(agent).build().leadership().start(cluster -> {})) {
+            await().atMost(PATIENCE).until(() -> agent.asked().size() > 15);
+        } finally {
+            logger.setFilter(null);
+        }
+        assertThat(lines).anyMatch(line -> line.startsWith("Cannot determine the leader"));
+        assertThat(lines).noneMatch(line -> line.startsWith("POST /leader/tasks"));
     }
 
     @Test
