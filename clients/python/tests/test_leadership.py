@@ -59,6 +59,23 @@ def test_the_wait_ends_early_on_the_agents_word_or_for_a_fenced_function() -> No
     assert told.epoch(10.0 + LOST_AFTER) is None
 
 
+@pytest.mark.parametrize("fenced", [True, False])
+def test_a_late_answer_starts_nothing_that_its_expiry_would_stop(fenced: bool) -> None:
+    tenure = Tenure(GRACE, fenced)
+    tenure.heard(Leader("a", 4, is_self=True), 10.0, 11.7, may_start=not fenced)
+    assert tenure.epoch(11.7) is None
+
+    tenure.heard(Leader("a", 4, is_self=True), 12.2, 12.2, may_start=not fenced)
+    assert tenure.epoch(12.2) == 4
+
+
+def test_answers_that_are_all_late_still_start_and_keep_a_function() -> None:
+    tenure = Tenure(GRACE)
+    for second in range(1, 6):
+        tenure.heard(Leader("a", 4, is_self=True), second - 1, second, may_start=True)
+        assert tenure.epoch(second) == (4 if second > 1 else None)
+
+
 def test_an_unbroken_leadership_raises_the_epoch_and_does_not_restart_the_wait() -> None:
     tenure = Tenure(GRACE)
     for second in range(8):

@@ -40,6 +40,8 @@ C = TypeVar("C")
 _ASK_EVERY = 0.5
 _LOOK_EVERY = 0.1
 LOST_AFTER = 2.0
+# An older answer expires before the next one arrives, if that is equally slow.
+_LATE = (LOST_AFTER - _ASK_EVERY) / 2
 _MARGIN = 1.0
 _STALL = 0.5
 # An agent holds a question for half of this time, unless it has news.
@@ -83,10 +85,11 @@ class Tenure:
             self._epoch = leader.epoch
         self.superseded |= self._epoch not in (None, leader.epoch)
         if leader.is_self:
+            earliest = max(now, asked + LOST_AFTER) if now - asked > _LATE else now
             if leader.epoch != self._epoch or asked >= self._end():
-                self._epoch, self._start = leader.epoch, now + self.settles
+                self._epoch, self._start = leader.epoch, max(now + self.settles, earliest)
             if may_start:
-                self._start = min(self._start, now)
+                self._start = min(self._start, earliest)
             self._last = asked
         elif leader.epoch != self._epoch:
             self._epoch = None

@@ -12,6 +12,9 @@ final class Tenure {
     private static final Duration MARGIN = Duration.ofSeconds(1);
     private static final Duration RECHECK = Duration.ofSeconds(1);
 
+    /** An older answer expires before the next one arrives, if that is held for 0.5 s and is equally slow. */
+    private static final Duration LATE = Duration.ofMillis(750);
+
     private final long settle;
     private OptionalLong epoch = OptionalLong.empty();
     private boolean superseded;
@@ -36,14 +39,16 @@ final class Tenure {
             recheckEnd = isRechecking(now) ? now : recheckEnd;
             return;
         }
+        long expiry = made + LOST_AFTER.toNanos();
+        long delay = now - made > LATE.toNanos() ? Math.max(0, expiry - now) : 0;
         if (epoch.isEmpty() || (made - end >= 0 && !isRechecking(made))) {
-            start = now + settle;
+            start = now + Math.max(settle, delay);
         }
-        if (mayStart && now - start < 0) {
-            start = now;
+        if (mayStart && start - now > delay) {
+            start = now + delay;
         }
         epoch = OptionalLong.of(leader.epoch());
-        end = made + LOST_AFTER.toNanos();
+        end = expiry;
     }
 
     /** The JVM could not ask in that time. A running task may go on while it asks once more. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TenureTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -16,6 +18,27 @@ class TenureTest {
         for (long second = 0; second <= 8; second++) {
             tenure.heard(leader(4, true), 4, false, second * SECOND, second * SECOND);
             assertThat(tenure.epoch(second * SECOND).isPresent()).isEqualTo(second == 8);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLateAnswerStartsNothingThatItsExpiryWouldStop(boolean fenced) {
+        Tenure cold = new Tenure(Duration.ofSeconds(5), fenced);
+        long late = Duration.ofMillis(1700).toNanos();
+        cold.heard(leader(4, true), 4, !fenced, 0, late);
+        assertThat(cold.epoch(late)).isEmpty();
+
+        long next = late + SECOND / 2;
+        cold.heard(leader(4, true), 4, !fenced, next, next);
+        assertThat(cold.epoch(next)).hasValue(4);
+    }
+
+    @Test
+    void answersThatAreAllLateStillStartAndKeepATask() {
+        for (long second = 1; second <= 5; second++) {
+            tenure.heard(leader(4, true), 4, true, (second - 1) * SECOND, second * SECOND);
+            assertThat(tenure.epoch(second * SECOND).isPresent()).isEqualTo(second > 1);
         }
     }
 
