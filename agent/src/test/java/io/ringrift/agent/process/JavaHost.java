@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/** A server for {@link JavaHostIT}, with two leader tasks and a worker. It closes none of them. */
+/** A server for {@link JavaHostIT}, with leader tasks and a worker. It closes none of them. */
 final class JavaHost {
     private static final Duration HOUR = Duration.ofHours(1);
 
@@ -25,11 +25,16 @@ final class JavaHost {
             });
         }
         client.leadership().fenced().start(cluster -> {
+            System.out.println("began polling");
             while (!cluster.isStopping()) {
                 LockSupport.park();
             }
             Thread.sleep(HOUR);
         });
+        // All but one of these keep waiting, as on a standby.
+        for (int i = 0; i < 3; i++) {
+            client.leadership().name("shared").fenced().start(cluster -> {});
+        }
         client.worker()
                 .grace(Duration.ZERO)
                 .on("sleep", work -> {

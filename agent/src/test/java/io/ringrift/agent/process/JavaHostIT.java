@@ -69,7 +69,7 @@ class JavaHostIT {
     void tasksOutlastAPauseAndEndWithTheJvm() throws Exception {
         client.work().submit(NewWork.of("sleep").id("sleeps"));
         Process host = startHost();
-        awaitLog("began reports", "began invoices", "began job");
+        awaitLog("began reports", "began invoices", "began polling", "began job");
 
         new ProcessBuilder("sh", "-c", "kill -STOP $0; sleep 3; kill -CONT $0", Long.toString(host.pid()))
                 .start()

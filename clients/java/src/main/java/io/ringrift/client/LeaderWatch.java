@@ -33,9 +33,11 @@ final class LeaderWatch {
     private final Thread asking = Threads.daemon("ringrift-lead-watch", this::ask);
     private volatile boolean registers = true;
     private boolean warnedOfDuplicates;
+    private boolean hasStarted;
+    private long woke = System.nanoTime();
 
-    /** Present while {@link #leadsUntil} reads the clock regularly, so that a gap means a stall. */
-    private OptionalLong looked = OptionalLong.empty();
+    /** A gap since this time means a stall. It is empty while the task is being stopped, because nobody reads the clock then. */
+    private OptionalLong looked = OptionalLong.of(woke);
 
     private LeaderWatch(Transport transport, Duration grace, boolean fenced, Optional<String> name) {
         this.agent = new Api(transport, Optional.empty(), PATIENCE);
@@ -53,17 +55,18 @@ final class LeaderWatch {
 
     /** Waits until the task may start, and returns its epoch. Empty if the leadership moved on before that. */
     synchronized OptionalLong awaitStart() throws InterruptedException {
-        OptionalLong epoch = epoch();
+        OptionalLong epoch = tenure.epoch(look());
         while (epoch.isEmpty() && !tenure.isSuperseded()) {
             wait(CHECK_MILLIS);
-            epoch = epoch();
+            epoch = tenure.epoch(look());
         }
+        hasStarted = epoch.isPresent();
         return epoch;
     }
 
     /** Waits for the condition. Returns false if the leadership was lost first. */
     synchronized boolean leadsUntil(BooleanSupplier condition) throws InterruptedException {
-        looked = OptionalLong.of(System.nanoTime());
+        looked = OptionalLong.of(looked.orElseGet(System::nanoTime));
         try {
             for (long now = look(); tenure.epoch(now).isPresent() || tenure.isRechecking(now); now = look()) {
                 if (epoch().isPresent() && condition.getAsBoolean()) {
@@ -82,7 +85,11 @@ final class LeaderWatch {
         long now = System.nanoTime();
         long since = looked.orElse(now);
         looked = looked.isPresent() ? OptionalLong.of(now) : looked;
-        if (now - since > STALL.toNanos()) {
+        if (now - since <= STALL.toNanos()) {
+            return now;
+        }
+        woke = now;
+        if (hasStarted) {
             tenure.stalled(since, now);
             if (tenure.epoch(now).isEmpty()) {
                 Log.write(
@@ -94,8 +101,9 @@ final class LeaderWatch {
         return now;
     }
 
-    private synchronized boolean isRechecking() {
-        return tenure.isRechecking(look());
+    private synchronized boolean hasStalledSince(long time) {
+        look();
+        return woke - time > 0;
     }
 
     synchronized Duration borrowed() {
@@ -138,7 +146,7 @@ final class LeaderWatch {
                     lastError = null;
                 } catch (RingRiftException failed) {
                     // After a stall, the request's time is used up through no fault of the agent.
-                    if (System.nanoTime() - asked > PATIENCE.total().toNanos() && isRechecking()) {
+                    if (hasStalledSince(asked)) {
                         continue;
                     }
                     if (failed.getClass() != lastError) {
