@@ -7,13 +7,14 @@
 #   quiet   only idle lanes, because some agents elect within 75 to 150 ms
 #   alone   nothing, because a starved member is declared dead
 # hack/probe knows the needs, except for classes and jars, which are built.
+# lint-python is the last idle lane, because it waits while Python's tests hold the virtual environment.
 LANE_TABLE='
 lint-java        idle   classes
 lint-shell       idle   shellcheck
-lint-python      idle   python
 lint-page        idle   node
 lint-go          idle   go
 simulations      idle   classes
+lint-python      idle   python
 unit             any    classes
 unit-slow        any    classes
 python-unit      any    python
@@ -116,7 +117,7 @@ SLOW_UNIT_TESTS=$(printf '**/%s.java,' '*PropertyTest' '*ArchitectureTest' agent
   {client/Worker,WaitList,MessageCodec,StateTime,HostileHttp,EventStreams,TlsServer,ManyAgents,ManyClusters,SlowHandshake}Test)
 lane_unit() { junit simulation surefire:test -pl clients/java,agent,operator,e2e "-Dsurefire.excludes=$SLOW_UNIT_TESTS$PROPERTY_TESTS,**/chart/*"; }
 lane_unit_slow() { junit simulation surefire:test -pl clients/java,agent,operator "-Dsurefire.includes=${SLOW_UNIT_TESTS%,}"; }
-lane_python_unit() { "$ROOT/hack/python" marked 'not agents and not long'; }
+lane_python_unit() { "$ROOT/hack/python" marked 'not agents and not long' --numprocesses 3 --dist worksteal; }
 lane_python_versions() { "$ROOT/hack/python" versions; }
 lane_smoke() { "$ROOT/hack/python" marked smoke; }
 
