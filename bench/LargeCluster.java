@@ -58,7 +58,7 @@ final class LargeCluster implements AutoCloseable {
         long begun = System.nanoTime();
         int starting = 3 * Runtime.getRuntime().availableProcessors();
         Path runtime = Files.createDirectories(directory.resolve("runtime"));
-        for (Map.Entry<String, String> key : document(1, VOTERS, "swim", "raft").entrySet()) {
+        for (Map.Entry<String, String> key : document(1, VOTERS, "swim", System.getProperty("consensus")).entrySet()) {
             Files.writeString(runtime.resolve(key.getKey()), key.getValue());
         }
         for (int index = 0; index < size; index++) {
@@ -66,7 +66,7 @@ final class LargeCluster implements AutoCloseable {
             agents.add(new Agent(index, runtime));
         }
         require("Raft's leader", () -> commonEpoch() > 0 && commonEpoch() % 2 == 0);
-        System.err.printf("%d agents run stage 4 after %.0f s%n", size, seconds(begun));
+        System.err.printf("%d agents run Raft after %.0f s%n", size, seconds(begun));
     }
 
     void tell(int generation, String membership, String consensus) {

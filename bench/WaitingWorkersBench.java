@@ -28,6 +28,9 @@ record WaitingWorkersBench(LargeCluster cluster) {
 
     private void measure(Duration rest, Duration watch) throws Exception {
         List<CompletableFuture<String>> claims = cluster.agents.stream().skip(LargeCluster.VOTERS).map(this::claim).toList();
+        if (Boolean.getBoolean("voter.core")) {
+            reserveCoreForVoters();
+        }
         Thread.sleep(rest);
         LargeCluster.Agent leader = leader();
         cluster.agents.remove(leader);
@@ -48,8 +51,20 @@ record WaitingWorkersBench(LargeCluster cluster) {
 
         Thread.sleep(watch);
         System.out.printf(
-                "| %d | %.1f | %s%.1f | %d | %.1f | %d to %d |%n",
+                "| %d | %.2f | %s%.1f | %d | %.1f | %d to %d |%n",
                 claims.size(), written, served ? "" : "not in ", time, connections, cpu, epoch, cluster.agents.getFirst().highestEpoch);
+    }
+
+    /** This process is the voter's workload, so it may run on any core. */
+    private void reserveCoreForVoters() throws IOException, InterruptedException {
+        String others = "1-" + (Runtime.getRuntime().availableProcessors() - 1);
+        for (LargeCluster.Agent agent : cluster.agents) {
+            String cores = agent.index < LargeCluster.VOTERS ? "0" : others;
+            var taskset = new ProcessBuilder("taskset", "-apc", cores, Long.toString(agent.process.pid()));
+            if (taskset.redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor() != 0) {
+                throw new IOException(String.join(" ", taskset.command()) + " failed; --voter-core needs two cores");
+            }
+        }
     }
 
     private CompletableFuture<String> claim(LargeCluster.Agent agent) {

@@ -1,14 +1,17 @@
 # shellcheck shell=bash disable=SC2034
-# Three agents in stage 4 as processes, for benches that source this after hack/lib.sh. DIR is where their logs go, and their disks.
+# Three agents as processes, at STAGE 0, 3 or by default 4, for benches that source this after hack/lib.sh. DIR is where their logs go, and their disks.
 # PORT is the first of the ports that they take, up to 22 above it: a second cluster beside them needs others, and a DIR of its own.
 
 TOKEN=bench-bench-bench-bench
 HOST=127.0.0.1
 PORT=29701
+STAGE=4
+MEMBERSHIP=([0]=http [3]=swim [4]=swim) CONSENSUS=([0]=bully [3]=hybrid [4]=raft) ELECTED_BY=([0]=bully [3]=raft [4]=raft)
 STARTED=()
 
 end() { [ ${#STARTED[@]} = 0 ] || { kill "${STARTED[@]}" 2>/dev/null || true; wait "${STARTED[@]}" 2>/dev/null || true; STARTED=(); }; }
 trap end EXIT
+kill_all() { kill -9 "${STARTED[@]}" 2>/dev/null || true; end; }  # stopped processes ignore SIGTERM
 
 # percentile SYSTEM PERCENT [COLUMN]: of the lines in DIR/SYSTEM.ms
 percentile() { cut -d' ' -f"${3:-1}" "$DIR/$1.ms" | sort -n | awk -v p="$2" '{ v[NR] = $1 } END { print v[int((NR * p + 99) / 100)] }'; }
@@ -59,7 +62,7 @@ agent() {                                                       # agent NAME POR
   RINGRIFT_NODE_ID=$1 RINGRIFT_PEERS=a=$HOST:$PORT,b=$HOST:$((PORT + 10)),c=$HOST:$((PORT + 20)) \
     RINGRIFT_BIND_ADDR=$HOST RINGRIFT_ADVERTISE_HOST=$HOST \
     RINGRIFT_P2P_PORT=$2 RINGRIFT_SWIM_PORT=$(($2 + 1)) RINGRIFT_RAFT_PORT=$(($2 + 2)) \
-    RINGRIFT_MEMBERSHIP_MODE=swim RINGRIFT_CONSENSUS_MODE=raft RAFT_VOTERS=a,b,c RINGRIFT_CLUSTER_AUTH_TOKEN=$TOKEN \
+    RINGRIFT_MEMBERSHIP_MODE=${MEMBERSHIP[STAGE]} RINGRIFT_CONSENSUS_MODE=${CONSENSUS[STAGE]} RAFT_VOTERS=a,b,c RINGRIFT_CLUSTER_AUTH_TOKEN=$TOKEN \
     RINGRIFT_DATA_DIR=$DIR/agents/$1 "${@:3}" >"$DIR/agents/$1.log" 2>&1 &
   STARTED+=($!)
 }
@@ -78,7 +81,7 @@ find_leader() {                                                 # sets LEADER, A
   local leader a=127.0.0.1:$PORT b=127.0.0.1:$((PORT + 10)) c=127.0.0.1:$((PORT + 20))
   local pids=("${VOTERS[@]}")
   for _ in $(seq 150); do
-    leader=$(curl -s http://$a/leader | sed -n 's/.*"leader":"\([abc]\)".*"source":"raft".*/\1/p' || true)
+    leader=$(curl -s http://$a/leader | sed -n 's/.*"leader":"\([abc]\)".*"source":"'"${ELECTED_BY[STAGE]}"'".*/\1/p' || true)
     case $leader in
       a) AGENTS=$a,$b,$c PIDS=${pids[0]},${pids[1]},${pids[2]} ;;
       b) AGENTS=$b,$a,$c PIDS=${pids[1]},${pids[0]},${pids[2]} ;;
