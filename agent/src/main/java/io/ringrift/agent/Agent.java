@@ -241,8 +241,11 @@ final class Agent {
         raft = RaftHost.of(config, tls, cpu);
         disks = new DiskMonitor(loop::view, store, loop.diskProblems(), raft::isLogDeleted);
         disks.start(vertx, CoreLoop.diskExecutor(vertx));
-        succession =
-                new SuccessionService(loops.rest(), loop::view, new NoticeSender(loops.cores(), transport, loop::view));
+        succession = new SuccessionService(
+                loops.rest(),
+                loop::view,
+                new NoticeSender(loops.cores(), transport, loop::view),
+                raft::unfencedClientHeard);
         loop.onView(new StartupValidation(log, delay -> vertx.setTimer(delay.toMillis() + 1, fired -> loop.wake()))
                 .andThen(now -> raft.queueConfigured(Course.isOff(now)))
                 .andThen(incidents::observe)

@@ -102,7 +102,7 @@ final class AgentRoutes {
                 Route.read("/ui", request -> new Reply.Document(200, "text/html; charset=utf-8", resource(PAGE))),
                 new Route("PUT", "/config", Route.Access.CHANGE, pushedConfig(), Query.ANY, this::push),
                 new Route("POST", "/drain", Route.Access.CHANGE, Body.NONE, Query.NONE, this::drain),
-                CrashRoute.of(view),
+                CrashRoute.of(succession::confirmedView),
                 relay,
                 RestartRoute.of(clock),
                 new Route(

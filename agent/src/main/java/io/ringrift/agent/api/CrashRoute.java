@@ -27,10 +27,15 @@ final class CrashRoute {
 
     private CrashRoute() {}
 
-    static Route of(Supplier<AgentView> view) {
+    static Route of(Supplier<Future<AgentView>> view) {
         Body body = new Body.Json(Shape.of(Shape.required("epoch", Check.whole(0, Long.MAX_VALUE))), true);
         return new Route(
-                "POST", "/crash", Route.Access.CHANGE, body, Query.NONE, request -> crash(view.get(), request));
+                "POST",
+                "/crash",
+                Route.Access.CHANGE,
+                body,
+                Query.NONE,
+                request -> view.get().compose(now -> crash(now, request)));
     }
 
     /** The request names the epoch, so that a repetition crashes no second leader. */

@@ -55,8 +55,9 @@ final class LeaderRoutes {
                         required("quiet_ms", millis))
                 .withMore();
         return List.of(
-                Route.read("/leader", this::leader),
-                Route.read("/health/leader", request -> health()),
+                Route.readAsync("/leader", this::leader),
+                Route.readAsync(
+                        "/health/leader", request -> succession.confirmedView().map(LeaderRoutes::health)),
                 change("/leader/transfer", json(Shape.of(required("to", Check.nodeId()))), this::transfer),
                 change(
                         "/leader/tasks/{id}/renew",
@@ -74,11 +75,11 @@ final class LeaderRoutes {
         return new Body.Json(shape, true);
     }
 
-    private Reply leader(Request request) {
+    private Future<Reply> leader(Request request) {
         if (isUntrackedLead(request)) {
             succession.heardUntracked();
         }
-        return Reply.ok(documents.leader(view.get()));
+        return succession.confirmedView().map(now -> Reply.ok(documents.leader(now)));
     }
 
     /** Python clients before 0.4.0 do not say why they ask, so each of their requests may come from {@code lead}. */
@@ -88,8 +89,7 @@ final class LeaderRoutes {
         return lead == null ? client != null && client.contains("aiohttp") : !lead.equals("false");
     }
 
-    private Reply health() {
-        AgentView now = view.get();
+    private static Reply health(AgentView now) {
         if (!now.mayAct()) {
             throw new ApiException(ErrorCode.NOT_READY, whoLeads(now));
         }
@@ -107,7 +107,10 @@ final class LeaderRoutes {
 
     private Future<Reply> transfer(Request request) {
         String to = ((JsonObject) request.body()).getString("to");
-        AgentView now = view.get();
+        return succession.confirmedView().compose(now -> transfer(to, now));
+    }
+
+    private Future<Reply> transfer(String to, AgentView now) {
         if (!now.mayAct()) {
             throw new ApiException(ErrorCode.WRONG_STATE, whoLeads(now) + " Send this request to the leader.");
         }

@@ -96,6 +96,11 @@ public record AgentView(
                 + (peer.appliedIndex().isEmpty() ? "given Raft's log; " : "added to the Raft group; ");
     }
 
+    /** Whether this node leads by Raft, but has no lease at this moment. The next heartbeats may renew it. */
+    public boolean hasLapsedLease() {
+        return !mayAct && leadership.isByRaft() && leadership.leader().equals(Optional.of(nodeId));
+    }
+
     /** Raft's voters, as its peer here has them, else as they are configured. */
     public List<String> voters() {
         return raft.peer().map(RaftPeer::voters).orElseGet(config.raft()::voters);

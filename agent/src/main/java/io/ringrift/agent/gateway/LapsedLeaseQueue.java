@@ -8,10 +8,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Holds what other agents forward while this leader's lease has lapsed. With slow followers it is in force only for moments, which a sender that is
+ * Holds requests while this leader's lease has lapsed. With slow followers it is in force only for moments, which a sender that is
  * slow as well would miss with each of its attempts. On one event loop only.
  */
-final class LapsedLeaseQueue {
+public final class LapsedLeaseQueue {
     /** Well below the time for which the sender waits for an answer. */
     static final Duration LONGEST = Duration.ofMillis(500);
 
@@ -26,14 +26,14 @@ final class LapsedLeaseQueue {
      * @param lapsed whether this node leads, but without a lease
      * @param later does something on this event loop after a while
      */
-    LapsedLeaseQueue(BooleanSupplier lapsed, Supplier<Duration> clock, BiConsumer<Duration, Runnable> later) {
+    public LapsedLeaseQueue(BooleanSupplier lapsed, Supplier<Duration> clock, BiConsumer<Duration, Runnable> later) {
         this.lapsed = lapsed;
         this.clock = clock;
         this.later = later;
     }
 
     /** Ends when the lease is in force or the lead is lost, and after {@link #LONGEST} at the latest. All who wait share one timer. Never fails. */
-    Future<Void> over() {
+    public Future<Void> over() {
         if (waiting.isComplete()) {
             Promise<Void> over = Promise.promise();
             waiting = over.future();

@@ -30,13 +30,11 @@ public record Route(
     }
 
     public static Route read(String path, Function<Request, Reply> handler) {
-        return new Route(
-                "GET",
-                path,
-                Access.OPEN,
-                Body.NONE,
-                Query.ANY,
-                request -> Future.succeededFuture(handler.apply(request)));
+        return readAsync(path, request -> Future.succeededFuture(handler.apply(request)));
+    }
+
+    public static Route readAsync(String path, Function<Request, Future<Reply>> handler) {
+        return new Route("GET", path, Access.OPEN, Body.NONE, Query.ANY, handler);
     }
 
     /** Names of the variables in the path. */

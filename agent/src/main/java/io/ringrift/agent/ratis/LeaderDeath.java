@@ -16,6 +16,7 @@ final class LeaderDeath {
     private final String self;
     private final Supplier<RaftReport> report;
     private final BiConsumer<Duration, Runnable> thread;
+    private final Runnable endTolerance;
     private final Consumer<PeerId> stand;
     private Optional<LeaderWatch> watch = Optional.empty();
     private Optional<Watched> watched = Optional.empty();
@@ -25,17 +26,23 @@ final class LeaderDeath {
     /**
      * @param report what the peer says now
      * @param thread runs something on the host's thread after a time
+     * @param endTolerance lets the usual timeout apply, in case no voter can be made to stand
      * @param stand makes the peer stand in place of this leader
      */
     LeaderDeath(
-            String self, Supplier<RaftReport> report, BiConsumer<Duration, Runnable> thread, Consumer<PeerId> stand) {
+            String self,
+            Supplier<RaftReport> report,
+            BiConsumer<Duration, Runnable> thread,
+            Runnable endTolerance,
+            Consumer<PeerId> stand) {
         this.self = self;
         this.report = report;
         this.thread = thread;
+        this.endTolerance = endTolerance;
         this.stand = stand;
     }
 
-    /** Watches the leader that a report names, where this node votes; nobody where it names none. */
+    /** Watches the leader of the report's term, if this node votes. */
     void follow(RaftReport now, Map<PeerId, Address> addresses) {
         Optional<Watched> wanted = now.leader()
                 .filter(leader -> !leader.equals(self))
@@ -46,7 +53,10 @@ final class LeaderDeath {
                         .flatMap(voter -> Optional.ofNullable(addresses.get(voter)).stream())
                         .findFirst()
                         .map(at -> new Watched(leader, now.term(), at)));
-        if (wanted.equals(watched)) {
+        // Ratis forgets its leader after one timeout, even if the silence is still tolerated.
+        boolean isSilent = now.leader().isEmpty()
+                && watched.filter(last -> last.term == now.term()).isPresent();
+        if (isSilent || wanted.equals(watched)) {
             return;
         }
         end();
@@ -63,6 +73,7 @@ final class LeaderDeath {
     }
 
     private void died(Watched leader) {
+        endTolerance.run();
         ConnectionLoss.delay(self, leader.leader, report.get().voters())
                 .ifPresent(delay -> thread.accept(delay, () -> stand(leader)));
     }

@@ -5,6 +5,7 @@ import io.ringrift.agent.raft.DiskUse;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.authority.LeaderGate;
+import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
@@ -49,6 +50,8 @@ public interface Peer extends LeaderGate.Facts {
 
     /** What time it is for entries that are proposed now. */
     EntryClock clock();
+
+    AdaptiveElectionTimeout electionTimeout();
 
     /** How much room the disk has for what the state is now, by what was seen when {@link #lookAtDisk} was called last. */
     DiskUse diskUse();

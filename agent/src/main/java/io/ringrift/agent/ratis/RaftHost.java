@@ -18,6 +18,7 @@ import io.ringrift.agent.raft.RaftReport.State;
 import io.ringrift.agent.raft.RaftRole;
 import io.ringrift.agent.raft.authority.LeaderGate;
 import io.ringrift.agent.raft.authority.Supervision;
+import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import io.ringrift.agent.ratis.settings.RaftTls;
 import io.ringrift.agent.ratis.storage.DamagedStateException;
 import io.ringrift.agent.ratis.storage.DataDirectory;
@@ -123,7 +124,11 @@ public final class RaftHost implements RaftPort {
         this.thread = new ScheduledThreadPoolExecutor(
                 1, run -> Thread.ofPlatform().daemon().name("ringrift-raft").unstarted(run));
         this.death = new LeaderDeath(
-                directory.nodeId(), this::report, (after, step) -> later(after, step::run), this::stand);
+                directory.nodeId(),
+                this::report,
+                (after, step) -> later(after, step::run),
+                () -> electionTimeout().ifPresent(timeout -> timeout.grant(0)),
+                this::stand);
     }
 
     /**
@@ -219,6 +224,15 @@ public final class RaftHost implements RaftPort {
     /** Tells the host, from any thread, whether the configuration switches the queue off. */
     public void queueConfigured(boolean off) {
         epochs.queueConfigured(off);
+    }
+
+    /** Tells the peer, from any thread, that an election would stop an unfenced function here. */
+    public void unfencedClientHeard() {
+        electionTimeout().ifPresent(timeout -> timeout.unfencedClientHeard(System.nanoTime()));
+    }
+
+    private Optional<AdaptiveElectionTimeout> electionTimeout() {
+        return Optional.ofNullable(peer).map(Peer::electionTimeout);
     }
 
     /** The voters' slow disks and packet loss that this node knows of. */

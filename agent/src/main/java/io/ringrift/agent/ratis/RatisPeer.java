@@ -91,6 +91,7 @@ final class RatisPeer implements Peer {
     private volatile Map<String, Integer> announcedKinds = Map.of();
     private final Followers followers = new Followers();
     private final FormerLeases leases;
+    private final AdaptiveElectionTimeout timeout;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final PeerStateMachine machine;
@@ -118,7 +119,7 @@ final class RatisPeer implements Peer {
         self = id(plan.self());
         UUID groupId = place.directory.groupId(plan.incarnation());
         group = RaftGroupId.valueOf(groupId);
-        AdaptiveElectionTimeout timeout = new AdaptiveElectionTimeout(times);
+        timeout = new AdaptiveElectionTimeout(times);
         machine = new PeerStateMachine(
                 place.clock, changed, failed, this::purge, () -> timeout.restoring(System.nanoTime()));
         addresses(addresses);
@@ -348,6 +349,11 @@ final class RatisPeer implements Peer {
     @Override
     public long appliedIndex() {
         return machine.getLastAppliedTermIndex().getIndex();
+    }
+
+    @Override
+    public AdaptiveElectionTimeout electionTimeout() {
+        return timeout;
     }
 
     @Override

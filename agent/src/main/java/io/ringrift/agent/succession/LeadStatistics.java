@@ -35,9 +35,14 @@ public final class LeadStatistics {
 
     /** @param task empty for an untracked client */
     public void heard(Optional<String> task, Duration now) {
-        if (task.filter(id -> id.startsWith(FENCED_PREFIX)).isEmpty()) {
+        if (isUnfenced(task)) {
             unfencedUntil = now.plus(RECENT);
         }
+    }
+
+    /** An untracked client, which has no task, counts as unfenced. */
+    public static boolean isUnfenced(Optional<String> task) {
+        return task.filter(id -> id.startsWith(FENCED_PREFIX)).isEmpty();
     }
 
     public Report report(Duration now) {

@@ -138,7 +138,7 @@ final class TestAgent implements AutoCloseable {
                 SwimApi.off(),
                 Future::succeededFuture,
                 successor -> Future.succeededFuture(false),
-                new SuccessionService(loop, view::get, new NoticeSender(loop, peers(), view::get)),
+                new SuccessionService(loop, view::get, new NoticeSender(loop, peers(), view::get), () -> {}),
                 state,
                 new OutputGateway(loop, view::get, now::get, raft.localLog(), state, peers()),
                 new RaftOperations(vertx, view::get, raft.localLog(), state, peers()),

@@ -25,7 +25,11 @@ final class AgentCluster implements AutoCloseable {
             "RINGRIFT_HTTP_SUSPECT_AFTER", "2s",
             "RINGRIFT_HTTP_FAILED_AFTER", "4s");
 
-    /** The first three vote in Raft. Tests share their cores with others: no leader is taken away because it had to wait for one. */
+    /** The first three vote in Raft, with the default profile. Tests of leadership use this. */
+    static final Map<String, String> DEFAULT_VOTERS =
+            Map.of("RAFT_VOTERS", "n-0,n-1,n-2", "RINGRIFT_CONSENSUS_MODE", "raft", "RINGRIFT_RAFT_ENABLED", "true");
+
+    /** The same for tests of the state. They run no leader function, and must keep their leader on shared cores. */
     static final Map<String, String> THREE_VOTERS = Map.of(
             "RAFT_VOTERS", "n-0,n-1,n-2",
             "RINGRIFT_CONSENSUS_MODE", "raft",

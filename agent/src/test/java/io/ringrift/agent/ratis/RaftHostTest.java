@@ -11,6 +11,8 @@ import io.ringrift.agent.raft.PeerPlan;
 import io.ringrift.agent.raft.RaftOrder;
 import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.RaftRole;
+import io.ringrift.agent.raft.RaftTimes;
+import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import io.ringrift.agent.ratis.storage.RaftDirectory;
 import io.ringrift.agent.state.Applied;
 import io.ringrift.agent.state.ReplicatedState;
@@ -182,6 +184,11 @@ class RaftHostTest {
         @Override
         public long appliedIndex() {
             return -1;
+        }
+
+        @Override
+        public AdaptiveElectionTimeout electionTimeout() {
+            return new AdaptiveElectionTimeout(RaftTimes.of(RaftProfile.DEFAULT));
         }
 
         @Override

@@ -5,6 +5,7 @@ import io.ringrift.agent.time.Durations;
 import io.ringrift.agent.time.RecentRange;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Extends the election timeout while heartbeats arrive late, as they do on busy machines. A voter tolerates twice the
@@ -13,6 +14,9 @@ import java.util.OptionalLong;
  *
  * <p>Gaps that a leader measures only keep it from stepping down. They never delay an election, because a leader cannot
  * tell slowness from a failure: it may have been frozen and replaced, or its follower may have been.
+ *
+ * <p>A leader also requests a tolerance from its followers while an unfenced function runs behind it. That function's
+ * successor waits for seconds, so a quick election would gain it little, and a needless one costs it much.
  */
 public final class AdaptiveElectionTimeout {
     private static final Duration PERIOD = Duration.ofSeconds(30);
@@ -22,12 +26,20 @@ public final class AdaptiveElectionTimeout {
 
     private static final Duration AFTER_RESTORE_STEP = Duration.ofSeconds(10);
 
+    /** This covers a pause of 0.5 s between two heartbeats, and leaves time to replace a lost host within a second. */
+    private static final Duration UNFENCED_TOLERANCE = Duration.ofMillis(700);
+
+    /** A client that has not asked for so long has stopped its function. */
+    private static final Duration AFTER_UNFENCED_REQUEST = Duration.ofSeconds(2);
+
     private final long usualNanos;
     private final long mostNanos;
     private final Duration alwaysTolerated;
     private final RecentRange followerGaps = new RecentRange(PERIOD);
     private final RecentRange leaderGaps = new RecentRange(PERIOD);
     private OptionalLong restoreNanos = OptionalLong.empty();
+    private OptionalLong unfencedNanos = OptionalLong.empty();
+    private long grantedNanos;
     private final RecentRange silences = new RecentRange(Duration.ofMillis(500));
 
     public AdaptiveElectionTimeout(RaftTimes times) {
@@ -42,12 +54,32 @@ public final class AdaptiveElectionTimeout {
     }
 
     public synchronized boolean isRestoring(long nowNanos) {
-        return restoreNanos.isPresent() && nowNanos - restoreNanos.getAsLong() < AFTER_RESTORE_STEP.toNanos();
+        return isWithin(AFTER_RESTORE_STEP, restoreNanos, nowNanos);
+    }
+
+    /** Records a request of a client that runs an unfenced function whenever this node leads. */
+    public synchronized void unfencedClientHeard(long nowNanos) {
+        unfencedNanos = OptionalLong.of(nowNanos);
+    }
+
+    /** The silence that this node, as leader, asks its followers to tolerate. Zero in a profile with fixed timeouts. */
+    public synchronized Duration requested(long nowNanos) {
+        return mostNanos > 0 && isWithin(AFTER_UNFENCED_REQUEST, unfencedNanos, nowNanos)
+                ? UNFENCED_TOLERANCE
+                : Duration.ZERO;
+    }
+
+    /** Takes the leader's latest request, as far as this voter's profile allows. */
+    public synchronized void grant(long requestedMillis) {
+        grantedNanos = Math.clamp(TimeUnit.MILLISECONDS.toNanos(requestedMillis), 0, mostNanos);
     }
 
     /** Records a gap between two messages of the leader. */
     public synchronized void followerSaw(long gapNanos, long nowNanos) {
-        add(followerGaps, gapNanos, nowNanos);
+        // A pause that the granted tolerance covers must not extend it, or the next failover would take over a second.
+        if (gapNanos <= grantedNanos / 2 || gapNanos > grantedNanos) {
+            add(followerGaps, gapNanos, nowNanos);
+        }
     }
 
     /** Records a gap between two messages that this leader sent, or between two answers of one follower. */
@@ -60,9 +92,9 @@ public final class AdaptiveElectionTimeout {
         restoreNanos = OptionalLong.of(nowNanos);
     }
 
-    /** Whether a leader that has been silent for so long counts as late rather than gone. */
-    public synchronized boolean followerTolerates(long silenceNanos, long nowNanos) {
-        return tolerates(followerGaps, silenceNanos, nowNanos);
+    /** For how many nanoseconds a silent leader counts as late rather than gone. */
+    public synchronized long followerTolerance(long nowNanos) {
+        return Math.max(grantedNanos, tolerance(followerGaps, nowNanos));
     }
 
     /**
@@ -75,8 +107,9 @@ public final class AdaptiveElectionTimeout {
         // With another follower gone, one late answer costs the majority, and stepping down would only add an election.
         boolean anotherIsGone = silences.max(nowNanos).orElse(0) - silenceNanos > 4 * usualNanos;
         return ((askedNanos > usualNanos || anotherIsGone) && silenceNanos < mostNanos)
-                || tolerates(leaderGaps, silenceNanos, nowNanos)
-                || tolerates(followerGaps, silenceNanos, nowNanos);
+                || silenceNanos < requested(nowNanos).toNanos()
+                || silenceNanos < tolerance(leaderGaps, nowNanos)
+                || silenceNanos < tolerance(followerGaps, nowNanos);
     }
 
     /** A gap above the limit was an outage, and no timeout would have covered it. */
@@ -86,9 +119,13 @@ public final class AdaptiveElectionTimeout {
         }
     }
 
-    private boolean tolerates(RecentRange gaps, long silenceNanos, long nowNanos) {
+    private long tolerance(RecentRange gaps, long nowNanos) {
         long longest = gaps.max(nowNanos).orElse(0);
         long learned = longest > usualNanos ? Math.min(2 * longest, mostNanos) : 0;
-        return silenceNanos < Math.max(learned, leastTolerated(nowNanos).toNanos());
+        return Math.max(learned, leastTolerated(nowNanos).toNanos());
+    }
+
+    private static boolean isWithin(Duration time, OptionalLong sinceNanos, long nowNanos) {
+        return sinceNanos.isPresent() && nowNanos - sinceNanos.getAsLong() < time.toNanos();
     }
 }

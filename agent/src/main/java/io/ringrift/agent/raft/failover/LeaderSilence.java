@@ -64,8 +64,20 @@ public final class LeaderSilence {
 
     /** Whether a pre-vote is too early. That never holds for the leader itself, or for a candidate of a later term. */
     public synchronized boolean isTolerated(String candidate, long term, long nowNanos) {
-        return term <= leader.term
-                && !candidate.equals(leader.peer)
-                && timeout.followerTolerates(nowNanos - leader.nanos, nowNanos);
+        return toleranceLeft(candidate, term, nowNanos) > 0;
+    }
+
+    /** By how many nanoseconds a pre-vote is too early; 0 if it is not. */
+    public synchronized long toleranceLeft(String candidate, long term, long nowNanos) {
+        return term <= leader.term && !candidate.equals(leader.peer)
+                ? Math.max(0, timeout.followerTolerance(nowNanos) - (nowNanos - leader.nanos))
+                : 0;
+    }
+
+    /** The leader of this term asks for so much tolerance. A deposed leader's request does not count. */
+    public synchronized void toleranceRequested(long term, long millis) {
+        if (term >= newestTerm) {
+            timeout.grant(millis);
+        }
     }
 }

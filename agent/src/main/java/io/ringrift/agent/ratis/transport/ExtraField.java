@@ -22,7 +22,9 @@ enum ExtraField {
     LEASE(1_004),
 
     /** In a vote: for how many nanoseconds a lease that the voter has supported may still run; at least 1. */
-    LEASE_LEFT(1_005);
+    LEASE_LEFT(1_005),
+    /** In entries and heartbeats: the milliseconds of silence that the follower is to tolerate. */
+    TOLERANCE(1_006);
 
     private final int number;
 

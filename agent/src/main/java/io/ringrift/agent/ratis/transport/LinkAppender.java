@@ -321,7 +321,7 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower, Hear
         // First: what is wanted from now on is another one, with a call's number of its own.
         boolean counted =
                 wanted.getAndSet(false) || entriesUnderWay || getLeaderState().isFollowerBootstrapping(getFollower());
-        if (counted || !last.saysThat(next, committed)) {
+        if (counted || !last.saysThat(next, committed) || ExtraField.TOLERANCE.of(last.message) != toleranceMillis()) {
             AppendEntriesRequestProto message = withExtraFields(newAppendEntriesRequest(calls.getAndIncrement(), true));
             last = new Heartbeat(message, counted ? -1 : next, committed, System.nanoTime());
         }
@@ -392,9 +392,14 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower, Hear
 
     private AppendEntriesRequestProto withExtraFields(AppendEntriesRequestProto request) {
         AppendEntriesRequestProto withLease = ExtraField.LEASE.add(request, rpc.leaseMillis());
+        AppendEntriesRequestProto withTolerance = ExtraField.TOLERANCE.add(withLease, toleranceMillis());
         return ExtraField.PROBE_LINKS.add(
-                ExtraField.LEASE_EXTENSION.add(withLease, extension.millis(System.nanoTime())),
+                ExtraField.LEASE_EXTENSION.add(withTolerance, extension.millis(System.nanoTime())),
                 rpc.health().wantsProbes() ? 1 : 0);
+    }
+
+    private long toleranceMillis() {
+        return rpc.lateness().requested(System.nanoTime()).toMillis();
     }
 
     private Timestamp sending(boolean heartbeat) {

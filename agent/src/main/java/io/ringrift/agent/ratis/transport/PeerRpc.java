@@ -317,6 +317,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
 
     private CompletableFuture<AppendEntriesReplyProto> follow(AppendEntriesRequestProto request) throws IOException {
         heard(request.getServerRequest(), request.getLeaderTerm());
+        votes.toleranceRequested(request.getLeaderTerm(), ExtraField.TOLERANCE.of(request));
         long extension = settings.leases()
                 .support(ExtraField.LEASE.of(request), ExtraField.LEASE_EXTENSION.of(request), System.nanoTime());
         if (ExtraField.PROBE_LINKS.of(request) > 0) {

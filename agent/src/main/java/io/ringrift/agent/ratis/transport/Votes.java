@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -46,7 +48,7 @@ final class Votes {
         this.backoff = settings.backoff();
     }
 
-    /** Asks another voter. */
+    /** Asks another voter. A pre-vote may block for an election timeout. */
     CompletableFuture<RequestVoteReplyProto> ask(RequestVoteRequestProto request) throws IOException {
         if (request.getCandidateTerm() == 0) {
             return network.apply(request);
@@ -55,6 +57,7 @@ final class Votes {
     }
 
     private CompletableFuture<RequestVoteReplyProto> askForPreVote(RequestVoteRequestProto request) throws IOException {
+        awaitEndOfTolerance(request);
         refuseIfEarly(request);
         String voter = request.getServerRequest().getReplyId().toStringUtf8();
         if (!tieBreak.mayAsk(candidate(request), voter, System.nanoTime())) {
@@ -65,6 +68,29 @@ final class Votes {
                 tieBreak.refusedBy(voter);
             }
         });
+    }
+
+    /** After a refusal Ratis sleeps for another timeout, so the election would begin that much after the tolerance. */
+    private void awaitEndOfTolerance(RequestVoteRequestProto preVote) throws IOException {
+        long now = System.nanoTime();
+        long left = leader.toleranceLeft(candidate(preVote).peer(), preVote.getCandidateTerm(), now);
+        if (left == 0 || left > 2 * backoff.timeout(now).toNanos()) {
+            return;
+        }
+        Sent held = new Sent(preVote, new CompletableFuture<>());
+        unanswered.add(held);
+        try {
+            held.reply.get(left, TimeUnit.NANOSECONDS);
+        } catch (TimeoutException due) {
+            // Neither the leader nor another candidate was heard meanwhile.
+        } catch (ExecutionException abandoned) {
+            throw new IOException(abandoned.getCause());
+        } catch (InterruptedException roundOver) {
+            Thread.currentThread().interrupt();
+            throw new IOException(EARLY, roundOver);
+        } finally {
+            unanswered.remove(held);
+        }
     }
 
     private CompletableFuture<RequestVoteReplyProto> askForVote(RequestVoteRequestProto request) {
@@ -139,6 +165,10 @@ final class Votes {
         if (!unanswered.isEmpty()) {
             abandon(own -> own.getCandidateTerm() <= term);
         }
+    }
+
+    void toleranceRequested(long term, long millis) {
+        leader.toleranceRequested(term, millis);
     }
 
     /** Ratis ends a lost candidacy only when its round is over, and a frozen voter makes that last a whole timeout. */

@@ -1,6 +1,7 @@
 package io.ringrift.agent.succession.io;
 
 import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.gateway.LapsedLeaseQueue;
 import io.ringrift.agent.succession.LeadStatistics;
 import io.ringrift.agent.succession.Succession;
 import io.ringrift.agent.succession.Succession.Answer;
@@ -23,9 +24,6 @@ public final class SuccessionService {
     /** A client gives up 2 s after its last confirmation, so this time is taken from the outage that it survives. */
     private static final long LEADER_HOLD_MILLIS = 250;
 
-    /** No event announces that a lapsed lease is valid again. */
-    private static final long LAPSED_HOLD_MILLIS = 50;
-
     /** By then the successor has started anyway, with the default grace. */
     private static final Duration LONGEST_WAIT_AT_EXIT = Duration.ofSeconds(8);
 
@@ -36,10 +34,13 @@ public final class SuccessionService {
     private final Context rest;
     private final Supplier<AgentView> view;
     private final NoticeSender sender;
+    private final Runnable onUnfencedClient;
+    private final LapsedLeaseQueue lease;
     private final Succession succession = new Succession();
     private final LeadStatistics statistics = new LeadStatistics();
     private final Map<String, Poll> polls = new HashMap<>();
     private final AtomicInteger noticesInFlight = new AtomicInteger();
+    private boolean lapsed;
 
     /** @param held how long after the request's arrival the answer was made */
     public record HeldAnswer(Answer answer, Duration held, long duplicates) {}
@@ -47,10 +48,15 @@ public final class SuccessionService {
     private record Poll(Duration arrived, Promise<HeldAnswer> reply) {}
 
     /** @param rest the context on which requests are answered */
-    public SuccessionService(Context rest, Supplier<AgentView> view, NoticeSender sender) {
+    public SuccessionService(Context rest, Supplier<AgentView> view, NoticeSender sender, Runnable onUnfencedClient) {
         this.rest = rest;
         this.view = view;
         this.sender = sender;
+        this.onUnfencedClient = onUnfencedClient;
+        this.lease = new LapsedLeaseQueue(
+                () -> view.get().hasLapsedLease(),
+                () -> view.get().now(),
+                (after, step) -> rest.owner().setTimer(after.toMillis(), due -> step.run()));
     }
 
     /** Reads the agent's view. Call it whenever that may have changed. */
@@ -58,30 +64,36 @@ public final class SuccessionService {
         refresh();
     }
 
-    /** Answers once the task has news, or after half a second at most. Empty if there are too many tasks. */
+    /** Answers once the task has news, or after half a second; later if the lease has lapsed. Empty if there are too many tasks. */
     public synchronized Optional<Future<HeldAnswer>> renew(String id, Optional<String> name, Duration grace) {
         Duration now = refresh();
         if (!succession.renew(id, name, grace, now)) {
             return Optional.empty();
         }
-        statistics.heard(Optional.of(id), now);
+        heard(Optional.of(id), now);
         // A client that has sent another request no longer waits for the earlier one.
         answer(id, now);
         Poll poll = new Poll(now, Promise.promise());
         polls.put(id, poll);
-        if (succession.hasNews(id, now)) {
-            answer(id, now);
+        if (lapsed || succession.hasNews(id, now)) {
+            answerWhenConfirmed(id, now);
         } else {
-            rest.owner().setTimer(holdMillis(view.get()), due -> expire(id, poll));
+            rest.owner().setTimer(view.get().mayAct() ? LEADER_HOLD_MILLIS : HOLD_MILLIS, due -> expire(id, poll));
         }
         return Optional.of(poll.reply.future());
     }
 
-    private static long holdMillis(AgentView seen) {
-        if (seen.mayAct()) {
-            return LEADER_HOLD_MILLIS;
+    /** The view from which to say who leads. A lapsed lease is no answer yet, so this waits briefly. On the REST context only. */
+    public Future<AgentView> confirmedView() {
+        AgentView seen = view.get();
+        return seen.hasLapsedLease() ? lease.over().map(over -> view.get()) : Future.succeededFuture(seen);
+    }
+
+    private void heard(Optional<String> task, Duration now) {
+        statistics.heard(task, now);
+        if (LeadStatistics.isUnfenced(task)) {
+            onUnfencedClient.run();
         }
-        return seen.leadership().leader().equals(Optional.of(seen.nodeId())) ? LAPSED_HOLD_MILLIS : HOLD_MILLIS;
     }
 
     public synchronized void release(String id) {
@@ -93,7 +105,7 @@ public final class SuccessionService {
     public synchronized void heardUntracked() {
         Duration now = view.get().now();
         succession.heardUntracked(now);
-        statistics.heard(Optional.empty(), now);
+        heard(Optional.empty(), now);
     }
 
     public synchronized LeadStatistics.Report statistics() {
@@ -130,6 +142,7 @@ public final class SuccessionService {
     /** The view is read under the lock, so the times that the core sees never go back. */
     private Duration refresh() {
         AgentView seen = view.get();
+        lapsed = seen.hasLapsedLease();
         if (succession.observe(seen.leadership(), seen.sinceEpoch(), seen.mayAct(), seen.now())) {
             tell(seen.now());
         }
@@ -158,12 +171,27 @@ public final class SuccessionService {
     private void tell(Duration now) {
         for (String id : List.copyOf(polls.keySet())) {
             if (succession.hasNews(id, now)) {
-                answer(id, now);
+                answerWhenConfirmed(id, now);
             }
         }
     }
 
     private synchronized void expire(String id, Poll poll) {
+        if (poll.equals(polls.get(id))) {
+            answerWhenConfirmed(id, refresh());
+        }
+    }
+
+    private void answerWhenConfirmed(String id, Duration now) {
+        Poll poll = polls.get(id);
+        if (lapsed && poll != null) {
+            rest.runOnContext(here -> lease.over().onSuccess(over -> answerIfOpen(id, poll)));
+        } else {
+            answer(id, now);
+        }
+    }
+
+    private synchronized void answerIfOpen(String id, Poll poll) {
         if (poll.equals(polls.get(id))) {
             answer(id, refresh());
         }

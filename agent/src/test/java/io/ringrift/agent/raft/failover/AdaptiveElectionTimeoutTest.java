@@ -19,8 +19,7 @@ class AdaptiveElectionTimeoutTest {
             adaptiveElectionTimeout.followerSaw(millis(40), millis(40L * beat));
         }
 
-        assertThat(adaptiveElectionTimeout.followerTolerates(millis(75), millis(40_075)))
-                .isFalse();
+        assertThat(adaptiveElectionTimeout.followerTolerance(millis(40_075))).isLessThanOrEqualTo(millis(75));
     }
 
     @Test
@@ -28,42 +27,34 @@ class AdaptiveElectionTimeoutTest {
         adaptiveElectionTimeout.followerSaw(millis(180), millis(1_000));
         adaptiveElectionTimeout.followerSaw(millis(40), millis(1_040));
 
-        assertThat(adaptiveElectionTimeout.followerTolerates(millis(359), millis(1_400)))
-                .isTrue();
-        assertThat(adaptiveElectionTimeout.followerTolerates(millis(360), millis(1_400)))
-                .isFalse();
+        assertThat(adaptiveElectionTimeout.followerTolerance(millis(1_400))).isGreaterThan(millis(359));
+        assertThat(adaptiveElectionTimeout.followerTolerance(millis(1_400))).isLessThanOrEqualTo(millis(360));
     }
 
     @Test
     void aPauseOfOneSecondIsToleratedUntilTenSecondsAfterARestore() {
         adaptiveElectionTimeout.restoring(millis(1_000));
 
-        assertThat(adaptiveElectionTimeout.followerTolerates(millis(999), millis(10_999)))
-                .isTrue();
+        assertThat(adaptiveElectionTimeout.followerTolerance(millis(10_999))).isGreaterThan(millis(999));
         assertThat(adaptiveElectionTimeout.leaderTolerates(millis(999), 0, millis(10_999)))
                 .isTrue();
-        assertThat(adaptiveElectionTimeout.followerTolerates(millis(1_000), millis(10_999)))
-                .isFalse();
-        assertThat(adaptiveElectionTimeout.followerTolerates(millis(75), millis(11_000)))
-                .isFalse();
+        assertThat(adaptiveElectionTimeout.followerTolerance(millis(10_999))).isLessThanOrEqualTo(millis(1_000));
+        assertThat(adaptiveElectionTimeout.followerTolerance(millis(11_000))).isLessThanOrEqualTo(millis(75));
     }
 
     @Test
     void noSilenceIsBorneForLongerThanASecond() {
         adaptiveElectionTimeout.followerSaw(millis(900), millis(1_000));
 
-        assertThat(adaptiveElectionTimeout.followerTolerates(millis(999), millis(2_000)))
-                .isTrue();
-        assertThat(adaptiveElectionTimeout.followerTolerates(millis(1_000), millis(2_000)))
-                .isFalse();
+        assertThat(adaptiveElectionTimeout.followerTolerance(millis(2_000))).isGreaterThan(millis(999));
+        assertThat(adaptiveElectionTimeout.followerTolerance(millis(2_000))).isLessThanOrEqualTo(millis(1_000));
     }
 
     @Test
     void silenceOfWhoWasGoneTeachesNothing() {
         adaptiveElectionTimeout.followerSaw(millis(4_000), millis(5_000));
 
-        assertThat(adaptiveElectionTimeout.followerTolerates(millis(100), millis(5_100)))
-                .isFalse();
+        assertThat(adaptiveElectionTimeout.followerTolerance(millis(5_100))).isLessThanOrEqualTo(millis(100));
     }
 
     @Test
@@ -72,14 +63,13 @@ class AdaptiveElectionTimeoutTest {
         for (int second = 2; second < 70; second++) {
             adaptiveElectionTimeout.followerSaw(millis(40), millis(1_000L * second));
             if (second < 30) {
-                assertThat(adaptiveElectionTimeout.followerTolerates(millis(500), millis(1_000L * second)))
+                assertThat(adaptiveElectionTimeout.followerTolerance(millis(1_000L * second)))
                         .as("after %d s", second)
-                        .isTrue();
+                        .isGreaterThan(millis(500));
             }
         }
 
-        assertThat(adaptiveElectionTimeout.followerTolerates(millis(100), millis(70_000)))
-                .isFalse();
+        assertThat(adaptiveElectionTimeout.followerTolerance(millis(70_000))).isLessThanOrEqualTo(millis(100));
     }
 
     @Test
@@ -110,8 +100,25 @@ class AdaptiveElectionTimeoutTest {
 
         assertThat(adaptiveElectionTimeout.leaderTolerates(millis(500), millis(20), millis(2_000)))
                 .isTrue();
-        assertThat(adaptiveElectionTimeout.followerTolerates(millis(100), millis(2_000)))
-                .isFalse();
+        assertThat(adaptiveElectionTimeout.followerTolerance(millis(2_000))).isLessThanOrEqualTo(millis(100));
+    }
+
+    @Test
+    void aLeaderRequestsToleranceOnlyWhileAnUnfencedClientAsks() {
+        assertThat(adaptiveElectionTimeout.requested(0)).isZero();
+
+        adaptiveElectionTimeout.unfencedClientHeard(millis(1_000));
+
+        assertThat(adaptiveElectionTimeout.requested(millis(2_999))).hasMillis(700);
+        assertThat(adaptiveElectionTimeout.leaderTolerates(millis(699), millis(20), millis(2_999)))
+                .isTrue();
+        assertThat(adaptiveElectionTimeout.followerTolerance(millis(2_999)))
+                .as("of a standby's voter")
+                .isZero();
+        assertThat(adaptiveElectionTimeout.leastTolerated(millis(2_999)))
+                .as("for a hanging disk")
+                .isZero();
+        assertThat(adaptiveElectionTimeout.requested(millis(3_000))).isZero();
     }
 
     @ParameterizedTest
@@ -121,8 +128,11 @@ class AdaptiveElectionTimeoutTest {
     void otherProfilesKeepTheirTimes(RaftProfile profile) {
         AdaptiveElectionTimeout fixed = new AdaptiveElectionTimeout(RaftTimes.of(profile));
         fixed.followerSaw(millis(900), millis(1_000));
+        fixed.unfencedClientHeard(millis(1_000));
+        fixed.grant(700);
 
-        assertThat(fixed.followerTolerates(millis(100), millis(1_100))).isFalse();
+        assertThat(fixed.requested(millis(1_100))).isZero();
+        assertThat(fixed.followerTolerance(millis(1_100))).isLessThanOrEqualTo(millis(100));
         assertThat(fixed.leaderTolerates(millis(100), millis(100), millis(1_100)))
                 .isFalse();
     }
@@ -131,13 +141,13 @@ class AdaptiveElectionTimeoutTest {
     void thePatientProfileToleratesTheFirstSilenceAndNeverGrows() {
         AdaptiveElectionTimeout patient = new AdaptiveElectionTimeout(RaftTimes.of(RaftProfile.PATIENT));
 
-        assertThat(patient.followerTolerates(millis(2_000), millis(5_000))).isTrue();
+        assertThat(patient.followerTolerance(millis(5_000))).isGreaterThan(millis(2_000));
         assertThat(patient.leaderTolerates(millis(2_000), millis(20), millis(5_000)))
                 .isTrue();
 
         patient.followerSaw(millis(2_000), millis(5_000));
 
-        assertThat(patient.followerTolerates(millis(2_300), millis(8_000))).isFalse();
+        assertThat(patient.followerTolerance(millis(8_000))).isLessThanOrEqualTo(millis(2_300));
         assertThat(patient.leaderTolerates(millis(2_300), millis(20), millis(8_000)))
                 .isFalse();
     }

@@ -35,6 +35,27 @@ class LeaderSilenceTest {
     }
 
     @Test
+    void aPauseWithinTheRequestedToleranceDoesNotExtendIt() {
+        lead(1_000);
+        silence.toleranceRequested(term, 700);
+        stall(540);
+
+        assertThat(silence.toleranceLeft("other", term, nanos(now + 600))).isEqualTo(nanos(100));
+        silence.toleranceRequested(term, 0);
+        assertThat(tolerates(75)).isFalse();
+    }
+
+    @Test
+    void onlyThePresentLeaderGetsToleranceAndAtMostASecond() {
+        lead(1_000);
+
+        silence.toleranceRequested(term - 1, 700);
+        assertThat(tolerates(75)).isFalse();
+        silence.toleranceRequested(term, Long.MAX_VALUE);
+        assertThat(silence.toleranceLeft("other", term, nanos(now))).isEqualTo(nanos(1_000));
+    }
+
+    @Test
     void aSlowStartOfATermTeachesNothing() {
         lead(100);
         stall(200);
