@@ -17,7 +17,7 @@ const (
 // elections reports needless elections. An agent that remembers losing its leadership has survived, so it only stalled or was cut off.
 func (e *examination) elections() {
 	patient := e.resource.Spec.Consensus.Profile == patientProfile
-	if older := e.withoutPatientProfile(); patient && len(older) > 0 {
+	if older := e.agentsBefore(version.MajorMinor(0, 5)); patient && len(older) > 0 {
 		e.find(3, Warning, "elections", "Agents before 0.5.0 run the profile patient as throttled: "+text.Names(older), "Set spec.agent.image to a newer agent.")
 		return
 	}
@@ -50,10 +50,10 @@ func (e *examination) lostLeaderships() (count int, member string, youngest time
 	return count, member, youngest
 }
 
-func (e *examination) withoutPatientProfile() []string {
+func (e *examination) agentsBefore(release *version.Version) []string {
 	var older []string
 	for _, agent := range e.answered {
-		if runs, err := version.ParseGeneric(agent.Status.Version); err == nil && runs.LessThan(version.MajorMinor(0, 5)) {
+		if runs, err := version.ParseGeneric(agent.Status.Version); err == nil && runs.LessThan(release) {
 			older = append(older, agent.Member)
 		}
 	}

@@ -30,7 +30,12 @@ func (e *examination) forecast() {
 		}
 	}
 	if profile := forecast.RaftProfile; profile != "" {
-		e.predict(3, "leadership-lost", "Raft", "lost its leader", nextProfile("consensus", raftProfiles, profile))
+		profiles := raftProfiles
+		if profile == "default" && len(e.unfencedMembers()) > 0 {
+			// For these functions, the profiles in between tolerate less than the default.
+			profiles = []string{profile, patientProfile}
+		}
+		e.predict(3, "leadership-lost", "Raft", "lost its leader", nextProfile("consensus", profiles, profile))
 	}
 }
 

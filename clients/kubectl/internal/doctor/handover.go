@@ -3,6 +3,8 @@ package doctor
 import (
 	"fmt"
 
+	"k8s.io/apimachinery/pkg/util/version"
+
 	"ringrift.io/kubectl-ringrift/internal/text"
 )
 
@@ -12,12 +14,10 @@ func (e *examination) switchToRaft() {
 	if r.RunningModes().HasQueue() || !r.ModesAt(e.Stage).HasQueue() {
 		return
 	}
-	var older, unfenced []string
+	var older []string
 	for _, agent := range e.answered {
 		if agent.Status.Lead == nil {
 			older = append(older, agent.Member)
-		} else if agent.Status.Lead.Unfenced {
-			unfenced = append(unfenced, agent.Member)
 		}
 	}
 	if leader := r.Status.Consensus.Leader; leader != "" && !r.IsVoter(leader) {
@@ -27,9 +27,34 @@ func (e *examination) switchToRaft() {
 		e.find(3, Warning, "handover", "Agents before 0.6.0 elect a leader anew at stage 3, which restarts a lead function: "+text.Names(older),
 			"Set spec.agent.image to a newer agent first.")
 	}
-	if len(unfenced) > 0 && r.Spec.Consensus.Profile != patientProfile {
-		e.find(3, Warning, "lead functions", "Unfenced lead functions run or wait on "+text.Names(unfenced)+
-			". From stage 3 on, a short pause of the leader's agent causes an election, which stops them for about 8 s",
-			"Before stage 3, set spec.consensus.profile: patient. It tolerates pauses of 1 s, and replaces a lost host about 2 s later.")
+	e.pauses()
+}
+
+// pauses says whether unfenced functions will outlast a short pause of the leader.
+func (e *examination) pauses() {
+	unfenced, profile := e.unfencedMembers(), e.resource.Spec.Consensus.Profile
+	if len(unfenced) == 0 || profile == patientProfile {
+		return
 	}
+	const subject = "lead functions"
+	begin := "Unfenced lead functions run or wait on " + text.Names(unfenced) + ". From stage 3 on, "
+	stops := begin + "a pause of 0.5 s can cause an election, which stops them for about 8 s"
+	switch older := e.agentsBefore(version.MajorMinor(0, 7)); {
+	case len(older) > 0:
+		e.find(3, Warning, subject, stops, "Agents tolerate it since 0.7.0. Set spec.agent.image to a newer agent than that of "+text.Names(older)+".")
+	case profile == "steady" || profile == "throttled":
+		e.find(3, Warning, subject, stops, "Set spec.consensus.profile: default, which tolerates it, or patient for outages of 1 s.")
+	default:
+		e.find(3, Good, subject, begin+"they outlast a pause of 0.5 s. Only longer outages need spec.consensus.profile: patient", "")
+	}
+}
+
+func (e *examination) unfencedMembers() []string {
+	var members []string
+	for _, agent := range e.answered {
+		if lead := agent.Status.Lead; lead != nil && lead.Unfenced {
+			members = append(members, agent.Member)
+		}
+	}
+	return members
 }

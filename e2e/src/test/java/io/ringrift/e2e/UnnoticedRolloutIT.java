@@ -56,7 +56,7 @@ class UnnoticedRolloutIT {
             assertThat(kubernetes
                             .plugin("stage", "ring", "4", "--dry-run", "-n", NAMESPACE)
                             .out())
-                    .contains("patient")
+                    .contains("they outlast a pause of 0.5 s")
                     .doesNotContain("handover");
 
             var labelled = new Changes<Pod>();
