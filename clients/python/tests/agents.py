@@ -129,7 +129,7 @@ class Cluster:
         directory: Path,
         size: int,
         other_jars: Sequence[Path] = (),
-        profile: str = "steady",
+        profile: str = "default",
         name: str = "n",
         stage: int = 4,
     ) -> None:

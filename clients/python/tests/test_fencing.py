@@ -60,7 +60,7 @@ def test_the_database_rejects_a_leader_that_wakes_up_late(
     example = fencing_example()
     # A slow on_stop delays the interruption, so the old leader is sure to try another write.
     example = example.replace("lead(start,", "lead(start, lambda: time.sleep(60), grace=120,")
-    with Cluster(tmp_path, 3, profile="throttled").running() as three:
+    with Cluster(tmp_path, 3).running() as three:
         running = {
             agent: programs.python(example, RINGRIFT_URL=agent.url, RINGRIFT_CLUSTER_AUTH_TOKEN=TOKEN)
             for agent in three.agents

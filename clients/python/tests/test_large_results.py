@@ -59,7 +59,7 @@ def test_a_result_without_room_waits_at_its_worker(
 def voters(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Cluster]:
     """Clients use one follower. Afterwards, all agents must be there, with the same leader."""
     monkeypatch.setenv("_JAVA_OPTIONS", "-Xmx128m -XX:NewRatio=7")
-    with Cluster(tmp_path, 3).running() as running:
+    with Cluster(tmp_path, 3, profile="steady").running() as running:
         leader = running.leader()
         epoch = leader.get("/leader")["epoch"]
         monkeypatch.setenv("RINGRIFT_URL", next(agent.url for agent in running.agents if agent is not leader))

@@ -36,7 +36,7 @@ def lead(programs: Programs, source: str, options: str = "grace=0.5, fenced=True
 @pytest.fixture
 def own_agent(tmp_path: Path) -> Iterator[str]:
     """The address of an agent at which no earlier function delays a start."""
-    with Cluster(tmp_path, 1, profile="throttled").running() as one:
+    with Cluster(tmp_path, 1).running() as one:
         pretend_to_have_led_for_a_day(one.urls)
         yield one.urls
 
@@ -270,7 +270,7 @@ def test_a_command_that_leaves_a_process_behind_does_not_release_its_successor(
 def test_the_manuals_recipe_shows_a_failover(programs: Programs, tmp_path: Path) -> None:
     (tmp_path / "leader.py").write_text(blocks("locks-and-leaders.md", "python")[0])
     recipe = blocks("locks-and-leaders.md", "sh")[0].replace("python3", sys.executable)
-    with Cluster(tmp_path, 3, profile="throttled").running() as three:
+    with Cluster(tmp_path, 3).running() as three:
         shell = programs.start("sh", "-c", recipe + "wait", RINGRIFT_URL=three.urls)
         try:
             shell.logged("leading in epoch")

@@ -57,7 +57,7 @@ def writes_again(program: Program) -> None:
 def test_functions_and_commands_run_and_write_through_all_stages_and_back(
     programs: Programs, tmp_path: Path, size: int, fenced: bool
 ) -> None:
-    with Cluster(tmp_path, size, profile="throttled", stage=0).running() as cluster:
+    with Cluster(tmp_path, size, stage=0).running() as cluster:
         leader = cluster.leader()
         # After a refusal, a client turns to the next address, so the followers get its writes too.
         pod = {"RINGRIFT_URL": f"{leader.url},{cluster.urls}", "RINGRIFT_CLUSTER_AUTH_TOKEN": TOKEN}

@@ -262,7 +262,7 @@ def pretend_to_have_led_for_a_day(url: str) -> None:
 @pytest.mark.agents
 def test_the_next_process_starts_when_the_one_before_it_has_ended(tmp_path: Path) -> None:
     events = tmp_path / "events"
-    with Cluster(tmp_path, 1, profile="throttled").running() as one:
+    with Cluster(tmp_path, 1).running() as one:
         pretend_to_have_led_for_a_day(one.urls)
         with leading(one.urls, events, "old") as old:
             expect(events, "start old")
@@ -277,7 +277,7 @@ def test_the_next_process_starts_when_the_one_before_it_has_ended(tmp_path: Path
 def test_a_handover_is_quick_unless_an_old_client_may_lead(tmp_path: Path, old_client: bool) -> None:
     events = tmp_path / "events"
     grace = 2 if old_client else HOUR
-    with Cluster(tmp_path, 3, profile="throttled").running() as three:
+    with Cluster(tmp_path, 3).running() as three:
         first = three.leader()
         second = next(agent for agent in three.agents if agent is not first)
         pretend_to_have_led_for_a_day(first.url)

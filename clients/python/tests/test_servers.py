@@ -110,8 +110,7 @@ class Server:
 
 @pytest.fixture(scope="module")
 def pair(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
-    # Starting servers can starve the agents, which must not cause an election.
-    with Cluster(tmp_path_factory.mktemp("pair"), 2, profile="patient").running() as running:
+    with Cluster(tmp_path_factory.mktemp("pair"), 2).running() as running:
         pretend_to_have_led_for_a_day(running.leader().url)
         yield running
 

@@ -29,7 +29,7 @@ def job(work):
 
 @pytest.fixture
 def cluster(tmp_path):
-    with Cluster(tmp_path, 3).running() as running:
+    with Cluster(tmp_path, 3, profile="steady").running() as running:
         yield running
 
 

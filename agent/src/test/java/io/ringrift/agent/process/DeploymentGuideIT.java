@@ -46,8 +46,7 @@ class DeploymentGuideIT {
 
     @BeforeEach
     void create(@TempDir Path directory) {
-        cluster = new AgentCluster(
-                directory, 3, Map.of("RAFT_VOTERS", "n-0,n-1,n-2", "RINGRIFT_RAFT_PROFILE", "throttled"));
+        cluster = new AgentCluster(directory, 3, Map.of("RAFT_VOTERS", "n-0,n-1,n-2"));
     }
 
     @AfterEach

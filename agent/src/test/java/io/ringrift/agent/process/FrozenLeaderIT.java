@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FrozenLeaderIT {
     @Test
     void whatWasForwardedToItGoesToTheNextLeader(@TempDir Path root) {
-        try (AgentCluster cluster = new AgentCluster(root, 3, AgentCluster.THREE_VOTERS).start()) {
+        try (AgentCluster cluster = new AgentCluster(root, 3, AgentCluster.DEFAULT_VOTERS).start()) {
             cluster.awaitRaft(cluster.agents());
             AgentProcess leader = cluster.agent(cluster.awaitLeader().getString("leader"));
             StateClient follower = new StateClient(cluster.agents().stream()

@@ -71,11 +71,11 @@ class HeadlineTimesIT {
     private static Map<String, String> defaultsAt(int stage) {
         Map<String, String> environment = new HashMap<>();
         if (stage == 4) {
-            environment.putAll(AgentCluster.THREE_VOTERS);
+            environment.putAll(AgentCluster.DEFAULT_VOTERS);
             environment.put("RINGRIFT_MEMBERSHIP_MODE", "swim");
         }
         // An empty value counts as unset, and so undoes the timeouts that other tests use.
-        for (String key : List.of("RAFT_PROFILE", "HTTP_POLL_INTERVAL", "HTTP_SUSPECT_AFTER", "HTTP_FAILED_AFTER")) {
+        for (String key : List.of("HTTP_POLL_INTERVAL", "HTTP_SUSPECT_AFTER", "HTTP_FAILED_AFTER")) {
             environment.put("RINGRIFT_" + key, "");
         }
         return environment;

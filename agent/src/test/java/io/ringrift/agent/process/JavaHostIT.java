@@ -50,9 +50,7 @@ class JavaHostIT {
                                 "RINGRIFT_CONSENSUS_MODE",
                                 "raft",
                                 "RAFT_VOTERS",
-                                "n-0",
-                                "RINGRIFT_RAFT_PROFILE",
-                                "throttled"))
+                                "n-0"))
                 .start();
         url = cluster.agent(cluster.awaitLeader().getString("leader")).uri("").toString();
         client = RingRift.builder().url(url).build();

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,9 +25,7 @@ class LateLeaderIT {
     @Tag("long")
     @Test
     void leaderThatIsLateAgainAndAgainKeepsItsTerm() throws Exception {
-        Map<String, String> environment = new HashMap<>(AgentCluster.THREE_VOTERS);
-        environment.put("RINGRIFT_RAFT_PROFILE", "default");
-        try (AgentCluster cluster = new AgentCluster(directory, 3, environment).start()) {
+        try (AgentCluster cluster = new AgentCluster(directory, 3, AgentCluster.DEFAULT_VOTERS).start()) {
             cluster.awaitRaft(cluster.agents());
             for (int i = 0; i < TO_LEARN; i++) {
                 pauseLeader(cluster);

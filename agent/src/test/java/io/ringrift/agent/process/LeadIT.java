@@ -54,7 +54,7 @@ class LeadIT {
     @Test
     @Tag("long")
     void underRaftToo() throws Exception {
-        handOverTwice(new AgentCluster(root, 3, AgentCluster.THREE_VOTERS));
+        handOverTwice(new AgentCluster(root, 3, AgentCluster.DEFAULT_VOTERS));
     }
 
     private void handOverTwice(AgentCluster agents) throws Exception {
@@ -83,7 +83,7 @@ class LeadIT {
     @ParameterizedTest
     @ValueSource(strings = {"KILL", "STOP", "TERM"})
     void theTaskEndsWithItsAgentBeforeTheNextStarts(String signal) throws Exception {
-        AgentProcess first = start(new AgentCluster(root, 3, AgentCluster.THREE_VOTERS));
+        AgentProcess first = start(new AgentCluster(root, 3, AgentCluster.DEFAULT_VOTERS));
         cluster.agents().forEach(agent -> lead(agent, options -> options.grace(Duration.ofSeconds(1))));
         expect("start " + first.nodeId());
 
@@ -97,7 +97,7 @@ class LeadIT {
     @Test
     @Tag("long")
     void aFencedTaskWaitsForNobody() throws Exception {
-        AgentProcess first = start(new AgentCluster(root, 3, AgentCluster.THREE_VOTERS));
+        AgentProcess first = start(new AgentCluster(root, 3, AgentCluster.DEFAULT_VOTERS));
         cluster.agents()
                 .forEach(agent -> lead(agent, options -> options.grace(HOUR).fenced()));
         expect("start " + first.nodeId());
@@ -181,8 +181,7 @@ class LeadIT {
 
     @Test
     void tasksRunAndWriteThroughAllStagesAndBack() throws Exception {
-        AgentProcess leader = start(
-                new AgentCluster(root, 2, Map.of("RAFT_VOTERS", "n-0,n-1", "RINGRIFT_RAFT_PROFILE", "throttled")));
+        AgentProcess leader = start(new AgentCluster(root, 2, Map.of("RAFT_VOTERS", "n-0,n-1")));
         AgentProcess follower = cluster.agent(leader.nodeId().equals("n-0") ? "n-1" : "n-0");
         List<RingRift> calls = new CopyOnWriteArrayList<>();
         lead(options(leader).name("plain").grace(Duration.ZERO), calls::add);

@@ -20,8 +20,7 @@ final class LeavingPodsRun {
 
     public static void main(String[] arguments) throws Exception {
         Path root = Path.of(arguments[0]);
-        Map<String, String> environment = new HashMap<>(AgentCluster.THREE_VOTERS);
-        environment.put("RINGRIFT_RAFT_PROFILE", "steady");
+        Map<String, String> environment = new HashMap<>(AgentCluster.DEFAULT_VOTERS);
         try (AgentCluster cluster = withoutVolumes(root, 4, environment)) {
             List<AgentProcess> voters = cluster.agents().subList(0, 3);
             cluster.start();

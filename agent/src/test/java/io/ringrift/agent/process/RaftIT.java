@@ -26,10 +26,9 @@ class RaftIT {
     private LeaderRecord record;
 
     private void start(String mode, boolean raft) {
-        Map<String, String> environment = new HashMap<>(AgentCluster.THREE_VOTERS);
+        Map<String, String> environment = new HashMap<>(AgentCluster.DEFAULT_VOTERS);
         environment.put("RINGRIFT_CONSENSUS_MODE", mode);
         environment.put("RINGRIFT_RAFT_ENABLED", Boolean.toString(raft));
-        environment.put("RINGRIFT_RAFT_PROFILE", "steady");
         cluster = new AgentCluster(root, 5, environment);
         cluster.start();
         record = new LeaderRecord(cluster.agents()).start();
