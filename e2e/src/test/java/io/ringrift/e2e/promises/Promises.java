@@ -131,6 +131,12 @@ final class Promises {
 
     private Set<String> metrics() throws IOException {
         Set<String> lines = new TreeSet<>();
+        // The operator's table has no column of types.
+        for (String[] row : rows(reference("metrics.md"), 3)) {
+            if (!row[2].contains("| ")) {
+                lines.addAll(List.of(row[0].split(", ")));
+            }
+        }
         for (String[] row : rows(reference("metrics.md"), 4)) {
             String name = row[0] + " (" + row[1] + ")";
             lines.add(name);
