@@ -261,7 +261,9 @@ class PackagedOperatorIT {
             await("the pool is looked after")
                     .atMost(START)
                     .until(() -> operator.body("/q/metrics").contains("ringrift_cluster_pool_desired_pods"));
-            assertThat(foreign.get().getStatus()).isNull();
+            assertThat(foreign.get().getStatus().observedGeneration())
+                    .as("the CRD's default")
+                    .isEqualTo(-1);
             assertThat(foreign.workload().get()).isNull();
         }
     }
