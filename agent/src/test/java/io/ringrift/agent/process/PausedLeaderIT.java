@@ -84,6 +84,20 @@ class PausedLeaderIT {
         awaitSuccessor(leader, AgentCluster.PATIENCE);
     }
 
+    @Test
+    @Tag("long")
+    void aLongPauseIsNotBlamedOnTheDisk() throws InterruptedException {
+        cluster = new AgentCluster(root, 1, Map.of()).start();
+        AgentProcess agent = cluster.agent(cluster.awaitLeader().getString("leader"));
+
+        agent.signal("STOP");
+        Thread.sleep(Duration.ofSeconds(30));
+        agent.signal("CONT");
+
+        await().during(Duration.ofSeconds(2))
+                .untilAsserted(() -> assertThat(agent.output()).doesNotContain("[Fault]"));
+    }
+
     private void create(String mode) throws Exception {
         Path tls = root.resolve("tls");
         new Certificates().authority("ca").issue("ca", "agent", "EC", tls);

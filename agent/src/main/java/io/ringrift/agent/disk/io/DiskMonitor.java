@@ -48,8 +48,16 @@ public final class DiskMonitor {
     /** Probes on that executor, except at a pool member, which has no vote to store. */
     public void start(Vertx vertx, WorkerExecutor disk) {
         if (view.get().config().pool().isEmpty()) {
-            vertx.setPeriodic(TICK_MILLIS, _ -> tick(disk));
+            scheduleTick(vertx, disk);
         }
+    }
+
+    /** A periodic timer would catch up on all of its ticks after a pause. */
+    private void scheduleTick(Vertx vertx, WorkerExecutor disk) {
+        vertx.setTimer(TICK_MILLIS, _ -> {
+            scheduleTick(vertx, disk);
+            tick(disk);
+        });
     }
 
     public DiskHealth health() {
