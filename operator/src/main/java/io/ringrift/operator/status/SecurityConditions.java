@@ -37,7 +37,10 @@ public final class SecurityConditions {
         boolean shown = previous.stream().anyMatch(known -> CREDENTIAL_CURRENT.equals(known.getType()));
         rotation.filter(known -> shown || known.overlaps())
                 .ifPresent(known -> credential(
-                        conditions, known, facts.cluster().getMetadata().getName()));
+                        conditions,
+                        known,
+                        facts.cluster().getMetadata().getNamespace(),
+                        facts.cluster().getMetadata().getName()));
         return status.withConditions(Stream.concat(status.conditions().stream(), conditions.list().stream())
                 .toList());
     }
@@ -119,7 +122,7 @@ public final class SecurityConditions {
                 .toList();
     }
 
-    static void credential(Conditions conditions, TokenRotation rotation, String cluster) {
+    static void credential(Conditions conditions, TokenRotation rotation, String namespace, String cluster) {
         if (rotation.revokedBy().isPresent()) {
             String waiting = rotation.behind().isEmpty()
                     ? "Kubelets are delivering the change to pool members."
@@ -140,7 +143,7 @@ public final class SecurityConditions {
         if (!rotation.senders().isEmpty()) {
             dependants.add("Clients last sent an old token at " + UnreachableMembers.names(rotation.senders()) + ".");
         }
-        String revoke = " To revoke the old tokens now: kubectl annotate rrc " + cluster
+        String revoke = " To revoke the old tokens now: kubectl annotate rrc " + cluster + " -n " + namespace
                 + " --field-manager=on-call --overwrite " + TokenHolders.REVOKE + "=$(date +%s)";
         if (!dependants.isEmpty()) {
             conditions.put(

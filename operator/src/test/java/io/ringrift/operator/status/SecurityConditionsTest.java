@@ -38,11 +38,11 @@ class SecurityConditionsTest {
         var rotation = new TokenRotation(
                 ring, Optional.empty(), List.of(), List.of("demo-0"), List.of("demo-2"), false, Optional.empty());
 
-        Condition condition = only(conditions -> SecurityConditions.credential(conditions, rotation, "demo"));
+        Condition condition = only(conditions -> SecurityConditions.credential(conditions, rotation, "team", "demo"));
 
         assertThat(condition.getReason()).isEqualTo("OldTokenInUse");
         assertThat(condition.getMessage())
-                .contains("demo-0", "demo-2", "revoke-old-tokens")
+                .contains("demo-0", "demo-2", "rrc demo -n team", "revoke-old-tokens")
                 .doesNotContain("secret-");
     }
 
@@ -53,7 +53,7 @@ class SecurityConditionsTest {
         var rotation = new TokenRotation(
                 ring, Optional.empty(), List.of(), List.of("demo-0"), List.of(), true, Optional.of(end));
 
-        Condition condition = only(conditions -> SecurityConditions.credential(conditions, rotation, "demo"));
+        Condition condition = only(conditions -> SecurityConditions.credential(conditions, rotation, "team", "demo"));
 
         assertThat(condition.getReason()).isEqualTo("Revoking");
         assertThat(condition.getMessage()).contains(end.toString()).doesNotContain("kubectl annotate");
