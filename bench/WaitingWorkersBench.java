@@ -61,8 +61,11 @@ record WaitingWorkersBench(LargeCluster cluster) {
         for (LargeCluster.Agent agent : cluster.agents) {
             String cores = agent.index < LargeCluster.VOTERS ? "0" : others;
             var taskset = new ProcessBuilder("taskset", "-apc", cores, Long.toString(agent.process.pid()));
-            if (taskset.redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor() != 0) {
-                throw new IOException(String.join(" ", taskset.command()) + " failed; --voter-core needs two cores");
+            // It also fails if one of the threads ends meanwhile.
+            for (int attempt = 1; taskset.redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor() != 0; attempt++) {
+                if (attempt == 10) {
+                    throw new IOException(String.join(" ", taskset.command()) + " failed; --voter-core needs two cores");
+                }
             }
         }
     }
