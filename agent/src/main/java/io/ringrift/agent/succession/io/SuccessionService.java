@@ -55,7 +55,7 @@ public final class SuccessionService {
         this.onUnfencedClient = onUnfencedClient;
         this.lease = new LapsedLeaseQueue(
                 () -> view.get().hasLapsedLease(),
-                () -> view.get().now(),
+                () -> Duration.ofNanos(System.nanoTime()),
                 (after, step) -> rest.owner().setTimer(after.toMillis(), due -> step.run()));
     }
 
