@@ -139,7 +139,7 @@ class PausedLeaderIT {
             leader.signal("CONT");
             for (Future<Boolean> answer : answers) {
                 assertThat(answer.get())
-                        .as("answer %d after pause %d", answers.indexOf(answer), pause)
+                        .as("whether it claims to lead after pause %d of %d", pause + 1, pauses)
                         .isTrue();
             }
         }
