@@ -243,7 +243,7 @@ final class Agent {
         disks.start(vertx, CoreLoop.diskExecutor(vertx));
         succession = new SuccessionService(
                 loops.rest(),
-                loop::view,
+                this::viewWithDisks,
                 new NoticeSender(loops.cores(), transport, loop::view),
                 raft::unfencedClientHeard);
         loop.onView(new StartupValidation(log, delay -> vertx.setTimer(delay.toMillis() + 1, fired -> loop.wake()))

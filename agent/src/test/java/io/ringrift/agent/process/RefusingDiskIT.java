@@ -258,6 +258,9 @@ class RefusingDiskIT {
             assertThat(status.getString("disk_problem")).isEqualTo(cause);
             assertThat(status.getJsonArray("faults").encode().contains("data directory of " + agent.nodeId()))
                     .isEqualTo(cause != null);
+            assertThat(agent.get("/leader").orElseThrow().encode().contains("data directory of " + agent.nodeId()))
+                    .as("whether /leader warns of it")
+                    .isEqualTo(cause != null);
         });
     }
 
