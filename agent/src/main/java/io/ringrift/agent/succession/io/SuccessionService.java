@@ -40,7 +40,9 @@ public final class SuccessionService {
     private final LeadStatistics statistics = new LeadStatistics();
     private final Map<String, Poll> polls = new HashMap<>();
     private final AtomicInteger noticesInFlight = new AtomicInteger();
-    private boolean lapsed;
+
+    /** The view that the core saw last. A newer one could disagree with its answers. */
+    private AgentView seen;
 
     /** @param held how long after the request's arrival the answer was made */
     public record HeldAnswer(Answer answer, Duration held, long duplicates) {}
@@ -75,18 +77,18 @@ public final class SuccessionService {
         answer(id, now);
         Poll poll = new Poll(now, Promise.promise());
         polls.put(id, poll);
-        if (lapsed || succession.hasNews(id, now)) {
+        if (seen.hasLapsedLease() || succession.hasNews(id, now)) {
             answerWhenConfirmed(id, now);
         } else {
-            rest.owner().setTimer(view.get().mayAct() ? LEADER_HOLD_MILLIS : HOLD_MILLIS, due -> expire(id, poll));
+            rest.owner().setTimer(seen.mayAct() ? LEADER_HOLD_MILLIS : HOLD_MILLIS, due -> expire(id, poll));
         }
         return Optional.of(poll.reply.future());
     }
 
     /** The view from which to say who leads. A lapsed lease is no answer yet, so this waits briefly. On the REST context only. */
     public Future<AgentView> confirmedView() {
-        AgentView seen = view.get();
-        return seen.hasLapsedLease() ? lease.over().map(over -> view.get()) : Future.succeededFuture(seen);
+        AgentView now = view.get();
+        return now.hasLapsedLease() ? lease.over().map(over -> view.get()) : Future.succeededFuture(now);
     }
 
     private void heard(Optional<String> task, Duration now) {
@@ -141,8 +143,7 @@ public final class SuccessionService {
 
     /** The view is read under the lock, so the times that the core sees never go back. */
     private Duration refresh() {
-        AgentView seen = view.get();
-        lapsed = seen.hasLapsedLease();
+        seen = view.get();
         if (succession.observe(seen.leadership(), seen.sinceEpoch(), seen.mayAct(), seen.now())) {
             tell(seen.now());
         }
@@ -184,7 +185,7 @@ public final class SuccessionService {
 
     private void answerWhenConfirmed(String id, Duration now) {
         Poll poll = polls.get(id);
-        if (lapsed && poll != null) {
+        if (seen.hasLapsedLease() && poll != null) {
             rest.runOnContext(here -> lease.over().onSuccess(over -> answerIfOpen(id, poll)));
         } else {
             answer(id, now);
