@@ -27,7 +27,7 @@ class KeyReferenceTest {
                 .filter(key -> key.change() == Key.Change.RESTART)
                 .filter(key -> key != Keys.CONFIG_DIR)
                 .collect(Collectors.toSet());
-        assertThat(Fixed.parts()).extracting(Fixed.Part::key).containsExactlyInAnyOrderElementsOf(needRestart);
+        assertThat(Fixed.parts()).<Key<?>>extracting(Fixed.Part::key).containsExactlyInAnyOrderElementsOf(needRestart);
     }
 
     @Test
