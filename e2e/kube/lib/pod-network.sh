@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Routes from this machine to a cluster's pods, for an operator that runs outside it. Sourced by ../kube.
+# Connects pods to this machine, and disconnects those of a crashed node. Sourced by ../kube.
 
 # The machine joins the nodes' network as number 0. The kernel removes the link and its routes with the cluster's namespace.
 route() {
@@ -22,4 +22,12 @@ add_route() {                                                   # add_route LINK
   ! ip route add "${@:2}" dev "$1" || return 0
   ip link del "$1"
   die "cannot add a route to $2. All clusters use the same addresses; if another one is routed, run: ip link del kube-ITS_NAME"
+}
+
+# Unclosed connections keep a killed pod's namespace for minutes. It would answer for an address that a new pod gets after a boot.
+disconnect_pods() {                                             # disconnect_pods N
+  local link
+  for link in $(ip -n "$NAME-$1" -br link | sed -n 's/^\(veth[^@]*\)@.*/\1/p'); do
+    ip -n "$NAME-$1" link del "$link" 2>/dev/null || true       # The kernel may have removed it meanwhile.
+  done
 }
