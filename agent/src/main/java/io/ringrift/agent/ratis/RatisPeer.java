@@ -129,7 +129,7 @@ final class RatisPeer implements Peer {
                 times,
                 place.directory.root(),
                 place.slowdown,
-                () -> timeout.isRestoring(System.nanoTime()));
+                () -> timeout.isToleratingPauses(System.nanoTime()));
         Parameters parameters = new Parameters();
         parameters.put(Followers.class.getName(), followers, Followers.class);
         InetSocketAddress at = new InetSocketAddress(place.host, place.port);

@@ -17,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,7 +63,20 @@ class PausedLeaderIT {
     void twentyPausesStopNothingAndDoNotDelayTheNextElection(String mode) throws Exception {
         AgentProcess leader = startTask(mode);
 
-        assertLeadsThroughPauses(leader, 20, 500);
+        // Reads keep heartbeats in flight, whose answers then seem to come late.
+        var reading = new AtomicBoolean(true);
+        Future<?> reads = requests.submit(() -> {
+            StateClient client = new StateClient(leader);
+            while (reading.get()) {
+                client.get("/kv?prefix=k").expect(200);
+            }
+        });
+        try {
+            assertLeadsThroughPauses(leader, 20, 500);
+        } finally {
+            reading.set(false);
+        }
+        reads.get();
 
         leader.signal("STOP");
         awaitSuccessor(leader, Duration.ofSeconds(1));

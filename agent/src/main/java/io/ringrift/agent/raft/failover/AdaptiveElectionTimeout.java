@@ -32,6 +32,12 @@ public final class AdaptiveElectionTimeout {
     /** A client that has not asked for so long has stopped its function. */
     private static final Duration AFTER_UNFENCED_REQUEST = Duration.ofSeconds(2);
 
+    /** After a shorter pause, no answer counts as late. */
+    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(150);
+
+    /** Pauses that are further apart cannot add up to a slow disk or a lossy link. */
+    private static final Duration AFTER_PAUSE = Duration.ofSeconds(2);
+
     private final long usualNanos;
     private final long mostNanos;
     private final Duration alwaysTolerated;
@@ -39,6 +45,7 @@ public final class AdaptiveElectionTimeout {
     private final RecentRange leaderGaps = new RecentRange(PERIOD);
     private OptionalLong restoreNanos = OptionalLong.empty();
     private OptionalLong unfencedNanos = OptionalLong.empty();
+    private OptionalLong pausedNanos = OptionalLong.empty();
     private long grantedNanos;
     private final RecentRange silences = new RecentRange(Duration.ofMillis(500));
 
@@ -53,7 +60,20 @@ public final class AdaptiveElectionTimeout {
         return isRestoring(nowNanos) ? Durations.max(alwaysTolerated, RESTORE_PAUSE) : alwaysTolerated;
     }
 
-    public synchronized boolean isRestoring(long nowNanos) {
+    /** Whether this voter is in a restore, or has just had a pause that it asks its followers to tolerate. */
+    public synchronized boolean isToleratingPauses(long nowNanos) {
+        return isRestoring(nowNanos) || isWithin(AFTER_PAUSE, pausedNanos, nowNanos);
+    }
+
+    /** Records for how long this leader's process did not run. */
+    public synchronized void leaderPaused(long pauseNanos, long nowNanos) {
+        if (pauseNanos >= SHORTEST_PAUSE.toNanos()
+                && pauseNanos < requested(nowNanos).toNanos()) {
+            pausedNanos = OptionalLong.of(nowNanos);
+        }
+    }
+
+    private boolean isRestoring(long nowNanos) {
         return isWithin(AFTER_RESTORE_STEP, restoreNanos, nowNanos);
     }
 

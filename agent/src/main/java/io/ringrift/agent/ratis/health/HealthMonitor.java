@@ -24,7 +24,7 @@ public final class HealthMonitor {
     private final long startNanos = System.nanoTime();
     private final PeerId self;
     private final Slowdown slowdown;
-    private final BooleanSupplier restoring;
+    private final BooleanSupplier pausing;
     private final VoterComparison comparison;
     private final DiskProbe disk;
     private final AtomicBoolean probing = new AtomicBoolean();
@@ -32,10 +32,10 @@ public final class HealthMonitor {
     private volatile Duration probeUntil = Duration.ZERO;
     private volatile int lossyVoters;
 
-    public HealthMonitor(PeerId self, RaftTimes times, Path directory, Slowdown slowdown, BooleanSupplier restoring) {
+    public HealthMonitor(PeerId self, RaftTimes times, Path directory, Slowdown slowdown, BooleanSupplier pausing) {
         this.self = self;
         this.slowdown = slowdown;
-        this.restoring = restoring;
+        this.pausing = pausing;
         this.comparison = new VoterComparison(self, times);
         this.disk = new DiskProbe(directory);
     }
@@ -49,7 +49,7 @@ public final class HealthMonitor {
         probeUntil = Duration.ZERO;
     }
 
-    /** Empty during a restore or a shortage of CPU, whose pauses would look like a faulty disk or link. */
+    /** Empty during tolerated pauses or a shortage of CPU, which would look like a faulty disk or link. */
     public Optional<VoterHealth> own() {
         return isOverloaded()
                 ? Optional.empty()
@@ -107,7 +107,7 @@ public final class HealthMonitor {
     }
 
     private boolean isOverloaded() {
-        return restoring.getAsBoolean() || slowdown.timeFor(LinkComparison.TICK).isPositive();
+        return pausing.getAsBoolean() || slowdown.timeFor(LinkComparison.TICK).isPositive();
     }
 
     private Duration now() {

@@ -55,7 +55,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
     private final WireSettings settings;
     private final PeerPort port;
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
-    private final Pulse pulse = new Pulse();
+    private final Pulse pulse = new Pulse(nanos -> lateness().leaderPaused(nanos, System.nanoTime()));
     private final Votes votes;
     private final DiskStall entries = new DiskStall();
     private final DiskStall questions = new DiskStall();

@@ -4,6 +4,8 @@ import io.ringrift.agent.logging.LoggerNames;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 /**
  * Sends a leader's heartbeats to all followers at once, from one thread, where a thread for each would wake for them 27 times a second: at rest that is most of what a
@@ -24,7 +26,13 @@ final class Pulse {
 
     private final System.Logger log = System.getLogger(LoggerNames.PULSE);
     private final List<Follower> followers = new CopyOnWriteArrayList<>();
+    private final LongConsumer overslept;
     private boolean running;
+
+    /** @param overslept takes the nanoseconds by which the thread woke late, which no disk or link can cause */
+    Pulse(LongConsumer overslept) {
+        this.overslept = overslept;
+    }
 
     /** Asks this one too, until it leaves. */
     synchronized void join(Follower follower) {
@@ -55,7 +63,10 @@ final class Pulse {
                 for (Follower follower : followers) {
                     wait = Math.min(wait, beat(follower));
                 }
-                Thread.sleep(Math.max(1, wait));
+                wait = Math.max(1, wait);
+                long dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(wait);
+                Thread.sleep(wait);
+                overslept.accept(System.nanoTime() - dueNanos);
             }
         } catch (InterruptedException ended) {
             log.log(Level.DEBUG, "[Raft] The heartbeat thread was interrupted");

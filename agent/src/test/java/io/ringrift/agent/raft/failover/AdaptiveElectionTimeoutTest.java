@@ -7,6 +7,7 @@ import io.ringrift.agent.raft.RaftTimes;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class AdaptiveElectionTimeoutTest {
@@ -135,6 +136,18 @@ class AdaptiveElectionTimeoutTest {
         assertThat(fixed.followerTolerance(millis(1_100))).isLessThanOrEqualTo(millis(100));
         assertThat(fixed.leaderTolerates(millis(100), millis(100), millis(1_100)))
                 .isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 500, true", "true, 20, false", "true, 900, false", "false, 500, false"})
+    void aLeadersPauseIsExcusedBrieflyAndOnlyWithinItsRequest(boolean unfenced, long pauseMillis, boolean excused) {
+        if (unfenced) {
+            adaptiveElectionTimeout.unfencedClientHeard(0);
+        }
+        adaptiveElectionTimeout.leaderPaused(millis(pauseMillis), millis(1_000));
+
+        assertThat(adaptiveElectionTimeout.isToleratingPauses(millis(2_900))).isEqualTo(excused);
+        assertThat(adaptiveElectionTimeout.isToleratingPauses(millis(3_000))).isFalse();
     }
 
     @Test

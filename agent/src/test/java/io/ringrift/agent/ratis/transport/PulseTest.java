@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class PulseTest {
-    private final Pulse pulse = new Pulse();
+    private final Pulse pulse = new Pulse(nanos -> {});
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
 
     /** Counts; asks to be asked again in a millisecond. */
