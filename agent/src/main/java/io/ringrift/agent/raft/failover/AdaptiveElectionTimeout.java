@@ -1,6 +1,7 @@
 package io.ringrift.agent.raft.failover;
 
 import io.ringrift.agent.raft.RaftTimes;
+import io.ringrift.agent.raft.health.VoterComparison;
 import io.ringrift.agent.time.Durations;
 import io.ringrift.agent.time.RecentRange;
 import java.time.Duration;
@@ -31,9 +32,6 @@ public final class AdaptiveElectionTimeout {
 
     /** A client that has not asked for so long has stopped its function. */
     private static final Duration AFTER_UNFENCED_REQUEST = Duration.ofSeconds(2);
-
-    /** After a shorter pause, no answer counts as late. */
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(150);
 
     /** Pauses that are further apart cannot add up to a slow disk or a lossy link. */
     private static final Duration AFTER_PAUSE = Duration.ofSeconds(2);
@@ -67,7 +65,7 @@ public final class AdaptiveElectionTimeout {
 
     /** Records for how long this leader's process did not run. */
     public synchronized void leaderPaused(long pauseNanos, long nowNanos) {
-        if (pauseNanos >= SHORTEST_PAUSE.toNanos()
+        if (pauseNanos >= VoterComparison.LATE_ANSWER.toNanos()
                 && pauseNanos < requested(nowNanos).toNanos()) {
             pausedNanos = OptionalLong.of(nowNanos);
         }

@@ -21,6 +21,9 @@ import java.util.Optional;
 public final class VoterComparison {
     public static final Duration SLOW_SYNC = Duration.ofMillis(200);
 
+    /** An answer is late if it takes this much longer than the distance explains. */
+    public static final Duration LATE_ANSWER = Duration.ofMillis(150);
+
     private static final int TIMES_SLOWER = 5;
 
     /** Longer than the time between two probes of a disk, so that all have noticed a slowness that they share. */

@@ -4,6 +4,7 @@ import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.raft.DiskStall;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.failover.LeaseExtension;
+import io.ringrift.agent.raft.health.VoterComparison;
 import io.ringrift.agent.raft.health.VoterHealth;
 import io.ringrift.agent.ratis.log.EntryBatch;
 import io.ringrift.agent.security.CertificateTrouble;
@@ -49,9 +50,6 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower, Hear
 
     /** An entry of more bytes is left to this one's own thread: whoever appends it may be an event loop, and TLS takes its time. */
     private static final int SMALL_BYTES = 16 << 10;
-
-    /** An answer is late if it takes this much longer than the distance explains. */
-    private static final long LATE_MILLIS = 150;
 
     private final System.Logger log = System.getLogger(LoggerNames.LINK_APPENDER);
     private final AtomicLong calls = new AtomicLong();
@@ -474,7 +472,7 @@ final class LinkAppender extends LogAppenderBase implements Pulse.Follower, Hear
         peer.ifPresent(id -> rpc.health().heard(id, VoterHealth.decode(ExtraField.HEALTH.of(reply))));
         if (request.getEntriesCount() > 0) {
             appendTook = took;
-        } else if (silent || took.toMillis() >= extension.millis(now) + LATE_MILLIS) {
+        } else if (silent || took.toMillis() >= extension.millis(now) + VoterComparison.LATE_ANSWER.toMillis()) {
             peer.ifPresent(id -> rpc.health().delayed(id, took));
         }
     }
