@@ -43,7 +43,7 @@ control_plane_up() {
   service 1 apiserver kube-apiserver --etcd-servers=http://127.0.0.1:2379 --advertise-address="$(main node_ip 1)" --secure-port=6443 \
     --tls-cert-file="$DIR/apiserver.crt" --tls-private-key-file="$DIR/apiserver.key" --client-ca-file="$DIR/ca.crt" \
     --kubelet-client-certificate="$DIR/admin.crt" --kubelet-client-key="$DIR/admin.key" --kubelet-preferred-address-types=InternalIP \
-    --authorization-mode=Node,RBAC --enable-admission-plugins=NodeRestriction --allow-privileged=true \
+    --authorization-mode=Node,RBAC --enable-admission-plugins=NodeRestriction,OwnerReferencesPermissionEnforcement --allow-privileged=true \
     --service-cluster-ip-range="$(each %s services)" --service-account-issuer=https://kubernetes.default.svc \
     --service-account-key-file="$DIR/sa.key" --service-account-signing-key-file="$DIR/sa.key"
   forward_up

@@ -339,6 +339,7 @@ public final class KubeApi implements AutoCloseable {
                 "--service-account-signing-key-file=" + privateKey,
                 "--service-account-key-file=" + publicKey,
                 "--disable-admission-plugins=ServiceAccount",
+                "--enable-admission-plugins=OwnerReferencesPermissionEnforcement",
                 "--audit-policy-file=" + policy,
                 "--audit-log-path=" + directory.resolve("audit.log"));
         launchApiServer();
