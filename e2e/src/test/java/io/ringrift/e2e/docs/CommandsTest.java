@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +28,7 @@ class CommandsTest {
     private static final Pattern OUT_OF_REACH =
             Pattern.compile("^kubectl \\w+ (pod|pvc|configmap \\w+-runtime) |%s-\"");
 
-    private record Command(String file, String text, String surroundings) {}
+    private record Command(String file, String text, boolean warnsOfManifests) {}
 
     @Test
     void everyWriteNamesAManagerThatFluxLeavesAlone() throws IOException {
@@ -39,13 +40,19 @@ class CommandsTest {
     }
 
     @Test
-    void theManualNamesTheManifestBesideEveryChangeOfASpecOrSecret() throws IOException {
+    void everyPageThatChangesASpecOrSecretWarnsOfManifests() throws IOException {
         assertThat(commands())
                 .filteredOn(command -> command.file().matches(".*\\.(md|txt)")
                         && command.text().matches(".*(\"spec\"|--replicas|patch secret).*")
                         && !command.text().contains("\"annotations\""))
                 .isNotEmpty()
-                .allSatisfy(command -> assertThat(command.surroundings()).contains("manifest"));
+                .allMatch(Command::warnsOfManifests);
+    }
+
+    /** One link serves a whole page. Without it, the warning must follow the command. */
+    private static boolean warnsOfManifests(String page, MatchResult command) {
+        String following = page.substring(command.start(), Math.min(page.length(), command.end() + 800));
+        return page.contains("changes-by-hand.md") || following.contains("manifest");
     }
 
     private static List<Command> commands() throws IOException {
@@ -58,10 +65,8 @@ class CommandsTest {
                 WRITE.matcher(text)
                         .results()
                         .filter(found -> !OUT_OF_REACH.matcher(found.group()).find())
-                        .forEach(found -> commands.add(new Command(
-                                name,
-                                found.group(),
-                                text.substring(found.start(), Math.min(text.length(), found.end() + 800)))));
+                        .forEach(
+                                found -> commands.add(new Command(name, found.group(), warnsOfManifests(text, found))));
             }
         }
         return commands;
