@@ -97,14 +97,13 @@ class Processes:
     def any_running(self) -> bool:
         return bool(self._running())
 
-    def starts(self) -> set[Start | None]:
-        """The starts so far, for `send`. None stands for the processes that have no record."""
-        self.note_awaited()
-        return {None, *self._starts.copy()}
+    def starts(self) -> set[Start | int]:
+        """The starts so far, for `send`. Outside Linux, processes have no record, so their pids stand for them."""
+        return {*self.note_awaited(), *self._starts.copy()}
 
-    def send(self, number: int, among: set[Start | None] | None = None) -> bool:
+    def send(self, number: int, among: set[Start | int] | None = None) -> bool:
         """Signals each process once: many take a second SIGTERM as an order to hurry. Returns whether there is any."""
-        running = {one for one in self._running() if among is None or self._origins.get(one) in among}
+        running = {one for one in self._running() if among is None or self._origins.get(one, one[1]) in among}
         earlier, self._signalled[number] = self._signalled.get(number, set()), running
         for _, pid in sorted(running - earlier):
             send(pid, number)
