@@ -236,4 +236,5 @@ conntrack: {maxPerCore: 0, min: 0}
 TEXT
   service "$i" kubelet kubelet --config="$dir/kubelet.yaml" --kubeconfig="$DIR/node$i.conf" --hostname-override="$(node_name "$i")" --node-ip="$(each %s node_ip "$i")" --cert-dir=/run/kubelet-pki
   service "$i" proxy kube-proxy --config="$dir/proxy.yaml"
+  policies_up "$i"
 }

@@ -42,8 +42,7 @@ class BrokenLinkIT {
                                     .contains(link));
             assertThat(kubernetes.plugin("why", MEMBER, "-n", NAME).out()).contains(link);
             assertThat(kubernetes.plugin("doctor", "-n", NAME).out()).contains(link);
-            String metrics = Prometheus.agentMetricsPath(NAME, MEMBER);
-            assertThat(kubernetes.kubectl("get", "--raw", metrics).ok())
+            assertThat(kubernetes.forwardedText(NAME, MEMBER, 8770, "/metrics"))
                     .containsPattern("ringrift_fault\\{.*peer=\"" + leader + "\".*} 1");
 
             ring.edit(4);

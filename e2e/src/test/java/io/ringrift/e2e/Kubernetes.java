@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.LocalPortForward;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -47,8 +48,8 @@ final class Kubernetes implements AutoCloseable {
         if (given != null && !given.isBlank()) {
             return new Kubernetes(Path.of(given), false);
         }
-        var kubernetes =
-                new Kubernetes(Path.of(Command.run(HACK, "up", OWN, "3").ok().strip()), true);
+        var up = Command.run(Map.of("RINGRIFT_KUBE_POLICIES", "yes"), "", List.of(HACK, "up", OWN, "3"));
+        var kubernetes = new Kubernetes(Path.of(up.ok().strip()), true);
         // The release's own archives, so that every test runs the images that users download.
         String archives = Command.run(Tools.project("hack/release").toString(), "archives")
                 .ok();
@@ -116,13 +117,24 @@ final class Kubernetes implements AutoCloseable {
 
     /** The JSON that somebody gets from a pod who forwards a port to it. */
     JsonNode forwarded(String namespace, String pod, int port, String path) {
-        try (var forward = client.pods().inNamespace(namespace).withName(pod).portForward(port);
+        try {
+            return JSON.readTree(forwardedText(namespace, pod, port, path));
+        } catch (IOException e) {
+            throw new AssertionError("no JSON from " + path + " of " + pod + ": " + e, e);
+        }
+    }
+
+    LocalPortForward forward(String namespace, String pod, int port) {
+        return client.pods().inNamespace(namespace).withName(pod).portForward(port);
+    }
+
+    String forwardedText(String namespace, String pod, int port, String path) {
+        try (var forward = forward(namespace, pod, port);
                 var http = HttpClient.newHttpClient()) {
             var request = HttpRequest.newBuilder(URI.create("http://localhost:" + forward.getLocalPort() + path))
                     .timeout(Duration.ofSeconds(10))
                     .build();
-            return JSON.readTree(
-                    http.send(request, HttpResponse.BodyHandlers.ofString()).body());
+            return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
         } catch (IOException e) {
             throw new AssertionError("no answer from " + path + " of " + pod + ": " + e, e);
         } catch (InterruptedException e) {

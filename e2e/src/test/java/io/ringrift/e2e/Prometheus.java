@@ -4,6 +4,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.client.LocalPortForward;
+import io.fabric8.kubernetes.client.utils.Utils;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -30,6 +33,7 @@ final class Prometheus implements AutoCloseable {
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<Process> processes = new ArrayList<>();
+    private final List<LocalPortForward> forwards = new ArrayList<>();
     private final Path directory;
     private final URI address;
 
@@ -72,6 +76,7 @@ final class Prometheus implements AutoCloseable {
             process.destroy();
             process.onExit().join();
         });
+        Utils.closeQuietly(forwards.toArray(LocalPortForward[]::new));
         http.close();
         Command.run("rm", "-r", directory.toString());
     }
@@ -89,7 +94,7 @@ final class Prometheus implements AutoCloseable {
         String served = await().atMost(START).until(() -> served(api), text -> !text.isEmpty());
         Files.writeString(
                 directory.resolve("prometheus.yaml"),
-                configuration(served, release, ring).toString());
+                configuration(kubernetes, served, release, ring).toString());
         String programs =
                 Command.run(Tools.project("hack/prometheus").toString()).ok().strip();
         Path log = run(
@@ -121,7 +126,7 @@ final class Prometheus implements AutoCloseable {
         return serving.find() ? serving.group(1) : "";
     }
 
-    private static JsonNode configuration(String api, Release release, RingRift ring) {
+    private JsonNode configuration(Kubernetes kubernetes, String api, Release release, RingRift ring) {
         JsonNode monitor = release.template("servicemonitor").at("/spec/endpoints/0");
         var operator = Map.of(
                 "job_name", "operator",
@@ -142,16 +147,8 @@ final class Prometheus implements AutoCloseable {
                 ring.pods().stream()
                         .map(pod -> pod.getMetadata())
                         .map(pod -> target(
-                                api,
-                                Map.of(
-                                        "__metrics_path__",
-                                        agentMetricsPath(pod.getNamespace(), pod.getName()),
-                                        "namespace",
-                                        pod.getNamespace(),
-                                        "pod",
-                                        pod.getName(),
-                                        "job",
-                                        ring.fullName())))
+                                forward(kubernetes, pod),
+                                Map.of("namespace", pod.getNamespace(), "pod", pod.getName(), "job", ring.fullName())))
                         .toList());
         return JSON.valueToTree(Map.of(
                 "global", Map.of("scrape_interval", "1s", "evaluation_interval", "1s"),
@@ -159,8 +156,10 @@ final class Prometheus implements AutoCloseable {
                 "scrape_configs", List.of(operator, agents)));
     }
 
-    static String agentMetricsPath(String namespace, String pod) {
-        return "/api/v1/namespaces/%s/pods/https:%s:8770/proxy/metrics".formatted(namespace, pod);
+    /** The NetworkPolicy refuses the API server's proxy. */
+    private String forward(Kubernetes kubernetes, ObjectMeta pod) {
+        forwards.add(kubernetes.forward(pod.getNamespace(), pod.getName(), 8770));
+        return "127.0.0.1:" + forwards.getLast().getLocalPort();
     }
 
     private static Map<String, Object> target(String address, Map<String, String> labels) {
