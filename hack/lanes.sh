@@ -19,7 +19,7 @@ unit             any    classes
 unit-slow        any    classes
 python-unit      any    python
 python-versions  any    python-versions
-smoke            quiet  jars linux python
+smoke            quiet  jars python
 operator-smoke   quiet  jars released-api-server helm
 plugin           any    go
 chart            any    classes helm prometheus
@@ -89,7 +89,7 @@ prepare_images() {
   choose_cluster
   "$ROOT/hack/images"
   "$ROOT/hack/release" archives
-  [ "$("$ROOT/hack/cluster" whose e2e)" != kube ] || "$KUBE" build
+  [ "$("$ROOT/hack/cluster" whose e2e)" != kube ] || { "$KUBE" build; "$KUBE" policies; }
   "$ROOT/hack/probe" history || return 0
   "$ROOT/hack/released" agents
   ! is_long || "$ROOT/hack/released" images first

@@ -12,12 +12,17 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 import ringrift
 from ringrift.worker import Worker
 
 from .agents import until
 
 RINGRIFT = (sys.executable, "-m", "ringrift")
+
+HAS_PROC = sys.platform == "linux" and Path("/proc/self/stat").exists()
+needs_proc = pytest.mark.skipif(not HAS_PROC, reason="only Linux's /proc shows which processes a function has started")
 
 Command = Callable[..., str]
 
@@ -101,11 +106,20 @@ class Programs:
             print(program.output())
 
 
-def alive(pid: int) -> bool:
+def process_state(pid: int) -> str:
+    """The first letter of what `ps` shows: X for a process that is gone, and ? if `ps` cannot see it."""
     try:
-        return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0] != "Z"
+        if HAS_PROC:
+            return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0]
+        state = subprocess.run(["ps", "-o", "stat=", "-p", str(pid)], capture_output=True, text=True).stdout
+        os.kill(pid, 0)
+        return state.strip()[:1] or "?"
     except (FileNotFoundError, ProcessLookupError):
-        return False
+        return "X"
+
+
+def alive(pid: int) -> bool:
+    return process_state(pid) not in ("X", "Z")
 
 
 def all_end(*pids: int) -> None:

@@ -18,7 +18,7 @@ import ringrift
 from ringrift.cli import main
 
 from .agents import ROOT, until
-from .programs import RINGRIFT, Programs, alive, all_end
+from .programs import RINGRIFT, Programs, alive, all_end, process_state
 
 
 class Local(subprocess.Popen[bytes]):
@@ -168,7 +168,8 @@ def test_it_rolls_back_and_walks_without_restarts_and_nothing_outlives_it(start)
     assert all(map(alive, pids))
 
     local.stdin.write(b"freeze local-0\n")
-    until("a frozen agent", lambda: ") T " in Path(f"/proc/{pids[0]}/stat").read_text())
+    local.printed("Freezing .*local-0")
+    until("a frozen agent", lambda: process_state(pids[0]) in ("T", "?"))
     local.kill()
     all_end(*pids)
     until("the removal of the state", lambda: not file.parent.exists())

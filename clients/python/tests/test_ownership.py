@@ -32,7 +32,7 @@ from ringrift.lock_block import Block
 from ringrift.running import CallThread, Running
 from ringrift.stop_rule import Interruptible, until
 
-from .programs import MARK, alive
+from .programs import MARK, alive, needs_proc
 
 pytestmark = pytest.mark.filterwarnings("ignore:.*fork:DeprecationWarning")
 
@@ -151,18 +151,25 @@ def is_stopped(program, body: str, run=asyncio.run) -> bool:
     return run(main())
 
 
-@pytest.mark.parametrize("shape", OWNED)
+AWAITED = ("run", "local threads", "shared threads", "global that it waits for", "wait_for", "async generator")
+
+
+@pytest.mark.parametrize(
+    "shape", [pytest.param(shape, marks=() if shape in AWAITED else needs_proc) for shape in OWNED]
+)
 def test_a_process_ends_with_the_code_that_started_it(program, shape: str) -> None:
     assert is_stopped(program, OWNED[shape])
 
 
 @pytest.mark.parametrize("shape", SPARED)
+@needs_proc
 def test_a_shared_process_is_spared(program, shape: str, caplog) -> None:
     assert not is_stopped(program, SPARED[shape])
     assert ("a global variable shares them" in caplog.text) == ("'s" not in shape)
 
 
 @pytest.mark.parametrize("body", [OWNED["asyncio"], OWNED["task"], OWNED["run_in_executor"], SPARED["asyncio"]])
+@needs_proc
 def test_the_same_holds_under_uvloop(program, body: str) -> None:
     assert is_stopped(program, body, uvloop.run) == (body in OWNED.values())
 
@@ -183,6 +190,7 @@ WAITS = {
 
 
 @pytest.mark.parametrize(("shape", "grace"), [*((shape, 0.5) for shape in WAITS), ("gather", 0)])
+@needs_proc
 def test_a_stop_ends_the_processes_for_which_the_code_waits(program, shape: str, grace: float, caplog) -> None:
     define_job(program, WAITS[shape])
 
@@ -239,6 +247,7 @@ def test_a_pools_thread_does_not_belong_to_the_job_that_created_it(program, othe
     assert not asyncio.run(main())
 
 
+@needs_proc
 def test_a_thread_that_goes_on_is_reported_and_loses_its_later_processes(caplog) -> None:
     statuses, done = [], threading.Event()
 
@@ -248,7 +257,7 @@ def test_a_thread_that_goes_on_is_reported_and_loses_its_later_processes(caplog)
 
     async def main() -> None:
         thread = threading.Thread(target=loop, name="looping", daemon=True)
-        running = Running(thread.start)
+        running = Running(lambda: thread.start())  # The first function that runs wraps Thread.start.
         await soon(running.processes.any_running)
         running.processes.kill()
         await soon(lambda: len(statuses) >= 4 and "the thread looping goes on" in caplog.text)
@@ -259,6 +268,7 @@ def test_a_thread_that_goes_on_is_reported_and_loses_its_later_processes(caplog)
     assert set(statuses) == {-signal.SIGKILL}
 
 
+@needs_proc
 def test_records_of_ended_processes_are_dropped(program, monkeypatch) -> None:
     monkeypatch.setattr("ringrift.process.owned._SPARE_RECORDS", 4)
 
@@ -287,6 +297,7 @@ def test_the_wrapped_functions_behave_as_before() -> None:
     asyncio.run(main())
 
 
+@needs_proc
 def test_a_new_program_is_hooked_by_its_first_call_and_keeps_the_helpers_of_multiprocessing() -> None:
     script = """
 import asyncio, multiprocessing, os, posix

@@ -85,6 +85,19 @@ class TestRunnerTest {
     }
 
     @Test
+    void namesTheSkippedTestsOfALaneThatPassed() throws IOException {
+        Files.writeString(root.resolve("hack/lanes.sh"), LANES + """
+                lane_green() {
+                  echo '[WARNING] Tests run: 2, Failures: 0, Errors: 0, Skipped: 1, Time elapsed: 1 s -- in a.SocketTest'
+                  echo 'SKIPPED [2] test_a.py:1: needs /proc'
+                  echo '7 passed, 3 skipped in 0.1s'
+                }
+                """);
+
+        assertThat(run().ok()).contains("green skipped", "SKIPPED [1] a.SocketTest", "test_a.py:1: needs /proc");
+    }
+
+    @Test
     void theWorkflowRunsEveryLane() throws IOException {
         String script = ". \"$0\"; echo $QUICK_LANES; echo \"$LANE_TABLE\" | awk 'NF { print $1 }'";
         List<String> lines = Command.run(
