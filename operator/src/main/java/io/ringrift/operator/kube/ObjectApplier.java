@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
@@ -70,7 +71,17 @@ public final class ObjectApplier {
             if (surplusKeys) {
                 replaceData((ConfigMap) wanted);
             }
-            return apply(request, tree, digest, live.isPresent());
+            try {
+                return apply(request, tree, digest, live.isPresent());
+            } catch (KubernetesClientException e) {
+                if (live.isEmpty() || !Refusals.isAboutOwner(e)) {
+                    throw e;
+                }
+                // The content matters more than the owner. The difference is remembered, so it is not applied again.
+                request.getMetadata()
+                        .setOwnerReferences(live.get().getMetadata().getOwnerReferences());
+                return apply(request, tree, digest, true);
+            }
         });
     }
 

@@ -38,6 +38,11 @@ public final class Refusals {
         return answer.getCode() > 0 && !TROUBLE_OF_THE_SERVERS.contains(answer.getCode());
     }
 
+    /** OpenShift lets only those who may delete an object change its owners, and the operator may delete no Secret. */
+    static boolean isAboutOwner(KubernetesClientException answer) {
+        return words(answer).contains("cannot set an ownerRef");
+    }
+
     /** What a person needs of the answer: the API server's own words, without the request's address. */
     public static String words(KubernetesClientException answer) {
         String said = answer.getStatus() == null ? null : answer.getStatus().getMessage();

@@ -136,7 +136,11 @@ public record ClusterModel(
 
     /** The headless Service that gives every member its DNS name. */
     public String peersService() {
-        return name + "-peers";
+        return peersService(name);
+    }
+
+    public static String peersService(String clusterName) {
+        return clusterName + "-peers";
     }
 
     /** The Service that leads to the leader. */

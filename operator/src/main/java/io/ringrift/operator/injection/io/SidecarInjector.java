@@ -1,7 +1,9 @@
 package io.ringrift.operator.injection.io;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -116,15 +118,23 @@ public final class SidecarInjector {
         return waits;
     }
 
+    /** The ConfigMap alone proves nothing: on OpenShift, a restored one never gets its owner back. */
     private boolean isOrphaned(RingRiftCluster cluster) {
         String name = cluster.getMetadata().getName();
-        ConfigMap runtime = client.configMaps()
+        return isOrphaned(cluster, ConfigMap.class, ClusterModel.runtimeConfigMap(name))
+                && isOrphaned(cluster, Service.class, ClusterModel.peersService(name));
+    }
+
+    private boolean isOrphaned(RingRiftCluster cluster, Class<? extends HasMetadata> kind, String name) {
+        HasMetadata object = client.resources(kind)
                 .inNamespace(cluster.getMetadata().getNamespace())
-                .withName(ClusterModel.runtimeConfigMap(name))
+                .withName(name)
                 .get();
-        return runtime != null
-                && Labels.cluster(runtime.getMetadata()).filter(name::equals).isPresent()
-                && runtime.getMetadata().getOwnerReferences().isEmpty();
+        return object != null
+                && Labels.cluster(object.getMetadata())
+                        .filter(cluster.getMetadata().getName()::equals)
+                        .isPresent()
+                && object.getMetadata().getOwnerReferences().isEmpty();
     }
 
     private Optional<Transition> takeOut(RingRiftCluster cluster, StatefulSet workload, Consumer<Transition> news) {
