@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
@@ -239,6 +240,43 @@ class PoolsIT {
 
         quota.delete();
         await().atMost(PATIENCE).until(() -> !images().contains("worker"));
+    }
+
+    @Test
+    void onlyAPoolWithPodsNeedsTheOperatorToBeDeleted() {
+        create("gpu", "cluster: demo, " + SCALING + TEMPLATE);
+        awaitReason("gpu", "Ready");
+        assertThat(pool("gpu").get().getFinalizers()).isEmpty();
+
+        queue.claimable(1);
+        await().atMost(PATIENCE).until(() -> pods().size() == 1);
+        assertThat(pool("gpu").get().getFinalizers()).containsExactly("ringrift.io/drain");
+        await().atMost(PATIENCE).until(() -> policyOwners().contains("demo"));
+
+        queue.claimable(0);
+        await().atMost(PATIENCE).until(() -> pods().isEmpty());
+        api.client()
+                .pods()
+                .inNamespace(namespace)
+                .withLabel(Labels.POOL)
+                .withGracePeriod(0)
+                .delete();
+        await().atMost(PATIENCE).until(() -> pool("gpu").get().getFinalizers().isEmpty());
+        assertThat(policyOwners()).containsExactly("gpu", "gpu");
+    }
+
+    private List<String> policyOwners() {
+        return api
+                .client()
+                .resources(NetworkPolicy.class)
+                .inNamespace(namespace)
+                .withLabel(Labels.POOL)
+                .list()
+                .getItems()
+                .stream()
+                .flatMap(policy -> policy.getMetadata().getOwnerReferences().stream())
+                .map(OwnerReference::getName)
+                .toList();
     }
 
     private List<String> images() {

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -167,11 +168,18 @@ public final class PoolObjects {
                                 PodIsolation.ofMembers(members.withPolicies(stored))));
     }
 
-    /** The pool is its only owner, so that Kubernetes deletes it with the pool. */
     public GenericKubernetesResource podMonitor() {
-        ObjectMeta metadata = metadata(objectName(name()), model.metadata(model.name()));
-        metadata.getOwnerReferences().removeIf(owner -> !owner.getKind().equals(RingRiftPool.KIND));
-        return DesiredPodMonitor.ofPool(model, metadata, name());
+        GenericKubernetesResource monitor =
+                DesiredPodMonitor.ofPool(model, metadata(objectName(name()), model.metadata(model.name())), name());
+        deleteWithPool(monitor);
+        return monitor;
+    }
+
+    /** Makes the pool the object's only owner, so that Kubernetes deletes it with the pool. */
+    public static void deleteWithPool(HasMetadata object) {
+        object.getMetadata()
+                .getOwnerReferences()
+                .removeIf(owner -> !owner.getKind().equals(RingRiftPool.KIND));
     }
 
     /** Returns the budget that keeps these pods from being evicted. It needs no valid spec, so that drains always end. */

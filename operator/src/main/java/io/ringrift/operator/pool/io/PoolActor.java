@@ -142,6 +142,7 @@ final class PoolActor {
     }
 
     void deletePolicies() {
+        applied = List.of();
         for (String name : PoolObjects.policyNames(pool.getName())) {
             Optional.ofNullable(client.resources(NetworkPolicy.class)
                             .inNamespace(namespace)

@@ -1,5 +1,6 @@
 package io.ringrift.operator.pool.io;
 
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftPool;
@@ -110,7 +111,8 @@ final class PoolReconciler {
         }
         switch (heldIfUndecidedForLong(heldIfClusterMayReturn(admission, cluster.isPresent()))) {
             case Admission.Granted granted -> {
-                if (recorder.hold(pool) && scale(pool, granted, pods).isHalfDone()) {
+                if ((isEmpty(pods) || recorder.hold(pool))
+                        && scale(pool, granted, pods).isHalfDone()) {
                     return Duration.ZERO;
                 }
                 return pool.getSpec().scaling() == null ? SLOW_POLL : POLL;
@@ -121,6 +123,7 @@ final class PoolReconciler {
                 PoolView view = observer.view(pool, Optional.empty(), List.of(), pods);
                 PoolReport report = act(view, goal, plan -> 0, Optional.of(problem));
                 recorder.record(pool, report.status(recorder.status()).withAgentImage(null), report.news());
+                releaseIfEmpty(view);
             }
             case Admission.Undecided _ -> {}
         }
@@ -152,15 +155,27 @@ final class PoolReconciler {
         RingRiftCluster cluster = granted.cluster();
         var objects = new PoolObjects(pool, cluster, granted.agentImage(), platform.get());
         Sizing sizing = Sizing.of(pool.getSpec());
-        actor.applyPolicies(objects.networkPolicies(observer.policies(cluster)));
+        boolean empty = isEmpty(pods);
+        List<NetworkPolicy> policies = objects.networkPolicies(observer.policies(cluster));
+        if (empty) {
+            // Without the finalizer, the operator gets no chance to delete them.
+            policies.forEach(PoolObjects::deleteWithPool);
+        }
+        actor.applyPolicies(policies);
         long generation = followConfiguration(cluster, pods);
         PoolView view = observer.view(pool, Optional.of(cluster), sizing.workTypes(), pods);
         PoolObjects usable = templates.usable(objects, sizing, pods);
         var goal = PoolGoal.of(sizing, objects.digest(), view.finishWithin())
                 .withPaused(
                         RolloutAnnotation.pauses(cluster) || templates.refusal().isPresent());
-        PoolReport report =
-                act(view, goal, plan -> actor.create(usable, plan.create(), generation), templates.refusal());
+        // A pod must never exist without the finalizer.
+        ToIntFunction<ScalePlan> create = plan -> empty && plan.create() > 0 && !recorder.hold(pool)
+                ? 0
+                : actor.create(usable, plan.create(), generation);
+        PoolReport report = act(view, goal, create, templates.refusal());
+        if (empty && report.plan().create() == 0) {
+            recorder.letGo(pool);
+        }
         actor.protect(view);
         actor.applyPodMonitor(objects);
         actor.relabel(pods, objects);
@@ -181,17 +196,13 @@ final class PoolReconciler {
                 .withDraining(report.draining());
         memory = ScalerMemory.of(status);
         recorder.record(view.pool(), status, report.news());
+        releaseIfEmpty(view);
     }
 
     private Duration drain(PoolView view) {
         RingRiftPool pool = view.pool();
-        if (!recorder.isHeld(pool)) {
-            return POLL;
-        }
-        if (view.pods().stream().noneMatch(pod -> pod.takesPlace(clock.instant()) || !pod.isLeaving())) {
-            budget.keep(view, Set.of());
-            actor.deletePolicies();
-            recorder.letGo(pool);
+        if (!recorder.isHeld(pool) || isEmpty(view.pods())) {
+            releaseIfEmpty(view);
             return POLL;
         }
         PoolGoal goal = PoolGoal.closing(
@@ -203,6 +214,19 @@ final class PoolReconciler {
         actor.adopt(pool, view.pods());
         recorder.record(pool, report.status(recorder.status()), report.news());
         return report.isHalfDone() ? Duration.ZERO : POLL;
+    }
+
+    /** Removes the finalizer of a pool that creates no pods, and the objects that Kubernetes would leave behind. */
+    private void releaseIfEmpty(PoolView view) {
+        if (recorder.isHeld(view.pool()) && isEmpty(view.pods())) {
+            budget.keep(view, Set.of());
+            actor.deletePolicies();
+            recorder.letGo(view.pool());
+        }
+    }
+
+    private boolean isEmpty(List<PoolPod> pods) {
+        return pods.stream().noneMatch(pod -> pod.takesPlace(clock.instant()) || !pod.isLeaving());
     }
 
     private PoolReport act(PoolView view, PoolGoal wanted, ToIntFunction<ScalePlan> create, Optional<Reason> problem) {

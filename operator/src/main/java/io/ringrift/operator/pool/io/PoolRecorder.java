@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /** Writes one pool's status, finalizer and Events. Used by the pool's thread alone, apart from {@link #shown}. */
 final class PoolRecorder {
-    /** Keeps a deleted pool until its pods are drained. */
+    /** Keeps a deleted pool until its pods are drained. An empty pool has none, so it can go without an operator. */
     private static final String FINALIZER = RingRiftCluster.GROUP + "/drain";
 
     /** Short work items change the counts all the time. */
@@ -36,6 +36,9 @@ final class PoolRecorder {
     private final InstantSource clock;
     private RingRiftPoolStatus status;
     private Instant writtenAt = Instant.MIN;
+
+    /** The version from which the finalizer was removed. The watch may still show that one. */
+    private String releasedVersion = "";
 
     /** Present from a failed pass until the next good one. */
     private volatile Optional<RingRiftPoolStatus> failure = Optional.empty();
@@ -110,23 +113,26 @@ final class PoolRecorder {
 
     /** Returns whether the pool has the finalizer; if not, it is added. */
     boolean hold(RingRiftPool pool) {
-        return pool.hasFinalizer(FINALIZER)
+        return isHeld(pool)
                 || setFinalizers(
                         pool,
                         Stream.concat(pool.getFinalizers().stream(), Stream.of(FINALIZER))
+                                .distinct()
                                 .toList());
     }
 
     boolean isHeld(RingRiftPool pool) {
-        return pool.hasFinalizer(FINALIZER);
+        return pool.hasFinalizer(FINALIZER)
+                && !releasedVersion.equals(pool.getMetadata().getResourceVersion());
     }
 
     void letGo(RingRiftPool pool) {
-        setFinalizers(
-                pool,
-                pool.getFinalizers().stream()
-                        .filter(name -> !name.equals(FINALIZER))
-                        .toList());
+        List<String> others = pool.getFinalizers().stream()
+                .filter(name -> !name.equals(FINALIZER))
+                .toList();
+        if (isHeld(pool) && setFinalizers(pool, others)) {
+            releasedVersion = pool.getMetadata().getResourceVersion();
+        }
     }
 
     private boolean setFinalizers(RingRiftPool pool, List<String> finalizers) {
