@@ -38,4 +38,8 @@ annotations:
       image: ringrift/agent:0.8.0
   artifacthub.io/changes: |
     - kind: added
-      description: Stage 0, HTTP polling and Bully, end to end
+      description: The chart can be a dependency with the condition ringrift.enabled
+    - kind: fixed
+      description: A restored cluster follows its spec on OpenShift
+    - kind: fixed
+      description: An empty pool no longer blocks an uninstall
