@@ -48,9 +48,6 @@ can_build_images() { "$ROOT/hack/probe" kubernetes 2>/dev/null; }
 # For what no test runner counts: a part of a test, or a class whose @BeforeAll aborts.
 report_skip() { echo "1 skipped, because $1"; }
 
-# Helm 4, whichever Helm the machine has.
-use_clients() { local directory; directory=$("$KUBE" clients); export PATH=$directory:$PATH; }
-
 junit() {                                                       # junit EXCLUDED_TAGS ARGUMENT...
   local options=("-DexcludedGroups=$1,manual" -Dringrift.upgrades.seconds=120)
   is_long || options=("-DexcludedGroups=$1,manual,long" -Dringrift.race.edits=50 -Dringrift.sim.hybrid.seeds=1000 -Dringrift.sim.seeds=50 -Dringrift.sim.lasting.seeds=20 -Dringrift.sim.recovery.seeds=4)

@@ -6,6 +6,7 @@ set -euo pipefail
 ROOT=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 CACHE=${RINGRIFT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/ringrift}         # outlives `make clean`: container storage, tools
 KUBE=$ROOT/e2e/kube/kube
+KIND_VERSION=v0.31.0
 MVNW=$ROOT/mvnw MAVEN=
 KUBE_HOME=${RINGRIFT_KUBE_HOME:-${XDG_CACHE_HOME:-$HOME/.cache}/ringrift-kube}
 VERSION=$(sed -n 's#.*<version>\(.*\)</version>.*#\1#p' "$ROOT/pom.xml" | head -n 1)
@@ -63,6 +64,16 @@ conda_install() {                                               # conda_install 
   "$conda" create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge "$@" >&2 </dev/null && touch "$prefix/.complete"
 }
 
+use_download() {                                                # use_download TOOL...: puts their makers' releases on the PATH
+  local directories
+  directories=$("$ROOT/hack/download" "$@") && export PATH=$directories:$PATH
+}
+
+stop_downloads() { export RINGRIFT_DOWNLOAD_LIST=/dev/null; }
+
+# An earlier download comes before the package managers, which would only fail again.
+use_cached() { (stop_downloads; use_download "$@") && use_download "$@"; }
+
 conditions() {                                                  # conditions [WORDS]: when, of which commit and on what a benchmark measures
   cat <<TEXT
 $(date -u '+%Y-%m-%d %H:%M') UTC, commit $(git -C "$ROOT" rev-parse --short HEAD 2>/dev/null || echo unknown)${1:-}
@@ -86,9 +97,11 @@ installed_jdk() {
   return 1
 }
 
-conda_jdk() {
-  local home=$CACHE/jdk-25/lib/jvm trusted
-  conda_install "$CACHE/jdk-25" openjdk=25 || return 1
+conda_jdk() { conda_install "$CACHE/jdk-25" openjdk=25 && use_own_jdk "$CACHE/jdk-25/lib/jvm"; }
+downloaded_jdk() { use_download jdk && use_own_jdk "$(dirname "${PATH%%:*}")"; }
+
+use_own_jdk() {
+  local home=$1 trusted
   # Like a distribution's JDK, it trusts what this machine trusts. Behind a proxy, Maven could not download anything otherwise.
   for trusted in /etc/ssl/certs/java/cacerts /etc/pki/java/cacerts; do
     [ ! -r "$trusted" ] || [ "$trusted" -ef "$home/lib/security/cacerts" ] || ln -sf "$trusted" "$home/lib/security/cacerts"
@@ -97,8 +110,9 @@ conda_jdk() {
 }
 
 find_jdk() {                                                    # exports JAVA_HOME, and puts its programs on the PATH; installs a missing JDK
-  installed_jdk || { apt_offers openjdk-25-jdk-headless && apt_install openjdk-25-jdk-headless && installed_jdk; } || conda_jdk ||
-    die "needs JDK 25 or later${JAVA_HOME:+, which JAVA_HOME=$JAVA_HOME is not}. Unpack Temurin 25 from https://adoptium.net and set JAVA_HOME to it, or install micromamba, and this script will install a JDK"
+  installed_jdk || { use_cached jdk && downloaded_jdk; } ||
+    { apt_offers openjdk-25-jdk-headless && apt_install openjdk-25-jdk-headless && installed_jdk; } || conda_jdk || downloaded_jdk ||
+    die "needs JDK 25 or later${JAVA_HOME:+, which JAVA_HOME=$JAVA_HOME is not}. Unpack Temurin 25 from https://adoptium.net and set JAVA_HOME to it"
 }
 
 find_maven() {                                                  # sets MAVEN: this machine's if Quarkus accepts it, else the wrapper
@@ -123,8 +137,16 @@ CLASSPATHS=(dependency:build-classpath '-Dmdep.outputFile=${project.build.direct
 docker_runs() { have docker && docker info >/dev/null 2>&1; }   # the client alone is not enough
 docker_error() { { docker info 2>&1 >/dev/null || true; } | sed -n '1{s/^ERROR: //;s/[.?]$//;p;}'; }
 
+# Podman calls itself by the name under which it was started, but only its information has this field.
+docker_is_podman() { [[ $(docker info --format '{{.Host.BuildahVersion}}' 2>/dev/null) = [0-9]* ]]; }
+
+native_cpu() { uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/'; }
+
 native_platform() {
-  if docker_runs; then docker version --format 'linux/{{.Server.Arch}}'; else echo "linux/$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')"; fi
+  if ! docker_runs; then echo "linux/$(native_cpu)"
+  elif docker_is_podman; then docker info --format 'linux/{{.Host.Arch}}'
+  else docker version --format 'linux/{{.Server.Arch}}'
+  fi
 }
 
 image_platform() {                                              # prints the platform that images are built for
@@ -179,19 +201,22 @@ unpack_operator() {
 # ---------------------------------------------------------------- kubectl and helm
 
 find_clients() {                                                # puts a kubectl and a helm on the PATH that fit the cluster
-  local directory=$KUBE_HOME/bin
-  if [ ! -x "$directory/kubectl" ] || [ ! -x "$directory/helm" ]; then
-    ! clients_are_current || return 0
-    directory=$("$KUBE" clients) || return
-  fi
-  export PATH=$directory:$PATH
+  if [ -x "$KUBE_HOME/bin/kubectl" ] && [ -x "$KUBE_HOME/bin/helm" ]; then export PATH=$KUBE_HOME/bin:$PATH; return; fi
+  clients_are_current || get_clients have helm
 }
 
-probe_clients() {                                               # fails at once if find_clients could not get them
-  local missing='kubectl 1.29 or later (https://kubernetes.io/docs/tasks/tools)' helm='Helm (https://helm.sh/docs/intro/install)'
-  if clients_are_current || [ -x "$KUBE_HOME/bin/helm" ] || [ -f "$KUBE_HOME/clients/.complete" ] || find_conda >/dev/null || has_go; then return; fi
-  if kubectl_is_current; then missing=$helm; elif ! have helm; then missing+=" and $helm"; fi
-  die "a tool is missing. Install $missing"
+# The tests need Helm 4, whichever Helm the machine has.
+use_clients() { get_clients has_helm4; }
+has_helm4() { [[ $(helm version --short 2>/dev/null) = v4* ]]; }
+
+get_clients() {                                                 # get_clients COMMAND...: the command says whether the machine's Helm will do
+  local directory missing=()
+  kubectl_is_current || missing+=(kubectl)
+  "$@" || missing+=(helm)
+  if [ ${#missing[@]} -gt 0 ] && use_cached "${missing[@]}"; then return; fi
+  if directory=$("$KUBE" clients); then export PATH=$directory:$PATH; return; fi
+  [ ${#missing[@]} = 0 ] || use_download "${missing[@]}" ||
+    die "could not get ${missing[*]}. Install Helm 4 (https://helm.sh/docs/intro/install) and kubectl 1.29 or later (https://kubernetes.io/docs/tasks/tools)"
 }
 
 has_go() { "$ROOT/hack/plugin" probe 2>/dev/null; }

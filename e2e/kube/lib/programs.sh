@@ -28,14 +28,23 @@ can_run_here() {
   [ ${#missing[@]} = 0 ] || die "missing: ${missing[*]}; run: $0 install"
 }
 
-find_go() {                                                     # puts a Go that is new enough on the PATH
+makers_release() { "$HERE/../../hack/download" "$@"; }          # makers_release TOOL...: prints their directories
+
+installed_go() {                                                # puts a Go that is new enough on the PATH
   local dir v
   for dir in '' /usr/local/go/bin /usr/lib/go/bin "$HOME/go/bin"; do
     [ -z "$dir" ] || PATH=$dir:$PATH
     v=$(go env GOVERSION 2>/dev/null) || continue
     [ "$(printf '%s\n' "$OLDEST_GO" "${v#go}" | sort -V | head -n 1)" = "$OLDEST_GO" ] && return 0
   done
-  die "needs Go $OLDEST_GO or newer on the PATH (it then fetches $(sed -n 's/^go //p' "$HERE/go.mod") by itself)${v:+, found $v}. Debian 12's package is too old: take it from https://go.dev/dl, unpack to /usr/local/go"
+  return 1
+}
+
+find_go() {                                                     # the same, but downloads a missing Go
+  local directory
+  ! installed_go || return 0
+  if directory=$(makers_release go); then PATH=$directory:$PATH; unset GOROOT; return; fi
+  die "needs Go $OLDEST_GO or newer on the PATH (it then fetches $(sed -n 's/^go //p' "$HERE/go.mod") by itself). Debian 12's package is too old: take it from https://go.dev/dl, unpack to /usr/local/go"
 }
 
 build_flags() {                                                 # one a line

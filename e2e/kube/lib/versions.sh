@@ -15,7 +15,8 @@ use_version() {                                                 # use_version 1.
 
 is_pinned() { [ "v$RELEASE" = "$VERSION" ]; }
 
-use_released() { use_version "$NEWEST_ON_CONDA"; conda_release || use_version "$VERSION"; }
+get_released() { use_version "$NEWEST_ON_CONDA"; conda_release || makers_release "${SERVER_PROGRAMS[@]}" >/dev/null; }
+use_released() { get_released || use_version "$VERSION"; }
 
 choose_version() {
   local wanted=${RINGRIFT_KUBE_VERSION:-newest} numbers='^v?1\.([1-9][0-9])(\.[0-9]+)?$'
@@ -44,15 +45,12 @@ server() {
   echo "$BIN"
 }
 
-download() {
-  use_version "$NEWEST_ON_CONDA"
-  conda_release || die "needs micromamba, mamba or conda, and access to conda-forge, to download Kubernetes"
-}
+download() { get_released || die "could not download etcd and Kubernetes, from conda-forge or from their makers"; }
 
 clients() {
   if [ -x "$BIN/kubectl" ] && [ -x "$BIN/helm" ]; then echo "$BIN"; return; fi
   if from_conda "$HOME_DIR/clients" kubernetes-client kubernetes-helm; then echo "$HOME_DIR/clients/bin"; return; fi
-  find_go
+  installed_go || die "found neither conda nor Go to get kubectl and helm with"
   mkdir -p "$BIN"
   say "building kubectl and helm from Go modules: two or three minutes, once"
   go_build k8s.io/kubernetes/cmd/kubectl helm.sh/helm/v4/cmd/helm
@@ -84,7 +82,7 @@ debian_containerd() (
 )
 
 provide() {                                                     # provide PROGRAM...: into $BIN, compiling as little as possible
-  local program conda='' upstream=() own=()
+  local program directory conda='' upstream=() own=()
   mkdir -p "${BIN%/*}"
   exec 9>"${BIN%/*}/lock"; flock 9
   is_current || { rm -rf "$BIN"; mkdir "$BIN"; stamp >"$BIN/.stamp"; }
@@ -92,6 +90,10 @@ provide() {                                                     # provide PROGRA
     [ ! -x "$BIN/$program" ] || continue
     [ -n "$conda" ] || conda=$(conda_release && echo "${BIN%/*}/conda/bin" || echo /nonexistent)
     if [ -x "$conda/$program" ]; then ln -sf "$conda/$program" "$BIN/"; continue; fi
+    if [[ $RELEASE = "$NEWEST_ON_CONDA" && $program =~ ^(kube|etcd) ]] && directory=$(makers_release "$program"); then
+      ln -sf "$directory/$program" "$BIN/"
+      continue
+    fi
     case $program in
       kube*) upstream+=("k8s.io/kubernetes/cmd/$program") ;;
       etcd) own+=(go.etcd.io/etcd/server/v3) ;;

@@ -15,16 +15,19 @@ value_of() {                                                    # value_of OPTIO
 case "$name ${1:-}" in
   'id -u') echo 501 ;;
   'uname -s') echo Darwin ;;
-  'shasum -a') shift 2; cksum "$@" ;;
+  'uname -m') echo arm64 ;;
   'mvn -B')
     [ "$2" != -v ] || { echo 'Apache Maven 3.9.16'; exit; }
     for module in agent operator; do
       mkdir -p "$module/target"
       echo jar >"$module/target/ringrift-$module.jar"
     done ;;
-  'docker info' | 'docker load' | 'docker tag') ;;
-  'docker version') echo linux/arm64 ;;
-  'docker push') printf 'digest: sha256:%064d size: 1\n' 0 ;;
+  'docker info') [ ! -f "$HOME/podman" ] || echo "${3:-}" | sed 's/{{.Host.BuildahVersion}}/1.28.2/; s/{{.Host.Arch}}/arm64/' ;;
+  'docker load' | 'docker tag') ;;
+  'docker version') if [ -f "$HOME/podman" ]; then echo linux/linux/; else echo linux/arm64; fi ;;
+  'docker push')
+    [ "$2" != --digestfile ] || printf 'sha256:1%063d' 0 >"$3"
+    printf 'digest: sha256:%064d size: 1\n' 0 ;;
   'docker build')
     ! grep -E -e '--(chmod|mount|link)' "$(value_of -f "$@")" >&2 || { echo 'that option requires BuildKit' >&2; exit 1; } ;;
   'docker save') echo image >"$(value_of -o "$@")" ;;

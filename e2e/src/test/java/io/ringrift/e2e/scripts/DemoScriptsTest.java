@@ -11,10 +11,12 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -26,7 +28,10 @@ class DemoScriptsTest {
             "awk",
             "basename",
             "cat",
-            "cksum",
+            "chmod",
+            "gzip",
+            "mktemp",
+            "tar",
             "cut",
             "dirname",
             "find",
@@ -50,6 +55,10 @@ class DemoScriptsTest {
     @TempDir
     private Path home;
 
+    @AutoClose
+    private ReleaseServer releases;
+
+    private String registry = "registry.example.com";
     private Path bin;
     private Path clone;
     private String kubeconfig = "";
@@ -66,7 +75,16 @@ class DemoScriptsTest {
                 "ringrift.bash", Tools.onPath("bash").orElseThrow().toString());
         forward("bash", bash);
         Files.writeString(home.resolve("old-bash"), "enable -n mapfile readarray 2>/dev/null || true\n");
-        install("id", "uname", "shasum");
+        install("id", "uname");
+        for (List<String> alternatives :
+                List.of(List.of("curl", "wget"), List.of("shasum", "sha256sum"), List.of("perl", "flock"))) {
+            Path program = alternatives.stream()
+                    .flatMap(name -> Tools.onPath(name).stream())
+                    .findFirst()
+                    .orElseThrow();
+            forward(program.getFileName().toString(), program.toString());
+        }
+        releases = new ReleaseServer(home);
 
         Files.createDirectories(clone.resolve("clients/kubectl"));
         Files.createDirectories(clone.resolve("e2e"));
@@ -179,18 +197,35 @@ class DemoScriptsTest {
         assertThat(withoutDocker.ok()).contains("local tour");
         assertThat(withoutDocker.err()).contains("No Kubernetes can start here", "needs Linux");
 
-        install("docker");
+        install("docker", "kubectl", "helm");
         Command.Result withoutKind = run("hack/demo", "up");
         assertThat(withoutKind.ok()).contains("local tour");
         assertThat(withoutKind.err()).contains("Install kind").doesNotContain("would do");
     }
 
     @Test
-    void namesAMissingHelmBeforeItStartsNodes() throws IOException {
-        install("docker", "mvn", "kind", "kubectl");
+    void downloadsOnlyWhatIsMissingAndOnlyOnce() throws IOException {
+        install("docker", "mvn", "kubectl");
+        removeGo();
+        releases.publish(Files.readString(Path.of("src/test/resources/scripts/stand-in.sh")));
+
+        assertThat(run("hack/demo", "up").ok()).contains("The cluster keeps running");
+        run("hack/demo", "down").ok();
+
+        assertThat(releases.downloads())
+                .hasSize(3)
+                .allMatch(path -> path.matches(".*/(go|helm|kind)[^/]*darwin-arm64.*"));
+        assertThat(calls("kind delete")).hasSize(1);
+    }
+
+    @Test
+    void namesAllMissingToolsOnceBeforeItStartsNodes() throws IOException {
+        install("docker", "mvn", "kubectl");
         removeGo();
 
-        assertThat(run("hack/demo", "up").err()).contains("Install Helm");
+        assertThat(run("hack/demo", "up").err())
+                .containsOnlyOnce("could not be downloaded")
+                .containsPattern("downloaded: go \\S+, helm \\S+, kind \\S+ Check");
         assertThat(calls("kind create")).isEmpty();
     }
 
@@ -257,6 +292,38 @@ class DemoScriptsTest {
     }
 
     @Test
+    void takesPlatformAndDigestFromPodman() throws IOException {
+        install("docker", "mvn");
+        Files.createFile(home.resolve("podman"));
+
+        assertThat(run("hack/push", "").ok()).contains("Pushed for linux/arm64", "agent.image.digest=sha256:1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "docker.io/someone, docker.io/someone, ringrift-agent",
+        "someone, docker.io/someone, ringrift-agent",
+        "index.docker.io/someone/, docker.io/someone, ringrift-agent",
+        "localhost:5000, localhost:5000, ringrift/agent"
+    })
+    void printsTheNamesThatItPushed(String given, String expected, String repository) throws IOException {
+        install("docker", "mvn");
+        registry = given;
+
+        assertThat(run("hack/push", "").ok())
+                .contains("agent.image.registry=" + expected + " --set agent.image.repository=" + repository);
+        assertThat(calls("docker push " + expected + "/" + repository + ":")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"docker.io", "docker.io/a/b", "https://example.com", "example.com/Team"})
+    void refusesAnInvalidRegistryBeforeItBuilds(String given) {
+        registry = given;
+
+        assertThat(failure("hack/push", "")).contains("RINGRIFT_REGISTRY is '" + given + "'");
+    }
+
+    @Test
     void refusesAKubernetesThatIsNotSupported() {
         var result = Command.run(
                 "env",
@@ -300,7 +367,8 @@ class DemoScriptsTest {
                 "HOME=" + home,
                 "PATH=" + bin,
                 "KUBECONFIG=" + kubeconfig,
-                "RINGRIFT_REGISTRY=registry.example.com",
+                "RINGRIFT_REGISTRY=" + registry,
+                "RINGRIFT_DOWNLOAD_MIRROR=" + releases.url(),
                 "DOCKER_DEFAULT_PLATFORM=" + platform,
                 "BASH_ENV=" + home.resolve("old-bash"),
                 "JAVA_HOME=" + System.getProperty("java.home"),

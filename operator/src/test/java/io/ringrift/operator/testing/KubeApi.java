@@ -26,6 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
@@ -34,6 +35,8 @@ import org.awaitility.Awaitility;
  * kubelet would do, a test does. Every write is found in {@link #writes}.
  */
 public final class KubeApi implements AutoCloseable {
+    private static final Map<String, String> CLIENTS = new ConcurrentHashMap<>();
+
     /** A user who may do everything. */
     private static final String ADMIN_TOKEN = "admin-token";
 
@@ -431,8 +434,8 @@ public final class KubeApi implements AutoCloseable {
     }
 
     private static String clientProgram(String program) {
-        String clients = output(List.of(PROJECT + "/e2e/kube/kube", "clients")).strip();
-        return Path.of(clients).resolve(program).toString();
+        return CLIENTS.computeIfAbsent(
+                program, name -> output(List.of(PROJECT + "/hack/client", name)).strip());
     }
 
     private static KeyPair rsaKey() {
