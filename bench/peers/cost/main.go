@@ -36,12 +36,12 @@ func main() {
 	started := flag.Int64("started", 0, "when the clusters were started, in Unix seconds")
 	flag.Parse()
 	var all clusters
-	fmt.Print("| what | target |")
+	fmt.Print("| what |")
 	for i, argument := range flag.Args() {
 		all = append(all, connect(argument, i == 0, *token))
 		fmt.Printf(" %s |", all[i].name)
 	}
-	fmt.Println("\n|---|---|" + strings.Repeat("---|", len(all)))
+	fmt.Println("\n|---|" + strings.Repeat("---|", len(all)))
 	all.rest(time.Unix(*started, 0))
 	all.writes()
 	all.reads()
@@ -71,12 +71,12 @@ func connect(argument string, isEtcd bool, token string) *cluster {
 func (all clusters) rest(started time.Time) {
 	time.Sleep(time.Until(started.Add(restFrom)))
 	perVoter := func(c *cluster) float64 { return c.sum(usage.CPUMillis) / float64(len(c.pids)) }
-	printRatios("a voter's first 25 s, ms of CPU", "", all.each(perVoter))
+	printRatios("a voter's first 25 s, ms of CPU", all.each(perVoter))
 	used, written := all.rate(perVoter), all.rate(diskKilobytes)
 	time.Sleep(restUntil - restFrom)
-	printRatios("a voter at rest, 25 to 40 s after the start, ms/s", "3 times", used())
-	printCounts("written to disk at rest, KB/s", "", written())
-	printCounts("the largest voter at rest, MB resident", "118", all.each(func(c *cluster) (largest float64) {
+	printRatios("a voter at rest, 25 to 40 s after the start, ms/s", used())
+	printCounts("written to disk at rest, KB/s", written())
+	printCounts("the largest voter at rest, MB resident", all.each(func(c *cluster) (largest float64) {
 		for _, pid := range c.pids {
 			largest = max(largest, usage.ResidentMegabytes(pid))
 		}
@@ -87,11 +87,11 @@ func (all clusters) rest(started time.Time) {
 func (all clusters) writes() {
 	atLeader := func(c *cluster, key string) { c.leader.write(key) }
 	atFollower := func(c *cluster, key string) { c.follower.write(key) }
-	printRatios("each of the first 300 writes, ms", "5 times", all.cpuPerRequest(300, atLeader))
+	printRatios("each of the first 300 writes, ms", all.cpuPerRequest(300, atLeader))
 	all.cpuPerRequest(700, atLeader)
-	printRatios("a write at the leader, after 1,000, ms", "2 times", all.cpuPerRequest(1000, atLeader))
+	printRatios("a write at the leader, after 1,000, ms", all.cpuPerRequest(1000, atLeader))
 	all.cpuPerRequest(1000, atFollower)
-	printRatios("a write at a follower, after 1,000 there, ms", "2.75 times", all.cpuPerRequest(1000, atFollower))
+	printRatios("a write at a follower, after 1,000 there, ms", all.cpuPerRequest(1000, atFollower))
 }
 
 func (all clusters) reads() {
@@ -102,9 +102,9 @@ func (all clusters) reads() {
 		_, index := c.leader.status()
 		return float64(index)
 	})
-	printRatios("a linearizable read at the leader, after 1,000, ms", "1.25 times", all.cpuPerRequest(1000, read))
-	printCounts("written to disk during 1,000 reads, KB/s", "as at rest", written())
-	printCounts("log entries during 1,000 reads", "0", entries())
+	printRatios("a linearizable read at the leader, after 1,000, ms", all.cpuPerRequest(1000, read))
+	printCounts("written to disk during 1,000 reads, KB/s", written())
+	printCounts("log entries during 1,000 reads", entries())
 }
 
 // cpuPerRequest sends one request at a time, and returns the milliseconds that each costs all members together.
@@ -178,16 +178,16 @@ func (all clusters) rate(counter func(*cluster) float64) func() []float64 {
 
 func diskKilobytes(c *cluster) float64 { return c.sum(usage.DiskBytes) / 1024 }
 
-func printRatios(what, target string, values []float64) {
-	fmt.Printf("| %s | %s | %.2f |", what, target, values[0])
+func printRatios(what string, values []float64) {
+	fmt.Printf("| %s | %.2f |", what, values[0])
 	for _, value := range values[1:] {
 		fmt.Printf(" %.2f (%.2f times) |", value, value/values[0])
 	}
 	fmt.Println()
 }
 
-func printCounts(what, target string, values []float64) {
-	fmt.Printf("| %s | %s |", what, target)
+func printCounts(what string, values []float64) {
+	fmt.Printf("| %s |", what)
 	for _, value := range values {
 		fmt.Printf(" %.0f |", value)
 	}

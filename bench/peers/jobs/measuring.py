@@ -1,4 +1,4 @@
-"""What the comparisons of jobs share."""
+"""Starts workers, measures their CPU, and formats the rows of compare.py."""
 
 import os
 import statistics
