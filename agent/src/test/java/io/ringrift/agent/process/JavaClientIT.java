@@ -20,6 +20,7 @@ import io.ringrift.client.WorkFailure;
 import io.ringrift.client.WorkItem;
 import io.ringrift.client.Worker;
 import java.io.File;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -436,26 +437,8 @@ class JavaClientIT {
     /** What people copy, as they run it. */
     @Test
     void theManualsWorkerWorksUntilItIsToldToEnd() throws Exception {
-        String program = Files.readString(Path.of("../docs/use/java.md"))
-                .split("```java\n")[1]
-                .split("```")[0];
-        Path source = Files.writeString(root.resolve("Train.java"), program);
-        String classPath = Stream.of(RingRift.class, ObjectMapper.class, JsonFactory.class, JsonProperty.class)
-                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
-                .map(url -> Path.of(URI.create(url.toString())).toString())
-                .collect(Collectors.joining(File.pathSeparator));
-        ProcessBuilder builder = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                classPath,
-                source.toString());
-        builder.environment()
-                .putAll(Map.of(
-                        "RINGRIFT_URL", urls(), "RINGRIFT_CLUSTER_AUTH_TOKEN", TOKEN, "RINGRIFT_NODE_ID", "n-2"));
         Path log = root.resolve("worker.txt");
-        Process worker =
-                builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        Process worker = launch(firstExample("docs/use/java.md"), urls(), "n-2", log);
         try {
             RingRift client = client("n-0");
             String id = client.work()
@@ -470,5 +453,43 @@ class JavaClientIT {
         }
         assertThat(worker.waitFor(20, TimeUnit.SECONDS)).isTrue();
         assertThat(worker.exitValue()).as("ended by SIGTERM").isEqualTo(143);
+    }
+
+    @Test
+    void theReadmesLeaderRunsAtTheLeader() throws Exception {
+        String program = "import io.ringrift.client.RingRift; void main() {" + firstExample("README.md") + "}";
+        String name = cluster.awaitLeader().getString("leader");
+        Path log = root.resolve("leader.txt");
+        Process process =
+                launch(program, "http://127.0.0.1:" + cluster.agent(name).port(), name, log);
+        try {
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(log).content().containsPattern("leading in epoch \\d+"));
+        } finally {
+            process.destroy();
+        }
+        assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
+    }
+
+    private static String firstExample(String page) throws IOException {
+        return Files.readString(Path.of("..", page)).split("```java\n")[1].split("```")[0];
+    }
+
+    private static Process launch(String program, String agents, String nodeId, Path log) throws IOException {
+        Path source = Files.writeString(Files.createTempFile(root, "Example", ".java"), program);
+        String classPath = Stream.of(RingRift.class, ObjectMapper.class, JsonFactory.class, JsonProperty.class)
+                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+                .map(url -> Path.of(URI.create(url.toString())).toString())
+                .collect(Collectors.joining(File.pathSeparator));
+        ProcessBuilder builder = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classPath,
+                source.toString());
+        builder.environment()
+                .putAll(Map.of(
+                        "RINGRIFT_URL", agents, "RINGRIFT_CLUSTER_AUTH_TOKEN", TOKEN, "RINGRIFT_NODE_ID", nodeId));
+        return builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }
 }
