@@ -21,6 +21,7 @@ class VersionsTest {
         "clients/python/Dockerfile, '/worker:(\\S+)'",
         "docs/start/adopt.md, '/worker:(\\S+)'",
         "samples/adopt/scheduler.yaml, '/worker:(\\S+)'",
+        "samples/leader.yaml, '/worker:(\\S+)'",
         "samples/pools.yaml, '/worker:(\\S+)'",
         "samples/worker.yaml, '/worker:(\\S+)'",
         "agent/src/main/resources/io/ringrift/agent/api/openapi.json, '^  \\\"version\\\": \\\"(.*)\\\"'"
