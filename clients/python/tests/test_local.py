@@ -84,7 +84,8 @@ def start(installed: Path, tmp_path: Path) -> Iterator[Callable[..., Local]]:
 def test_the_readmes_programs_run_as_written(start, programs: Programs, tmp_path: Path, count: int) -> None:
     local = start(stdin=subprocess.DEVNULL)
     url = local.printed(r"RINGRIFT_URL=(\S+)")
-    blocks = re.findall(r"(?ms)^```python\n(.*?)^```$", (ROOT / "README.md").read_text())
+    readme = (ROOT / "README.md").read_text()
+    blocks = re.findall(r"(?ms)^```python\n(.*?)^```$", readme)
     for name, call in {"leader.py": ".lead(", "worker.py": "client.run(", "sweep.py": ".work.map("}.items():
         (tmp_path / name).write_text(next(block for block in blocks if call in block))
 
@@ -99,6 +100,9 @@ def test_the_readmes_programs_run_as_written(start, programs: Programs, tmp_path
     assert not sweep.poll()
     assert results()[:count] == [(n - 1) * n * (2 * n - 1) // 6 for n in range(count)]
     until("the leader", lambda: "leading in epoch" in leader.output())
+    [(route, shown)] = re.findall(r"\$ curl -s localhost:8770(\S+).*\n(.*)", readme)
+    with urllib.request.urlopen(url + route) as answer:
+        assert json.loads(shown).keys() <= json.load(answer).keys()
     local.terminate()
     local.wait(60)
     assert not Path(local.printed(r"State +(.*) \(removed")).exists()
