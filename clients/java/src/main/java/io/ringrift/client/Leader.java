@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param isSelf the agent that answered leads, and its lease was in force at that moment
  */
 public record Leader(
-        Optional<String> nodeId, long epoch, Optional<String> source, Optional<String> address, boolean isSelf) {
+        Optional<String> nodeId, long epoch, Optional<String> source, Optional<String> address, boolean isSelf)
+        implements ClusterChange {
     static Leader of(JsonNode document) {
         return new Leader(
                 Json.text(document, "leader"),

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -213,9 +214,18 @@ public final class RingRift {
     }
 
     public List<Member> members() {
-        return Json.elements(api.get("/members").path("members"))
-                .map(Member::of)
-                .toList();
+        return Member.allOf(api.get("/members"));
+    }
+
+    /**
+     * Every member, then the leader, and then each change of them. Unlike {@link #members}, it waits until the agent has
+     * joined its cluster. The stream has no end: it blocks, outlasts outages, and throws {@link CancellationException} if
+     * its thread is interrupted. The agent is asked twice a second, so a shorter state may be missed.
+     *
+     * <p>The stream is silent while the agent is down. So act as the leader with {@link #lead}, not on {@link Leader#isSelf}.
+     */
+    public Stream<ClusterChange> changes() {
+        return Stream.generate(new ClusterFollower(api)::next).flatMap(List::stream);
     }
 
     /** What the agent says about itself, as {@code /openapi.json} describes it. */
