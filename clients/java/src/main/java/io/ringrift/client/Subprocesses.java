@@ -8,11 +8,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** The processes that one attempt or leader task has started. They end with it, and so do their descendants. Thread-safe. */
 final class Subprocesses {
     private static final Duration KILL_AFTER = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     private final Set<ProcessHandle> processes = new HashSet<>();
     /** null until {@link #terminate} is called. */
@@ -37,11 +38,22 @@ final class Subprocesses {
         if (ended == null) {
             List<ProcessHandle> all = withDescendants();
             all.forEach(ProcessHandle::destroy);
-            ended = CompletableFuture.allOf(
-                            all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture[]::new))
-                    .completeOnTimeout(null, killAfter.toMillis(), TimeUnit.MILLISECONDS)
-                    .thenRun(this::kill);
+            long deadline = System.nanoTime() + killAfter.toNanos();
+            ended = all.isEmpty()
+                    ? CompletableFuture.completedFuture(null)
+                    : CompletableFuture.runAsync(
+                            () -> killSurvivorsAt(deadline),
+                            action -> Threads.daemon("ringrift-subprocesses", action)
+                                    .start());
         }
+    }
+
+    /** This polls, because {@link ProcessHandle#onExit} needs the common pool, which the application can block. */
+    private void killSurvivorsAt(long deadline) {
+        while (anyAlive() && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+        kill();
     }
 
     void terminateAndWait() {

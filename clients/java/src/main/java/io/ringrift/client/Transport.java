@@ -14,8 +14,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +47,13 @@ final class Transport {
     private static final String[] PASSING = {
         "NO_QUORUM", "NOT_READY", "OUTCOME_UNKNOWN", "OVERLOADED", "TOO_MANY_REQUESTS"
     };
+
+    /**
+     * One thread for each caller that waits. {@code sendAsync} would answer through the common pool, which the
+     * application can block. {@code send} in the caller's thread would have no time limit for DNS or the answer's body.
+     */
+    private static final ExecutorService SENDERS =
+            Executors.newCachedThreadPool(action -> Threads.daemon("ringrift-request", action));
 
     private final Settings settings;
     private final TokenReader token;
@@ -368,7 +377,7 @@ final class Transport {
     }
 
     private HttpResponse<byte[]> exchange(Call call, String url, HttpRequest request, Duration limit) {
-        CompletableFuture<HttpResponse<byte[]>> answer = http.sendAsync(request, BodyHandlers.ofByteArray());
+        Future<HttpResponse<byte[]>> answer = SENDERS.submit(() -> http.send(request, BodyHandlers.ofByteArray()));
         try {
             return answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException late) {
