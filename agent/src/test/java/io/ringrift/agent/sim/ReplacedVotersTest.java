@@ -82,6 +82,25 @@ class ReplacedVotersTest {
         theGroupGoesOnWith(ALL_OTHERS);
     }
 
+    @Test
+    void whoWasLetGoAndVotedAgainIsNeededLikeAnyFormerVoter() {
+        found(3);
+        for (List<String> voters : List.of(ALL_OTHERS, FORMER)) {
+            vote(voters);
+            simulation.nodes.forEach(simulation::reconfigure);
+            simulation.runFor(LONG);
+        }
+        simulation.settings = (node, config) -> config.raft(false, FORMER, 0);
+        simulation.nodes.forEach(simulation::reconfigure);
+        simulation.runFor(Duration.ofSeconds(20));
+
+        List<String> wanted = List.of("node-2", "node-3", "node-4");
+        vote(wanted);
+        simulation.nodes.forEach(simulation::reconfigure);
+        simulation.runFor(LONG);
+        theGroupGoesOnWith(wanted);
+    }
+
     /** Some disks hold logs that end long ago, and name each other. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})

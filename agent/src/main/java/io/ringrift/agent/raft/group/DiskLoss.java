@@ -41,7 +41,12 @@ public final class DiskLoss {
                         .isPresent())
                 .map(PeerId::nodeId)
                 .toList();
-        return gone.size() > voters.size() / 2 ? Optional.of(sentence(gone)) : Optional.empty();
+        // If a new disk has a leader, the group has taken it in, and this log is outdated.
+        boolean replaced = gone.stream()
+                .anyMatch(nodeId -> heard.getOrDefault(nodeId, VoterStatus.NONE).led());
+        return !replaced && !gone.isEmpty() && 2 * gone.size() >= voters.size()
+                ? Optional.of(sentence(gone))
+                : Optional.empty();
     }
 
     private static Optional<PeerId> presentPeer(String nodeId, PeerId self, Map<String, VoterStatus> heard) {

@@ -56,7 +56,9 @@ public final class FormerVoter {
             letGo = false;
             return runs;
         }
-        boolean led = heard.values().stream().anyMatch(VoterStatus::led);
+        // Only the wanted voters are sure to speak again. What others said may be from before Raft was off.
+        boolean led = voters.stream()
+                .anyMatch(voter -> heard.getOrDefault(voter, VoterStatus.NONE).led());
         asks = !led && !letGo;
         if (member || runs) {
             leaderless.end();
@@ -79,6 +81,7 @@ public final class FormerVoter {
         leaderless.end();
         leftOut.end();
         runs = false;
+        letGo = false;
         asks = false;
     }
 

@@ -77,6 +77,22 @@ class DiskLossTest {
                 .isEmpty();
     }
 
+    @Test
+    void aGroupThatStoppedWithAnEvenSizeIsLostWithHalfItsDisks() {
+        RaftReport two = RaftReport.off().withVoters(List.of(new PeerId("n-0", "0000dead"), peer("n-2")));
+        assertThat(DiskLoss.found(peer("n-2"), two, Map.of("n-0", starts("n-0"))))
+                .isPresent();
+    }
+
+    @Test
+    void anOutdatedLogShowsNoLossIfTheNewDisksHaveALeader() {
+        RaftReport outdated = RaftReport.off()
+                .withVoters(List.of(new PeerId("n-0", "0000dead"), new PeerId("n-1", "0000dead"), peer("n-2")));
+        VoterStatus led = FormerVoterTest.running("n-0", true);
+        assertThat(DiskLoss.found(peer("n-2"), outdated, Map.of("n-0", led, "n-1", starts("n-1"))))
+                .isEmpty();
+    }
+
     private Optional<String> atTheEnd() {
         loss.told(heard, OTHERS, START);
         Optional<String> end = loss.told(heard, OTHERS, START.plus(DiskLoss.STARTING));
