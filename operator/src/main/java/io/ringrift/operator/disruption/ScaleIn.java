@@ -5,6 +5,7 @@ import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutStatus;
 import io.ringrift.operator.api.SuspensionStatus;
 import io.ringrift.operator.api.WorkStatus;
+import io.ringrift.operator.model.Ordinals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,9 +46,6 @@ public final class ScaleIn {
                 .filter(any -> raft || suspension.isPresent())
                 .map(WorkStatus::members)
                 .orElse(0);
-        return needed.stream()
-                .filter(member -> member.matches(".*-[0-9]{1,4}"))
-                .mapToInt(member -> 1 + Integer.parseInt(member.substring(member.lastIndexOf('-') + 1)))
-                .reduce(forWork, Math::max);
+        return Math.max(forWork, Ordinals.replicasFor(needed));
     }
 }

@@ -5,10 +5,8 @@ import io.ringrift.operator.rollout.RolloutState.Direction;
 import io.ringrift.operator.rollout.RolloutState.Move;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * The steps of a move up, and who runs what in each of them. A stage of membership is tried by a few members first. What changes
@@ -47,7 +45,7 @@ final class Ascent {
         Setting setting = move.step() > PREPARE
                 ? Setting.of(move.to(), move.voters())
                 : changesVoters(move)
-                        ? Setting.of(move.to(), both(state.voters(), move.voters()))
+                        ? Setting.of(move.to(), state.possibleVoters())
                         : Setting.prepared(move.to(), state.voters());
         return Assignment.everybody(setting, move.generation());
     }
@@ -130,11 +128,5 @@ final class Ascent {
     private int reach(Move move) {
         int size = spec.nodes().size();
         return move.step() < spec.steps().size() ? spec.steps().get(move.step()).of(size) : size;
-    }
-
-    private static List<String> both(List<String> some, List<String> others) {
-        TreeSet<String> union = new TreeSet<>(some);
-        union.addAll(others);
-        return List.copyOf(union);
     }
 }

@@ -40,7 +40,7 @@ final class Gates {
     private List<Gate> ask(Collection<NodeReport> ofRaft) {
         List<Gate> gates = new ArrayList<>(
                 List.of(acknowledged(), modes(), noFallback(), viewsAgree(), oneLeader(), noFalseFailure()));
-        gates.addAll(new RaftGates(assignment, spec.ladder(), ofRaft).ask());
+        gates.addAll(new RaftGates(assignment, spec, ofRaft).ask());
         return gates;
     }
 

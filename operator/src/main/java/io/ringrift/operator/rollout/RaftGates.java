@@ -3,6 +3,7 @@ package io.ringrift.operator.rollout;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.observation.BrokenLinks;
 import io.ringrift.operator.observation.RaftLinks;
+import io.ringrift.operator.observation.StrandedGroup;
 import io.ringrift.operator.rollout.Gate.Name;
 import io.ringrift.operator.rollout.Gate.Verdict;
 import java.util.Collection;
@@ -22,14 +23,14 @@ final class RaftGates {
     static final long MOST_BEHIND = 5_000;
 
     private final Assignment assignment;
-    private final List<Modes> ladder;
+    private final RolloutRequest spec;
     private final Map<String, NodeReport.Raft> peers = new TreeMap<>();
     private final Collection<NodeReport> reports;
 
     /** @param reports of members alone */
-    RaftGates(Assignment assignment, List<Modes> ladder, Collection<NodeReport> reports) {
+    RaftGates(Assignment assignment, RolloutRequest spec, Collection<NodeReport> reports) {
         this.assignment = assignment;
-        this.ladder = ladder;
+        this.spec = spec;
         this.reports = reports;
         reports.forEach(report -> report.raft().ifPresent(raft -> peers.put(report.node(), raft)));
     }
@@ -53,7 +54,8 @@ final class RaftGates {
                     .collect(Collectors.toMap(
                             node -> node, node -> peers.get(node).message().replaceFirst("\\.$", "")));
             return Gate.fail(
-                    Name.RAFT_AVAILABLE, "Raft is not available on " + UnreachableMembers.describe(without, reasons));
+                    Name.RAFT_AVAILABLE,
+                    "Raft is not available on " + UnreachableMembers.describe(without, reasons) + removedVoters());
         }
         Set<String> leaders = asked.stream()
                 .filter(this::votes)
@@ -65,9 +67,21 @@ final class RaftGates {
                         Name.RAFT_AVAILABLE, "the voters report different Raft leaders: " + String.join(", ", leaders));
     }
 
+    private String removedVoters() {
+        return StrandedGroup.find(peers.values().stream().map(NodeReport.Raft::voters), spec.nodes())
+                .filter(any -> !hasWorkingVoter())
+                .map(group -> "; " + group.advice(spec.foreignWorkload()))
+                .orElse("");
+    }
+
     private Gate caughtUp() {
         Map<String, NodeReport.Raft> voters = new TreeMap<>(peers);
         voters.keySet().removeIf(node -> !votes(node) || !needsRaft(node));
+        if (voters.isEmpty()
+                && !peers.isEmpty()
+                && assignment.base().modes(spec.ladder()).raftEnabled()) {
+            return Gate.wait(Name.VOTERS_CAUGHT_UP, "no voter has reported yet");
+        }
         Map<String, RaftLinks> evidence = new TreeMap<>();
         voters.forEach((node, raft) -> raft.links().ifPresent(links -> evidence.put(node, links)));
         BrokenLinks broken = BrokenLinks.of(evidence, withLog(voters));
@@ -77,6 +91,7 @@ final class RaftGates {
         var problems = new SharedProblems();
         voters.forEach((node, raft) -> {
             Set<String> wanted = new TreeSet<>(assignment.settingOf(node).voters());
+            wanted.removeIf(voter -> isDispensable(voter) && !raft.voters().contains(voter));
             if (!raft.voters().equals(wanted)) {
                 problems.add(
                         node,
@@ -139,8 +154,21 @@ final class RaftGates {
 
     /** Before Raft decides, members that do not vote have no part in it. */
     private boolean needsRaft(String node) {
-        Modes modes = assignment.settingOf(node).modes(ladder);
-        return modes.raftEnabled() && (votes(node) || modes.raftDecides());
+        Modes modes = assignment.settingOf(node).modes(spec.ladder());
+        return modes.raftEnabled() && (votes(node) || modes.raftDecides()) && !isDispensable(node);
+    }
+
+    /** A broken voter must not hold up the steps that lead to its replacement. */
+    private boolean isDispensable(String node) {
+        return votes(node) && !spec.voters().contains(node) && !works(node) && hasWorkingVoter();
+    }
+
+    private boolean hasWorkingVoter() {
+        return assignment.base().voters().stream().anyMatch(this::works);
+    }
+
+    private boolean works(String node) {
+        return peers.containsKey(node) && peers.get(node).available();
     }
 
     private boolean votes(String node) {

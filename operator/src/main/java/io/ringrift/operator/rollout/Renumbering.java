@@ -16,13 +16,7 @@ final class Renumbering {
         this.spec = spec;
     }
 
-    /** @param unfounded Raft is switched on, but has no group yet and cannot found one with these voters */
-    RolloutState follow(RolloutState state, boolean unfounded) {
-        boolean free = unfounded
-                || state.voters().isEmpty()
-                || neverWereMembers(state.voters())
-                || !raftRuns(state) && !holdTheLog(state.voters());
-        List<String> voters = free ? spec.voters() : state.voters();
+    RolloutState follow(RolloutState state, List<String> voters) {
         long floor = Epochs.generationAbove(spec.epoch());
         boolean same = state.content().equals(spec.content()) && state.voters().equals(voters);
         if (same && state.generation() > 0 && state.generation() >= floor) {
@@ -34,30 +28,10 @@ final class Renumbering {
             return changed.withGeneration(next);
         }
         Move move = state.move().get();
-        List<String> wanted = Ascent.changesVoters(move) ? move.voters() : voters;
+        List<String> wanted = state.changesVoters() ? move.voters() : voters;
         // On the way up two documents are out: each gets a number of its own.
         long newest = state.goesUp() ? next + 1 : next;
         return changed.withGeneration(newest)
                 .withMove(Optional.of(move.renumbered(next, newest).withVoters(wanted)));
-    }
-
-    /** They were named after a mistyped {@code workloadRef}. */
-    private boolean neverWereMembers(List<String> voters) {
-        return !spec.raftHasRun() && voters.stream().noneMatch(spec.nodes()::contains);
-    }
-
-    /**
-     * Where Raft has run its log lies on the disks of those who voted. With others it would begin without a majority of them, and find the log lost: it
-     * begins with the old ones, and is handed to the new ones while it runs.
-     */
-    private boolean holdTheLog(List<String> voters) {
-        long staying = voters.stream().filter(spec.voters()::contains).count();
-        return spec.raftHasRun() && 2 * staying <= voters.size() && spec.nodes().containsAll(voters);
-    }
-
-    /** Where Raft runs, or may still run, voters are changed in two phases; else nobody depends on them. */
-    private boolean raftRuns(RolloutState state) {
-        return spec.ladder().get(state.stage()).raftEnabled()
-                || spec.ladder().get(state.heading()).raftEnabled();
     }
 }

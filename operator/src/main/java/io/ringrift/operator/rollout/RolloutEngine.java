@@ -37,6 +37,7 @@ public final class RolloutEngine {
     private final QuickReturn returns;
     private final Soak soak;
     private final Retry retry;
+    private final VoterChanges voters;
     private final QueryResults queries;
     private final Collection<NodeReport> reports;
     private final Instant now;
@@ -51,6 +52,7 @@ public final class RolloutEngine {
         this.returns = new QuickReturn(spec, now);
         this.soak = new Soak(spec, input, queries, now);
         this.retry = new Retry(spec, input.pods());
+        this.voters = new VoterChanges(spec, reports, now, transitions::add);
         this.queries = queries;
         this.reports = reports;
         this.now = now;
@@ -73,7 +75,7 @@ public final class RolloutEngine {
      */
     public static Decision hold(RolloutState state, RolloutRequest spec, Instant now) {
         RolloutEngine engine = new RolloutEngine(spec, List.of(), SoakInput.CALM, QueryResults.NONE, now);
-        RolloutState current = new Renumbering(spec).follow(state, false);
+        RolloutState current = new Renumbering(spec).follow(state, engine.voters.current(state, false));
         return engine.decision(
                 current,
                 engine.assignment(current),
@@ -86,7 +88,8 @@ public final class RolloutEngine {
     private Decision decide(RolloutState before) {
         boolean unfounded =
                 before.isStarting() && startup.lacksFounder(before.move().get());
-        RolloutState state = new Renumbering(spec).follow(followPause(retry.follow(forgetFailure(before))), unfounded);
+        RolloutState state = followPause(retry.follow(forgetFailure(before)));
+        state = voters.recall(new Renumbering(spec).follow(state, voters.current(state, unfounded)));
         if (spec.neverRan() && state.move().isEmpty() && state.stage() == 0 && target(state) > 0) {
             state = state.withMove(
                     Optional.of(Move.of(Direction.START, 0, 0, state.generation(), state.voters(), now)));
@@ -103,11 +106,12 @@ public final class RolloutEngine {
         if (state.isStarting() && state.heading() == 0) {
             state = state.withMove(Optional.empty());
         }
+        Optional<String> superseded = voters.superseded(state);
         if (target < state.heading()) {
             state = goDown(state, target, spec.whyDown(target));
-        } else if (leadsToVotersOfThePast(state)) {
-            state = goDown(state, state.stage(), "the voters were edited again");
-        } else if (state.move().isEmpty() && wantsOtherVoters(state)) {
+        } else if (superseded.isPresent()) {
+            state = goDown(state, state.stage(), superseded.get());
+        } else if (state.move().isEmpty() && state.failedGeneration().isEmpty() && voters.differ(state)) {
             if (state.pausedSince().isPresent()) {
                 return held(state, assignment(state));
             }
@@ -138,7 +142,7 @@ public final class RolloutEngine {
                 .orElse(state.failedGeneration().getAsLong() == spec.generation());
         boolean once = spec.directive() == Directive.PROMOTE && state.move().isEmpty();
         // Scaling back can take away the change of voters that failed.
-        boolean moot = state.move().isEmpty() && spec.targetStage() <= state.stage() && !votersDiffer(state);
+        boolean moot = state.move().isEmpty() && spec.targetStage() <= state.stage() && !voters.differ(state);
         return same && !once && !moot ? state : retry.begin(state, transitions::add);
     }
 
@@ -148,7 +152,7 @@ public final class RolloutEngine {
         if (state.goesUp() || state.isStarting()) {
             return rollBack(state, reason, Optional.empty());
         }
-        boolean wouldGoOn = spec.targetStage() > state.heading() || votersDiffer(state);
+        boolean wouldGoOn = spec.targetStage() > state.heading() || voters.differ(state);
         if (!wouldGoOn || state.failedGeneration().isPresent()) {
             return state;
         }
@@ -173,24 +177,6 @@ public final class RolloutEngine {
         return state;
     }
 
-    private boolean wantsOtherVoters(RolloutState state) {
-        return votersDiffer(state) && state.failedGeneration().isEmpty();
-    }
-
-    /** Before Raft runs nobody can be taken into its group. */
-    private boolean votersDiffer(RolloutState state) {
-        return !spec.voters().equals(state.voters())
-                && spec.ladder().get(state.stage()).raftEnabled();
-    }
-
-    private boolean leadsToVotersOfThePast(RolloutState state) {
-        return state.goesUp()
-                && state.move()
-                        .filter(Ascent::changesVoters)
-                        .filter(move -> !move.voters().equals(spec.voters()))
-                        .isPresent();
-    }
-
     /** The stage to walk to: after a failure, only a retry goes beyond the last good one. */
     private int target(RolloutState state) {
         return state.failedGeneration().isPresent() && !state.goesUp()
@@ -208,7 +194,7 @@ public final class RolloutEngine {
             return awaitRetry(seen, answers);
         }
         Phase phase = answers.acknowledged() ? Phase.STABLE : Phase.PENDING;
-        String message = answers.complaint().orElse("at stage " + state.stage() + votersLater(state));
+        String message = answers.complaint().orElse("at stage " + state.stage() + voters.postponed(state));
         return decision(seen, assignment, phase, message, answers, Optional.empty());
     }
 
@@ -221,7 +207,7 @@ public final class RolloutEngine {
                 .filter(any -> state.pausedSince().isEmpty());
         boolean mayRetry = due.filter(time -> !now.isBefore(time)).isPresent() && answers.passing();
         int next = state.stage() + 1;
-        if (mayRetry && votersDiffer(state)) {
+        if (mayRetry && voters.differ(state)) {
             return climb(changeVoters(state));
         }
         Answers shown = answers;
@@ -244,13 +230,6 @@ public final class RolloutEngine {
                 + "the resource changes, or its annotation ringrift.io/rollout is set to promote";
         Optional<Duration> recheck = due.map(time -> now.isBefore(time) ? Duration.between(now, time) : WATCHFUL);
         return decision(state, assignment(state), Phase.DEGRADED, message, shown, recheck);
-    }
-
-    private String votersLater(RolloutState state) {
-        return spec.voters().equals(state.voters())
-                ? ""
-                : "; Raft will begin with " + UnreachableMembers.names(state.voters())
-                        + ", where its log is, and then change to " + UnreachableMembers.names(spec.voters());
     }
 
     private Decision soak(RolloutState state, int target) {
@@ -311,7 +290,7 @@ public final class RolloutEngine {
         RolloutState state = before;
         if (target != before.heading() && obstacle.isEmpty()) {
             transitions.add(progress("StageStarted", "starting at stage " + target, 0, target));
-            state = begin(before, Direction.START, target, Optional.empty(), before.voters());
+            state = begin(before, Direction.START, target, Optional.empty());
         }
         Answers answers = ask(assignment(state));
         if (state.heading() == 0) {
@@ -355,22 +334,18 @@ public final class RolloutEngine {
 
     private RolloutState goUp(RolloutState state, int to) {
         transitions.add(progress("StageStarted", "rolling out stage " + to, state.stage(), to));
-        return begin(state, Direction.UP, to, Optional.empty(), state.voters());
+        return begin(state, Direction.UP, to, Optional.empty());
     }
 
     private RolloutState changeVoters(RolloutState state) {
-        String change = "voters " + String.join(", ", state.voters()) + " become " + String.join(", ", spec.voters());
-        transitions.add(progress("VotersChanging", change, state.stage(), state.stage()));
-        RolloutState begun = begin(state, Direction.UP, state.stage(), Optional.empty(), spec.voters());
-        return begun.withMove(begun.move().map(move -> ascent.withoutNeedlessStep(state, move, now)));
+        return voters.begin(begin(state, Direction.UP, state.stage(), Optional.empty()));
     }
 
-    private RolloutState begin(
-            RolloutState state, Direction direction, int to, Optional<String> reason, List<String> voters) {
+    private RolloutState begin(RolloutState state, Direction direction, int to, Optional<String> reason) {
         long generation = state.generation() + 1;
         boolean up = direction == Direction.UP;
         int from = up || direction == Direction.START ? state.stage() : state.heading();
-        Move move = Move.of(direction, from, to, generation, voters, now)
+        Move move = Move.of(direction, from, to, generation, state.voters(), now)
                 .withBaseGeneration(up ? state.generation() : generation)
                 .withReason(reason);
         return returns.begin(state, move).withGeneration(generation);
@@ -441,7 +416,9 @@ public final class RolloutEngine {
     }
 
     private boolean isSettling(Move move) {
-        return move.passingSince().isEmpty() && ascent.isWithinUsualTime(move, now);
+        return move.passingSince().isEmpty()
+                && ascent.isWithinUsualTime(move, now)
+                && spec.nodes().containsAll(move.voters());
     }
 
     /** The plugin of 0.6.0 looks for the words "in progress". */
@@ -500,11 +477,11 @@ public final class RolloutEngine {
     }
 
     private Decision arrive(RolloutState state, Move move) {
-        boolean voters = Ascent.changesVoters(move);
+        boolean changed = Ascent.changesVoters(move);
         transitions.add(new Transition(
                 Kind.SUCCEEDED,
-                voters ? "VotersChanged" : "StageReached",
-                voters
+                changed ? "VotersChanged" : "StageReached",
+                changed
                         ? "the Raft voters are " + String.join(", ", move.voters())
                         : UnreachableMembers.whoRuns(move.to(), spec),
                 move.from(),
@@ -522,17 +499,18 @@ public final class RolloutEngine {
                         + " immediately: " + reason,
                 state.heading(),
                 to));
-        return begin(state, Direction.DOWN, to, Optional.of(reason), state.voters());
+        return voters.interrupt(state, begin(state, Direction.DOWN, to, Optional.of(reason)));
     }
 
     private RolloutState rollBack(RolloutState state, String reason, Optional<Instant> failedSince) {
         int to = state.lastGoodStage();
         transitions.add(new Transition(Kind.FAILED, "RollbackStarted", reason, state.heading(), to));
         RolloutState failed = state.withFailure(spec, reason, failedSince);
-        return begin(failed, Direction.ROLLBACK, to, Optional.of(reason), state.voters());
+        return voters.interrupt(state, begin(failed, Direction.ROLLBACK, to, Optional.of(reason)));
     }
 
-    private Decision descend(RolloutState state) {
+    private Decision descend(RolloutState before) {
+        RolloutState state = voters.undo(before, ask(assignment(before)).reached());
         Move move = state.move().get();
         Assignment assignment = assignment(state);
         Answers answers = ask(assignment);
@@ -541,6 +519,10 @@ public final class RolloutEngine {
             String message =
                     move.reason().orElse("") + ": " + answers.complaint().orElse("");
             return decision(state, assignment, Phase.ROLLING_BACK, message, answers, Optional.empty());
+        }
+        if (voters.isUndoing(state)) {
+            String message = move.reason().orElse("") + ": returning to the voters " + String.join(", ", move.voters());
+            return decision(state, assignment, Phase.ROLLING_BACK, message, answers, Optional.of(WATCHFUL));
         }
         boolean rolledBack = move.direction() == Direction.ROLLBACK;
         transitions.add(new Transition(
@@ -564,7 +546,7 @@ public final class RolloutEngine {
         if (state.goesUp()) {
             return ascent.assignment(state, state.move().get());
         }
-        return Assignment.everybody(Setting.of(state.heading(), state.voters()), state.generation());
+        return Assignment.everybody(Setting.of(state.heading(), state.nextVoters()), state.generation());
     }
 
     private Answers ask(Assignment assignment) {

@@ -88,7 +88,7 @@ public final class RolloutRecord {
                 state.failure().orElse(null),
                 text(state.pausedSince()),
                 state.voters(),
-                move.filter(Ascent::changesVoters).map(Move::voters).orElse(List.of()),
+                state.changesVoters() ? state.nextVoters() : List.of(),
                 state.failedWish().orElse(null),
                 text(state.unhealthySince()),
                 state.soakRestarted().orElse(null),

@@ -31,6 +31,7 @@ import java.util.Optional;
  * @param returnWithin for how long a stage that was left can be reached again without soaks
  * @param drill a drill has set the target stage, not the spec
  * @param shortOfCpu an agent reports that its CPU limit holds it back
+ * @param copies the members whose disks hold the suspended state; empty without a suspension
  */
 public record RolloutRequest(
         long generation,
@@ -54,7 +55,8 @@ public record RolloutRequest(
         Optional<HookVerdict> consent,
         Duration returnWithin,
         boolean drill,
-        boolean shortOfCpu) {
+        boolean shortOfCpu,
+        List<String> copies) {
     /** An agent that gets no UDP reports it after 5 s. */
     private static final Duration BRIEF_VERIFY = Duration.ofSeconds(10);
 

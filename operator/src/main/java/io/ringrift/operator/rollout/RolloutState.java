@@ -84,6 +84,21 @@ public record RolloutState(
         return move.map(Move::to).orElse(stage);
     }
 
+    /** Who votes when the present move is over. */
+    List<String> nextVoters() {
+        return move.map(Move::voters).orElse(voters);
+    }
+
+    /** Whether the present move changes the voters, or undoes such a change. */
+    boolean changesVoters() {
+        return !nextVoters().equals(voters) || (goesUp() && Ascent.changesVoters(move.orElseThrow()));
+    }
+
+    /** Everybody who may be in Raft's group. */
+    public List<String> possibleVoters() {
+        return VoterChanges.union(voters, nextVoters());
+    }
+
     boolean goesUp() {
         return move.filter(under -> under.direction() == Direction.UP).isPresent();
     }

@@ -176,6 +176,10 @@ final class Soak {
                 && !spec.ladder().get(stage - 1).raftEnabled();
         List<String> missing =
                 state.voters().stream().filter(spec.absent()::containsKey).toList();
+        // Raft has to run before it can replace them.
+        if (2 * missing.size() < state.voters().size() && missing.stream().noneMatch(spec.voters()::contains)) {
+            return Optional.empty();
+        }
         boolean needsSpare = stage >= Modes.FIRST_RAFT_STAGE
                 && state.voters().size() >= 3
                 && spec.ladder().get(stage).raftDecides();

@@ -23,6 +23,7 @@ final class DataLossCondition {
     /** Nothing is missing that a disk still held; what it does not say is how much was acknowledged later. */
     static final String STATE_RECOVERED = "StateRecovered";
 
+    private static final String MAJORITY_GONE = "MajorityOfDisksGone";
     private static final String STATE_IS_NEW = "StateIsNew";
     private static final String STATE_WENT_BACK = "StateWentBack";
 
@@ -32,7 +33,7 @@ final class DataLossCondition {
     static void put(Conditions conditions, RingRiftCluster cluster, ClusterObservation seen) {
         majorityGone(cluster, seen)
                 .ifPresentOrElse(
-                        words -> conditions.put(TYPE, true, "MajorityOfDisksGone", words),
+                        words -> conditions.put(TYPE, true, MAJORITY_GONE, words),
                         () -> noMajorityGone(conditions, cluster, seen));
     }
 
@@ -82,7 +83,7 @@ final class DataLossCondition {
     static Optional<String> majorityGone(RingRiftCluster cluster, ClusterObservation seen) {
         Map<String, String> losses = seen.dataLoss();
         if (losses.isEmpty()) {
-            return StateCopies.majorityGone(cluster, seen);
+            return StateCopies.majorityGone(cluster, seen).or(() -> foundByFailedStep(cluster.knownStatus(), seen));
         }
         int next = cluster.getSpec().consensus().recoveryGeneration() + 1;
         // The way out that agents name besides is that of a cluster without an operator.
@@ -91,6 +92,18 @@ final class DataLossCondition {
                 + ClusterConditions.sentence(said)
                 + " Restore the old disks if they exist; otherwise raise spec.consensus.recoveryGeneration to " + next
                 + ", which recovers from the newest remaining log.");
+    }
+
+    /** The rollback switches Raft off, and its agents then stop reporting the loss. */
+    private static Optional<String> foundByFailedStep(RingRiftClusterStatus status, ClusterObservation seen) {
+        boolean stands = status.rollout() != null
+                && status.rollout().failure() != null
+                && lostState(status.replicatedState()).isEmpty()
+                && seen.voters().isEmpty();
+        return status.conditions().stream()
+                .filter(condition -> stands && MAJORITY_GONE.equals(condition.getReason()))
+                .map(Condition::getMessage)
+                .findFirst();
     }
 
     private static void put(Conditions conditions, RingRiftCluster cluster, Optional<LostState> state) {

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Condition;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.observation.StrandedGroup;
 import io.ringrift.operator.rollout.UnreachableMembers;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,8 +38,20 @@ final class MissingLeader {
                 ? ""
                 : " " + ClusterConditions.sentence(UnreachableMembers.describe(List.copyOf(reasons.keySet()), reasons));
         return Optional.of("No leader is elected." + members + " "
-                + Isolation.advice(seen, facts.cluster().getSpec().ports())
+                + removedVoters(facts)
+                        .or(() ->
+                                Isolation.advice(seen, facts.cluster().getSpec().ports()))
                         .orElse("An election needs a majority that runs, is connected and can write to its disks."));
+    }
+
+    private static Optional<String> removedVoters(Facts facts) {
+        ClusterObservation seen = facts.observation();
+        return StrandedGroup.find(
+                        seen.reports().stream()
+                                .flatMap(report -> report.raft().stream())
+                                .map(AgentReport.RaftPeer::voters),
+                        seen.members())
+                .map(group -> group.advice(facts.cluster().getSpec().workloadRef() != null) + ".");
     }
 
     /** A new cluster may wait long for its pods, so its first election is timed from when all its agents run. */

@@ -69,7 +69,7 @@ public record SuspensionPlanner(
         if (!status.hasUsedQueue() && !(status.holdsState() && hasAdoptedPods())) {
             return Optional.empty();
         }
-        List<String> voters = status.rollout().voters();
+        List<String> voters = decision.state().possibleVoters();
         return Optional.of(begun(voters.size(), StateCopies.atVoters(voters, cluster.getSpec(), seen)));
     }
 

@@ -22,6 +22,7 @@ import io.ringrift.operator.observation.SuspendedWork;
 import io.ringrift.operator.podupdate.Standings;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -45,6 +46,15 @@ final class SimulatedCluster {
 
     /** The voters that remember who held work, which a restart of the agent ends. */
     final Set<String> remembering = new HashSet<>();
+
+    /** The group as each log names it. A voter that is removed does not learn that. */
+    private final Map<String, Set<String>> groupOnDisk = new HashMap<>();
+
+    /** The members that run a Raft peer. Only a configured voter starts one, which is all that released agents ensure. */
+    private final Set<String> peers = new TreeSet<>();
+
+    /** The members whose next pod finds no node. */
+    final Set<String> unschedulable = new TreeSet<>();
 
     Set<String> group = new TreeSet<>();
     Optional<StatefulSet> workload = Optional.empty();
@@ -72,7 +82,13 @@ final class SimulatedCluster {
 
     void configure(String member, Running configuration) {
         if (runs(member)) {
+            boolean continues = runsPeer(member) && group.contains(member);
             agents.put(member, configuration);
+            if (runsRaft(member) && (continues || configuration.voters().contains(member))) {
+                peers.add(member);
+            } else {
+                peers.remove(member);
+            }
         }
     }
 
@@ -83,7 +99,10 @@ final class SimulatedCluster {
         workload.ifPresent(set -> {
             for (int ordinal = 0; ordinal < set.getSpec().getReplicas(); ordinal++) {
                 pods.computeIfAbsent(
-                        "demo-" + ordinal, name -> pod(name, set.getSpec().getTemplate()));
+                        "demo-" + ordinal,
+                        name -> unschedulable.contains(name)
+                                ? null
+                                : pod(name, set.getSpec().getTemplate()));
             }
         });
         adopted.ifPresent(set -> set.control(this));
@@ -97,7 +116,8 @@ final class SimulatedCluster {
         }
     }
 
-    private void replicate() {
+    /** Raft also works between an observation and the configuration that follows from it. */
+    void replicate() {
         Optional<Set<String>> wanted = agents.values().stream()
                 .filter(agent -> agent.modes().raftEnabled())
                 .findFirst()
@@ -107,14 +127,26 @@ final class SimulatedCluster {
             logs.addAll(group);
         }
         if (raftLeader().isPresent()) {
-            wanted.orElseThrow().stream().filter(this::runsRaft).forEach(voter -> {
-                group.add(voter);
-                logs.add(voter);
+            changeOneVoter(wanted.orElseThrow());
+            group.stream().filter(this::runsPeer).filter(logs::contains).forEach(voter -> {
+                remembering.add(voter);
+                groupOnDisk.put(voter, Set.copyOf(group));
             });
-            if (group.containsAll(wanted.get())) {
-                group.retainAll(wanted.get());
-            }
-            group.stream().filter(this::runsRaft).forEach(remembering::add);
+        }
+    }
+
+    private void changeOneVoter(Set<String> wanted) {
+        Optional<String> newcomer = wanted.stream()
+                .filter(voter -> runsPeer(voter) && !(group.contains(voter) && logs.contains(voter)))
+                .findFirst();
+        if (newcomer.isPresent()) {
+            group.add(newcomer.get());
+            logs.add(newcomer.get());
+        } else if (wanted.stream().allMatch(this::runsPeer)) {
+            group.stream()
+                    .filter(voter -> !wanted.contains(voter))
+                    .min(Comparator.comparing(voter -> runsPeer(voter) && logs.contains(voter)))
+                    .ifPresent(group::remove);
         }
     }
 
@@ -130,6 +162,7 @@ final class SimulatedCluster {
         }
         if (!volumes) {
             logs.remove(member);
+            groupOnDisk.remove(member);
         }
         pods.put(
                 member,
@@ -243,9 +276,13 @@ final class SimulatedCluster {
         return agents.containsKey(member) && agents.get(member).modes().raftEnabled();
     }
 
+    private boolean runsPeer(String member) {
+        return runsRaft(member) && peers.contains(member);
+    }
+
     private Optional<String> raftLeader() {
         List<String> running =
-                group.stream().filter(this::runsRaft).filter(logs::contains).toList();
+                group.stream().filter(this::runsPeer).filter(logs::contains).toList();
         return running.stream().findFirst().filter(any -> 2 * running.size() > group.size());
     }
 
@@ -286,7 +323,7 @@ final class SimulatedCluster {
         return new Standings(
                 raftLeader().isPresent() ? OptionalLong.of(100) : OptionalLong.empty(),
                 group.stream()
-                        .filter(voter -> runsRaft(voter) && logs.contains(voter))
+                        .filter(voter -> runsPeer(voter) && logs.contains(voter))
                         .collect(Collectors.toMap(voter -> voter, voter -> 100L)),
                 raftLeader().isPresent() ? group : Set.of());
     }
@@ -313,15 +350,25 @@ final class SimulatedCluster {
     }
 
     private AgentReport.RaftPeer peer(String member) {
-        boolean votes = group.contains(member) && logs.contains(member);
+        boolean votes = runsPeer(member) && logs.contains(member);
+        Set<String> configured = Set.copyOf(agents.get(member).voters());
+        Set<String> known = votes ? groupOnDisk.getOrDefault(member, group) : configured;
         OptionalLong index = votes ? OptionalLong.of(0) : OptionalLong.empty();
-        return Reports.peer(raftLeader().orElse(null), 1, group.toArray(String[]::new))
+        return Reports.peer(raftLeader().orElse(null), 1, known.toArray(String[]::new))
                 .with()
-                .available(raftLeader().isPresent())
+                .available(
+                        raftLeader().isPresent() && (runsPeer(member) ? votes && group.contains(member) : queueIsOn()))
                 .commitIndex(index)
                 .appliedIndex(index)
                 .group(Optional.of(GROUP).filter(any -> votes))
                 .holdsState(votes && written)
+                .dataLost(votes
+                        && raftLeader().isEmpty()
+                        && 2
+                                        * group.stream()
+                                                .filter(voter -> runsPeer(voter) && !logs.contains(voter))
+                                                .count()
+                                >= group.size())
                 .entries(64)
                 .build();
     }

@@ -75,6 +75,9 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
     /** The roll has been blocked for minutes. */
     boolean stalled;
 
+    /** Raft takes another step before the agents hear what was decided. */
+    boolean slow;
+
     private boolean watching;
 
     /** This lasts until the next plan, because a scale-in takes effect a step after it was planned. */
@@ -141,6 +144,9 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
         Plan plan = Plan.decide(observed);
         record(plan.status());
         ClusterModel model = observed.model();
+        if (slow) {
+            world.replicate();
+        }
         configureAgents(plan.disruptions().model(), plan);
         if (asked) {
             plan.budget()

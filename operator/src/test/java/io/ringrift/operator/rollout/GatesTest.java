@@ -206,7 +206,8 @@ class GatesTest {
                 Optional.empty(),
                 Duration.ZERO,
                 false,
-                false);
+                false,
+                List.of());
         return new Gates(Assignment.everybody(setting, 7), spec, reports).ask();
     }
 

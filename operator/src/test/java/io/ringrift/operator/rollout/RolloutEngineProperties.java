@@ -256,7 +256,9 @@ class RolloutEngineProperties {
                 return;
             }
             Move move = climbing.get();
-            boolean arrived = after.stage() == move.to()
+            boolean interrupted = after.move().isPresent() && !after.goesUp();
+            boolean arrived = !interrupted
+                    && after.stage() == move.to()
                     && after.voters().equals(move.voters())
                     && !(before.stage() == move.to() && before.voters().equals(move.voters()));
             Optional<Integer> step = climb(after)
@@ -304,7 +306,8 @@ class RolloutEngineProperties {
                     Optional.empty(),
                     returnWithin,
                     false,
-                    false);
+                    false,
+                    List.of());
         }
     }
 }

@@ -606,12 +606,14 @@ class RolloutEngineTest {
     }
 
     @Test
-    void aMajorityOfThemIsEnoughToBeginWith() {
+    void onlyADeadMinorityOfThemIsReplacedAtOnce() {
         script.settleAt(3);
         script.raftHasRun = true;
         script.target = 2;
         script.settleAt(2);
         script.voters = List.of("n-1", "n-2", "n-3");
+        assertThat(script.step().assignment().base().voters()).containsExactly("n-0", "n-1", "n-2");
+        script.absent = Map.of("n-0", "has no pod");
         assertThat(script.step().assignment().base()).isEqualTo(Setting.of(2, script.voters));
     }
 

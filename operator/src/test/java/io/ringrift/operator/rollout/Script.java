@@ -69,7 +69,8 @@ final class Script {
                 consent,
                 returnWithin,
                 false,
-                shortOfCpu);
+                shortOfCpu,
+                List.of());
     }
 
     Decision step() {

@@ -3,6 +3,7 @@ package io.ringrift.operator.rollout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +25,23 @@ class ShrunkWorkloadTest {
         script.settle();
         assertThat(script.agents.group()).containsExactly("n-0");
         assertThat(script.story).doesNotContain("RollbackStarted");
+    }
+
+    @Test
+    void votersThatWereRemovedWhileRaftWasOffAreNamedWithTheWayOut() {
+        script.raftHasRun = true;
+        script.target = 2;
+        script.settleAt(2);
+        script.nodes = List.of("n-0");
+        script.obeying = Set.of("n-0");
+        script.target = 3;
+        script.untilMessage("will not be retried");
+        assertThat(script.last.message()).contains("without n-1, n-2: scale the StatefulSet to 3 replicas");
+
+        script.nodes = List.of("n-2", "n-1", "n-0");
+        script.obeying = Set.copyOf(script.nodes);
+        script.settleAt(3);
+        assertThat(script.agents.group()).containsExactly("n-0");
     }
 
     @Test

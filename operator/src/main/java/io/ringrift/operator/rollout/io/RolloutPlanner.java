@@ -8,6 +8,7 @@ import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutSpec;
+import io.ringrift.operator.api.SuspensionStatus;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.TemplateDigest;
 import io.ringrift.operator.observation.AgentReport;
@@ -37,6 +38,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Puts the question to the roll-out's engine in its own words, and its answer into configuration documents. Pure. */
 public final class RolloutPlanner {
@@ -83,8 +85,13 @@ public final class RolloutPlanner {
     }
 
     private static RuntimeConfig config(ClusterModel model, long generation, Setting setting) {
+        // Agents refuse a voter that is no member. A recalled one becomes a member after it is recorded.
+        List<String> voters =
+                setting.voters().stream().filter(model.members()::contains).toList();
         return new RuntimeConfig(
-                generation, RuntimeConfig.keysAt(model, setting.modes(ladder(model)), setting.voters()));
+                generation,
+                RuntimeConfig.keysAt(
+                        model, setting.modes(ladder(model)), voters.isEmpty() ? setting.voters() : voters));
     }
 
     private static List<Modes> ladder(ClusterModel model) {
@@ -135,7 +142,11 @@ public final class RolloutPlanner {
                 consent.filter(any -> drill.isEmpty()),
                 Durations.parse(rollout.knownReturnWithin()),
                 drill.isPresent(),
-                seen.reports().stream().anyMatch(report -> report.cpuShortage().isPresent()));
+                seen.reports().stream().anyMatch(report -> report.cpuShortage().isPresent()),
+                Stream.ofNullable(cluster.knownStatus().suspension())
+                        .flatMap(suspension -> suspension.copies().stream())
+                        .map(SuspensionStatus.Copy::pod)
+                        .toList());
     }
 
     /** Nothing was handed out yet, or only stage 0 and too few agents ever came to elect a leader. */
