@@ -1,0 +1,61 @@
+package io.ringrift.e2e;
+
+import static org.awaitility.Awaitility.await;
+
+import io.ringrift.client.KeyValue;
+import io.ringrift.client.RingRiftException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Writes a new key five times a second, and remembers those that were acknowledged. */
+final class KeyWriter implements AutoCloseable {
+    private static final String PREFIX = "written-";
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private final Worker connection;
+    private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+    private int attempts;
+
+    KeyWriter(Worker connection) {
+        this.connection = connection;
+        var _ = thread.scheduleWithFixedDelay(this::write, 0, 200, TimeUnit.MILLISECONDS);
+    }
+
+    int acknowledged() {
+        return acknowledged.size();
+    }
+
+    void awaitKey() {
+        int before = acknowledged();
+        await("another key is acknowledged").atMost(PATIENCE).until(() -> acknowledged() > before);
+    }
+
+    /** The acknowledged keys that the cluster does not have. */
+    Set<String> lost() {
+        Set<String> lost = new TreeSet<>(acknowledged);
+        connection.client().keys().list(PREFIX).map(KeyValue::key).forEach(lost::remove);
+        return lost;
+    }
+
+    private void write() {
+        String key = PREFIX + attempts++;
+        try {
+            connection.client().keys().put(key, true);
+            acknowledged.add(key);
+        } catch (RingRiftException _) {
+            // Writes are refused while Raft is off, and only acknowledged keys must last.
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        connection.close();
+    }
+}

@@ -1,0 +1,220 @@
+package io.ringrift.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Edits of stage, modes, replicas and voters overlap. The cluster reaches the last one with every acknowledged key. */
+@OnKubernetes
+@Order(5)
+class VoterEditsIT {
+    private static final String NAME = "ring";
+    private static final Spec FIRST = new Spec(4, 3, 3, List.of(), "");
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final int EDITS = 6;
+
+    /** A walk mostly waits, so several share the machine. */
+    private static final int WALKS_AT_ONCE = 2;
+
+    @Test
+    void aChangeOfVotersIsRevertedTogetherWithTheStage(Kubernetes kubernetes, Release release) {
+        Spec first = new Spec(4, 1, 1, List.of(), "");
+        try (RingRift ring = RingRift.of(kubernetes, "voters-reverted", NAME, first.yaml(false))) {
+            awaitSpec(ring, first);
+            try (var writer = new KeyWriter(ring.worker(NAME + "-0"))) {
+                writer.awaitKey();
+                ring.apply(new Spec(4, 2, 1, List.of(1), "").yaml(false)).ok();
+                await("the commit step")
+                        .atMost(PATIENCE)
+                        .until(() -> ring.status().at("/rollout/step").asInt() == 2);
+                ring.apply(first.with(2, "").yaml(false)).ok();
+                await("stage 2")
+                        .atMost(PATIENCE)
+                        .until(() -> ring.status().path("stage").asInt() == 2);
+                assertThat(names(ring.status().at("/rollout/voters"))).contains(NAME + "-1");
+                finish(ring, first, false, writer);
+            }
+        }
+    }
+
+    /** Nothing is stored, so nothing keeps the voters' pods at stage 2. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("long")
+    void removedVotersAreBroughtBackAndMissingDisksAreDataLoss(
+            boolean volumes, Kubernetes kubernetes, Release release) {
+        Spec small = new Spec(4, 1, 1, List.of(), "");
+        try (RingRift ring = RingRift.of(kubernetes, "voters-removed-" + volumes, NAME, FIRST.yaml(volumes))) {
+            awaitSpec(ring, FIRST);
+            ring.apply(small.with(2, "").yaml(volumes)).ok();
+            await("the scale-in").atMost(PATIENCE).until(() -> ring.pods().size() == 1);
+            ring.apply(small.yaml(volumes)).ok();
+            if (!volumes) {
+                await().atMost(PATIENCE)
+                        .untilAsserted(() -> assertThat(ring.condition("DataLoss")
+                                        .path("message")
+                                        .asText())
+                                .contains("(ring-1, ring-2)", "recoveryGeneration to 1"));
+                ring.apply(small.with(4, "recoveryGeneration: 1, ").yaml(false)).ok();
+            }
+            awaitSpec(ring, small);
+            assertThat(ring.kubectl("get", "events", "--field-selector=reason=VotersRecalled")
+                            .ok())
+                    .contains("ring-1, ring-2");
+        }
+    }
+
+    /** {@code -Dringrift.voters.seed=N} is the first seed, and {@code -Dringrift.voters.walks=1} repeats only that. */
+    @Test
+    @Tag("long")
+    void seededWalksConvergeAndLoseNoKey(Kubernetes kubernetes, Release release) {
+        long first = Long.getLong("ringrift.voters.seed", 0);
+        try (ExecutorService threads = Executors.newFixedThreadPool(WALKS_AT_ONCE)) {
+            List<Future<?>> walks = LongStream.range(first, first + Long.getLong("ringrift.voters.walks", 10))
+                    .<Future<?>>mapToObj(seed -> threads.submit(() -> walk(kubernetes, seed)))
+                    .toList();
+            assertThat(walks).allSatisfy(walk -> assertThat(walk).succeedsWithin(PATIENCE.multipliedBy(3)));
+        }
+    }
+
+    private static void walk(Kubernetes kubernetes, long seed) {
+        var random = new SplittableRandom(seed);
+        boolean volumes = seed % 2 == 0;
+        List<Spec> specs = new ArrayList<>(List.of(FIRST));
+        try (RingRift ring = RingRift.of(kubernetes, "voters-" + seed, NAME, FIRST.yaml(volumes))) {
+            awaitSpec(ring, FIRST);
+            try (var writer = new KeyWriter(ring.worker(NAME + "-0"))) {
+                writer.awaitKey();
+                for (int edit = 0; edit < EDITS; edit++) {
+                    specs.add(next(specs, random));
+                    System.out.printf(
+                            "seed %d: %s meets \"%s\"%n",
+                            seed,
+                            specs.getLast(),
+                            ring.status().at("/rollout/message").asText());
+                    ring.apply(specs.getLast().yaml(volumes)).ok();
+                    aim(ring, random);
+                }
+                finish(ring, specs.getLast().with(4, ""), volumes, writer);
+                System.out.printf("seed %d converged with %d keys%n", seed, writer.acknowledged());
+            }
+        }
+    }
+
+    /** Lets the next edit meet a random moment of the prepare or the commit step, if one is under way. */
+    private static void aim(RingRift ring, SplittableRandom random) {
+        int step = 1 + random.nextInt(2);
+        await(ring.fullName() + " takes a step")
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(300))
+                .until(() -> {
+                    JsonNode resource = ring.resource();
+                    return isObserved(resource)
+                            && resource.at("/status/rollout/step").asInt(step) >= step;
+                });
+        await().pollDelay(Duration.ofMillis(random.nextInt(5_000))).until(() -> true);
+    }
+
+    private static Spec next(List<Spec> earlier, SplittableRandom random) {
+        Spec spec = earlier.getLast();
+        if (earlier.size() > 1 && random.nextInt(3) == 0) {
+            spec = earlier.get(random.nextInt(earlier.size() - 1));
+        } else {
+            int replicas = 2 + random.nextInt(4);
+            int voters = replicas < 3 || random.nextInt(4) == 0 ? 1 : 3;
+            List<Integer> named = random.ints(0, replicas)
+                    .distinct()
+                    .limit(voters)
+                    .sorted()
+                    .boxed()
+                    .toList();
+            spec = new Spec(spec.stage, replicas, voters, random.nextInt(4) == 0 ? List.of() : named, spec.modes);
+        }
+        return switch (random.nextInt(8)) {
+            case 0, 1 -> spec.with(random.nextInt(4), "");
+            case 2 -> spec.with(2, "shadow: true, ");
+            case 3 -> spec.with(4, "mode: bully, ");
+            case 4, 5 -> spec.with(4, "");
+            default -> spec;
+        };
+    }
+
+    private static void finish(RingRift ring, Spec last, boolean volumes, KeyWriter writer) {
+        ring.apply(last.yaml(volumes)).ok();
+        awaitSpec(ring, last);
+        writer.awaitKey();
+        assertThat(writer.lost()).as("the lost keys of %s", ring.fullName()).isEmpty();
+        assertThat(ring.kubectl("get", "events", "--field-selector=reason=DataLoss", "-o", "name")
+                        .ok())
+                .as("the DataLoss Events of %s", ring.fullName())
+                .isBlank();
+    }
+
+    private static void awaitSpec(RingRift ring, Spec spec) {
+        await(ring.fullName())
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(500))
+                .untilAsserted(() -> {
+                    JsonNode resource = ring.resource();
+                    JsonNode status = resource.path("status");
+                    assertThat(isObserved(resource)
+                                    && status.path("stage").asInt() == spec.stage
+                                    && status.path("phase").asText().equals("Stable")
+                                    && status.at("/consensus/source").asText().equals("raft")
+                                    && names(status.at("/consensus/voters")).equals(spec.voterNames())
+                                    && ring.pods().size() == spec.replicas)
+                            .as("%s is reached: %s", spec, status)
+                            .isTrue();
+                });
+    }
+
+    private static boolean isObserved(JsonNode resource) {
+        return resource.at("/status/observedGeneration").equals(resource.at("/metadata/generation"));
+    }
+
+    private static List<String> names(JsonNode array) {
+        return array.valueStream().map(JsonNode::asText).toList();
+    }
+
+    /**
+     * @param named the voters' ordinals; empty for the lowest ones
+     * @param modes further fields of {@code spec.consensus}, each followed by a comma
+     */
+    private record Spec(int stage, int replicas, int voters, List<Integer> named, String modes) {
+        Spec with(int otherStage, String otherModes) {
+            return new Spec(otherStage, replicas, voters, named, otherModes);
+        }
+
+        List<String> voterNames() {
+            return (named.isEmpty() ? IntStream.range(0, voters).boxed() : named.stream())
+                    .map(ordinal -> NAME + "-" + ordinal)
+                    .toList();
+        }
+
+        String yaml(boolean volumes) {
+            return """
+                    {stage: %d, replicas: %d, consensus: {%s%s}, %s agent: {resources: {requests: {cpu: 50m}}},
+                     rollout: {soak: 0s, verify: 2s, steps: ["100%%"]}}""".formatted(
+                            stage,
+                            replicas,
+                            modes,
+                            named.isEmpty() ? "voters: " + voters : "voterNames: " + voterNames(),
+                            volumes ? "storage: {size: 1Gi}," : "");
+        }
+    }
+}
