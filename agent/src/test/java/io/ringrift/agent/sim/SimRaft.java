@@ -155,6 +155,13 @@ final class SimRaft {
         host(node).ordersOrdered = simulation.nanos() + time.toNanos();
     }
 
+    /** The peer's present state reaches the core after this delay, ahead of all later reports. */
+    void delayReport(Simulation.Node node, Duration delay) {
+        SimPeer host = host(node);
+        host.reportsOrdered = simulation.nanos() + delay.toNanos();
+        simulation.report(node, delay, report(host));
+    }
+
     boolean hasLease(Simulation.Node node) {
         return rounds.hasLease(host(node));
     }

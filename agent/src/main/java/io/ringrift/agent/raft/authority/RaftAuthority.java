@@ -38,9 +38,10 @@ public final class RaftAuthority {
     private Optional<Duration> readySince = Optional.empty();
     private Optional<Long> acting = Optional.empty();
     private long handedOverTerm = -1;
+    private long claimedTerm = -1;
     private boolean hadState;
 
-    private record Reign(long term, long epoch, Duration begunAt) {}
+    private record Reign(long term, long epoch, Duration begunAt, boolean claimed) {}
 
     /** What is wanted of Raft's peer and of the other members. */
     public record Wanted(List<RaftOrder> orders, List<BullyEffect> messages) {}
@@ -73,7 +74,8 @@ public final class RaftAuthority {
             if (duty == Duty.RETURN_TO_BULLY) {
                 messages.addAll(bully.continueByBully(now));
             } else {
-                begin(duty, report, orders, messages, now);
+                begin(duty, report, orders, now);
+                messages.addAll(claim(report, now));
             }
             messages.addAll(lead(alone, report, now));
         }
@@ -96,31 +98,52 @@ public final class RaftAuthority {
     }
 
     /** Assigns itself a new epoch where it has none, or where that one cannot be had. */
-    private void begin(Duty duty, RaftReport report, List<RaftOrder> orders, List<BullyEffect> messages, Duration now) {
-        boolean overtaken = reign.filter(r -> report.epoch() >= r.epoch && !isApplied(r, report))
-                .isPresent();
-        boolean lost = reign.filter(r -> isApplied(r, report)).isPresent()
-                && bully.raftLeads() == 0
-                && !bully.raftClaimUnderWay();
+    private void begin(Duty duty, RaftReport report, List<RaftOrder> orders, Duration now) {
         if (reign.isEmpty()
                 ? duty == Duty.TAKE_OVER || (duty == Duty.LEAD && !isReplaced(report, now) && mayTakeOver(now))
-                : overtaken || lost || bully.raftClaimRefused() || bully.raftOvertaken()) {
+                : needsHigherEpoch(reign.get(), report)) {
             long known = Math.max(report.epoch(), bully.highestKnown());
             long epoch = Epochs.nextOfRaft(
                     followsOnALostGroup(report)
                             ? bully.skips().pastLostVoters(known)
                             : bully.skips().forAnyLeader(known));
-            reign = Optional.of(new Reign(report.term(), epoch, now));
+            reign = Optional.of(new Reign(report.term(), epoch, now, false));
             orders.add(beginOrder(report, epoch));
-            messages.addAll(bully.claimForRaft(epoch, now));
         } else {
             reign.filter(r -> !isApplied(r, report))
                     .filter(r -> now.minus(r.begunAt).compareTo(BEGIN_AGAIN) >= 0)
                     .ifPresent(r -> {
-                        reign = Optional.of(new Reign(r.term, r.epoch, now));
+                        reign = Optional.of(new Reign(r.term, r.epoch, now, r.claimed));
                         orders.add(beginOrder(report, r.epoch));
                     });
         }
+    }
+
+    private boolean needsHigherEpoch(Reign r, RaftReport report) {
+        boolean applied = isApplied(r, report);
+        if (!applied && report.epoch() >= r.epoch) {
+            return true;
+        }
+        if (!r.claimed) {
+            return applied && bully.highestKnown() >= r.epoch;
+        }
+        boolean lost = applied && bully.raftLeads() == 0 && !bully.raftClaimUnderWay();
+        return lost || bully.raftClaimRefused() || bully.raftOvertaken();
+    }
+
+    /**
+     * A term's first epoch is claimed at once, to keep a failover short. A later one waits until the log has it: after a pause, the peer
+     * may report a term that has ended, and a claim would then force the successor into a new epoch.
+     */
+    private List<BullyEffect> claim(RaftReport report, Duration now) {
+        Optional<Reign> due = reign.filter(r -> !r.claimed && (r.term != claimedTerm || isApplied(r, report)));
+        if (due.isEmpty()) {
+            return List.of();
+        }
+        Reign r = due.get();
+        claimedTerm = r.term;
+        reign = Optional.of(new Reign(r.term, r.epoch, r.begunAt, true));
+        return bully.claimForRaft(r.epoch, now);
     }
 
     /** Lock tokens skip whenever epochs have skipped since the log's last one. Those of a new cluster start at 1. */
@@ -150,7 +173,7 @@ public final class RaftAuthority {
     }
 
     private List<BullyEffect> lead(boolean alone, RaftReport report, Duration now) {
-        boolean mayBegin = reign.filter(r -> isApplied(r, report)).isPresent()
+        boolean mayBegin = reign.filter(r -> r.claimed && isApplied(r, report)).isPresent()
                 && !report.formerLeaseAge().isNegative();
         return mayBegin ? bully.leadForRaft(alone, now) : List.of();
     }
