@@ -93,10 +93,16 @@ class LeadCall(Running):
             if asyncio.current_task() is self.task if self.task else threading.get_ident() == self._thread:
                 self.interrupted = self.delivered = True
 
-    async def stop(self, on_stop: Callable[[], Any] | None, grace: float, fenced: bool) -> bool:
-        """Calls `on_stop`, then stops the function. Returns whether both have ended within the grace period."""
+    async def stop(
+        self,
+        on_stop: Callable[[], Any] | None,
+        grace: float,
+        fenced: bool,
+        safe_overtime: Callable[[], float] = lambda: 0.0,
+    ) -> bool:
+        """Calls `on_stop`, then stops the function. Returns whether both have ended in time."""
         grace, began = max(grace, _SHORTEST_GRACE), time.monotonic()
-        self.begin_stop(grace * 0.9)  # Killed processes need a moment to disappear.
+        self.begin_stop(grace * 0.9, safe_overtime)  # Killed processes need a moment to disappear.
         self._state.stopping = True
         asking = Running(on_stop or bool, name="ringrift-lead-stop", thread=self._on_stop_thread)
         asking.result.add_done_callback(_log_on_stop_failure)
@@ -109,7 +115,7 @@ class LeadCall(Running):
             await asyncio.wait([asking.result], timeout=grace / 2)
         self._state.interrupted = True
         await self.finish_stop(max(2 * POLL_SECONDS, began + min(ASK_SECONDS, grace / 4) - time.monotonic()))
-        await until(ended, began + grace)
+        await self._until_past(ended, began + grace)
         self.cut_short = self.has_clean_up() or not asking.ended
         for name, call in ("on_stop", asking), ("The leader function", self):
             if not call.ended:

@@ -71,7 +71,8 @@ class Tenure:
         self.superseded = False
         self._epoch: int | None = None
         self._start = 0.0
-        self._last = 0.0
+        self._fenced = fenced
+        self._last = self._last_unbroken = 0.0
         self._woke = self._recheck_until = -math.inf
 
     def heard(
@@ -91,6 +92,8 @@ class Tenure:
             if may_start:
                 self._start = min(self._start, earliest)
             self._last = asked
+            if not self.superseded:
+                self._last_unbroken = asked
         elif leader.epoch != self._epoch:
             self._epoch = None
         else:
@@ -107,6 +110,10 @@ class Tenure:
     def borrowed(self, now: float) -> float:
         """The seconds by which that question has delayed the stop. They count towards the grace period."""
         return max(0.0, min(now, self._end()) - max(self._woke, self._last + LOST_AFTER))
+
+    def safe_overtime(self, grace_began: float) -> float:
+        """For how long after its grace period a function may still run, because every successor waits or fences it."""
+        return math.inf if self._fenced else max(0.0, self._last_unbroken + LOST_AFTER - grace_began)
 
     def epoch(self, now: float) -> int | None:
         """Under which one may act now; None: one may not."""
@@ -311,9 +318,9 @@ class Lead(Generic[C]):
                 try:
                     await asyncio.wait([lost, call.failed], return_when=asyncio.FIRST_COMPLETED)
                 finally:
-                    stop = asyncio.create_task(
-                        call.stop(self.on_stop, self._grace - watch.tenure.borrowed(clock()), self.fenced)
-                    )
+                    borrowed = watch.tenure.borrowed(clock())
+                    overtime = partial(watch.tenure.safe_overtime, clock() - borrowed)
+                    stop = asyncio.create_task(call.stop(self.on_stop, self._grace - borrowed, self.fenced, overtime))
                     try:
                         # A deleted pod loses its leadership and gets SIGTERM at about the same time.
                         await outlast_cancellation(stop.done, partial(asyncio.wait, [stop]))

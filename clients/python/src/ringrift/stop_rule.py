@@ -51,6 +51,8 @@ class Stoppable(ABC):
         self.interrupted = self.delivered = self.terminated = False
         self._thread = 0
         self._inside = Interruptible()
+        self._put_off = 0.0
+        self._safe_overtime: Callable[[], float] = lambda: 0.0
 
     @property
     @abstractmethod
@@ -60,8 +62,10 @@ class Stoppable(ABC):
         """Where its thread is at the moment. None for a task, and after its end."""
         return None if self.task or self.ended else sys._current_frames().get(self._thread)
 
-    def begin_stop(self, seconds: float) -> None:
-        self._deadline = time.monotonic() + seconds
+    def begin_stop(self, seconds: float, safe_overtime: Callable[[], float] = lambda: 0.0) -> None:
+        """:param safe_overtime: by how many seconds the stop may end late, as far as is known at the moment"""
+        self._began, self._safe_overtime = time.monotonic(), safe_overtime
+        self._deadline = self._began + seconds
         self._halfway = self._deadline - seconds / 2
         self._near_end = self._deadline - max(2 * POLL_SECONDS, seconds / 20)
         self._asked_at = position(self._stack())
@@ -69,13 +73,25 @@ class Stoppable(ABC):
         # The processes that a clean-up starts after this are spared until it ends.
         self._to_terminate = self.processes.starts()
 
+    def overtime(self) -> float:
+        """The seconds by which all deadlines move. A clean-up must not lose the time for which its code was spared."""
+        return min(self._put_off, self._safe_overtime())
+
+    def is_past(self, deadline: float) -> bool:
+        """Whether a deadline and the overtime have passed."""
+        return time.monotonic() >= deadline + self.overtime()
+
+    async def _until_past(self, condition: Callable[[], bool], deadline: float) -> None:
+        await until(condition, deadline)
+        await until(lambda: self.is_past(deadline) or condition())
+
     async def finish_stop(self, patience: float) -> None:
         """Interrupts the code after `patience` seconds. Returns when it has ended with its processes, or time is up."""
         interrupt_at = time.monotonic() + patience
         while True:
             with suppress(asyncio.CancelledError):  # `asyncio.run` cancels all tasks, and then waits for them.
                 await until(lambda: self.ended or self.interrupted, interrupt_at)
-                await until(self._advance_stop, self._deadline)
+                await self._until_past(self._advance_stop, self._deadline)
                 await asyncio.sleep(0)  # A cancellation at the deadline still has to reach its task.
                 break
         self.processes.kill()
@@ -95,7 +111,7 @@ class Stoppable(ABC):
         call_in_thread(0, self._watch, deadline)
 
     def _watch(self, deadline: float) -> None:
-        while not self.ended and time.monotonic() < deadline:
+        while not self.ended and not self.is_past(deadline):
             time.sleep(POLL_SECONDS)
         polls = 0
         while not self.ended:
@@ -143,11 +159,13 @@ class Stoppable(ABC):
         if is_last_clean_up(statements := self._statements()):
             return True
         if self._is_ending():
-            if time.monotonic() < self._near_end:
+            later = min(self.readers.between_checks, self._near_end - self._began, self._safe_overtime())
+            if (now := time.monotonic()) < self._near_end + later:
+                self._put_off = now - self._began
                 return True
             log.warning(
                 "%s saw the request to stop, but its grace is nearly over. It is interrupted, so its clean-up may be "
-                "incomplete. Make it end sooner, or increase grace (for a lock, ttl).",
+                "incomplete. Make it return without sleeping again, or increase grace (for a lock, ttl).",
                 self.name,
             )
             return False

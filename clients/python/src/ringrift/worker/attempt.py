@@ -135,6 +135,9 @@ class Attempt:
             return
         self.must_end_by = min(self.must_end_by, time.monotonic() + kill_after)
         self._later(kill_after, self._kill)
+        self._interrupt()
+
+    def _interrupt(self) -> None:
         if not self._interrupted:
             self._interrupted = True
             self._later(_SLOW_TO_END_SECONDS, self._warn_of_delay)
@@ -161,7 +164,18 @@ class Attempt:
                 self.handler.name,
             )
             self._tell_children()
-            self.end(self._grace)
+            self._kill_after_overtime(time.monotonic() + self._grace)
+            self._interrupt()
+
+    def _kill_after_overtime(self, deadline: float) -> None:
+        overtime = self._overtime()
+        self._later(
+            deadline + overtime - time.monotonic(),
+            lambda: self._kill_after_overtime(deadline) if self._overtime() > overtime else self._kill(),
+        )
+
+    def _overtime(self) -> float:
+        return 0.0 if self.call is None else self.call.overtime()
 
     async def _run(self) -> Outcome:
         self._running = asyncio.create_task(self._execute())

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import gc
 import inspect
+import math
 import threading
 import time
 from collections.abc import Awaitable, Callable
@@ -119,7 +120,9 @@ class InlineExecution:
 
     def _begin_stop(self, patience: float, seconds: float) -> None:
         if self.call is not None and self._stopping is None:
-            self.call.begin_stop(seconds)
+            # A shutdown has a fixed end, but nobody waits for an attempt that is over.
+            overtime = 0.0 if self._work.over is None else math.inf
+            self.call.begin_stop(seconds, lambda: overtime)
             self._stopping = asyncio.create_task(self.call.finish_stop(patience))
 
     def kill(self) -> None:

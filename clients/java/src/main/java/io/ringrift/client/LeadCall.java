@@ -44,7 +44,10 @@ final class LeadCall {
         return Duration.ofNanos(System.nanoTime() - began);
     }
 
-    /** Calls {@code onStop} once, then interrupts the task and the jobs. Returns whether all have ended within the grace. */
+    /**
+     * Calls {@code onStop} once, then interrupts the task and the jobs. Returns whether all have ended in time.
+     * docs/internals/succession.md explains the overtime of code that has seen the stop.
+     */
     boolean stop(Optional<LeadTerm> jobs, Duration time) {
         Duration grace = Patience.longer(time, SHORTEST_GRACE);
         long asked = System.nanoTime();
@@ -59,13 +62,14 @@ final class LeadCall {
         terms.forEach(each -> each.interrupt(untilNearEnd));
         BooleanSupplier isIdle = () -> !onStop.isAlive() && terms.stream().allMatch(LeadTerm::isIdle);
         await(isIdle, untilNearEnd);
-        for (LeadTerm each : terms) {
-            if (each.interruptSpared()) {
-                Log.write(
-                        Level.WARNING,
-                        "The leader task saw isStopping(), but its grace is nearly over. It is interrupted, so its"
-                                + " clean-up may be incomplete. Make it end sooner, or increase the grace.");
-            }
+        long nearEnd = System.nanoTime();
+        BooleanSupplier isDue = () -> terms.stream()
+                .allMatch(each ->
+                        System.nanoTime() - nearEnd >= each.betweenChecks().toNanos());
+        await(() -> isIdle.getAsBoolean() || isDue.getAsBoolean() || !term.isSafeFor(grace.dividedBy(10)), grace);
+        if (interruptSpared(terms)) {
+            // The clean-up may begin only with this interrupt, so the grace begins again.
+            await(() -> isIdle.getAsBoolean() || !term.isSafeFor(POLL), grace);
         }
         boolean ended = await(isIdle, grace.minusNanos(System.nanoTime() - asked));
         if (!ended) {
@@ -75,6 +79,26 @@ final class LeadCall {
                             + " ms. Give blocking calls a timeout, or increase the grace.");
         }
         return ended;
+    }
+
+    /** The longest time that {@link #stop} takes. */
+    static Duration longestStop(Duration grace) {
+        return grace.multipliedBy(3);
+    }
+
+    /** Returns whether any spared thread was still running. */
+    private static boolean interruptSpared(List<LeadTerm> terms) {
+        boolean any = false;
+        for (LeadTerm each : terms) {
+            any |= each.interruptSpared();
+        }
+        if (any) {
+            Log.write(
+                    Level.WARNING,
+                    "The leader task saw isStopping(), but its grace is nearly over. It is interrupted, so its"
+                            + " clean-up may be incomplete. Make it return without sleeping again, or increase the grace.");
+        }
+        return any;
     }
 
     /** Interrupts a task that has outlived its grace twice more, in the background, and then gives up. */

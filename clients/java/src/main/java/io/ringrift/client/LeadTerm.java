@@ -2,16 +2,21 @@ package io.ringrift.client;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Threads and processes that run users' code during one unbroken leadership, and are stopped together. Thread-safe. */
 final class LeadTerm {
     private final LeaderWatch watch;
     private final Set<Thread> threads = new HashSet<>();
-    private final Set<Thread> sawEnd = new HashSet<>();
+    private final Map<Thread, Long> sawEndAt = new HashMap<>();
+    private final Set<List<StackTraceElement>> checks = new HashSet<>();
     private final Set<Thread> spared = new HashSet<>();
     private final Subprocesses processes = new Subprocesses();
+    private Duration betweenChecks = Duration.ZERO;
     private long finalEpoch;
     private boolean over;
     private boolean sparing = true;
@@ -60,16 +65,35 @@ final class LeadTerm {
 
     /** Answers users' code, which begins its clean-up next. A pending interrupt would break that, so it is put off. */
     synchronized boolean isStopping() {
-        if (over && hasEntered() && sawEnd.add(Thread.currentThread()) && sparing && Thread.interrupted()) {
-            spared.add(Thread.currentThread());
+        if (over && hasEntered() && sparing) {
+            Thread thread = Thread.currentThread();
+            long now = System.nanoTime();
+            if (sawEndAt.putIfAbsent(thread, now) == null && Thread.interrupted()) {
+                spared.add(thread);
+            }
+            if (checks.add(List.of(thread.getStackTrace())) && spared.contains(thread)) {
+                betweenChecks = Patience.longer(betweenChecks, Duration.ofNanos(now - sawEndAt.get(thread)));
+            }
         }
         return over;
+    }
+
+    /**
+     * How long a spared thread took from its first check to one at another place. A task that leaves its batch, sleeps,
+     * and then leaves its loop, begins its clean-up that much later.
+     */
+    synchronized Duration betweenChecks() {
+        return betweenChecks;
+    }
+
+    boolean isSafeFor(Duration time) {
+        return watch.isSafeAt(System.nanoTime() + time.toNanos());
     }
 
     /** Spares the threads that have seen the end, because they are cleaning up. */
     synchronized void interrupt(Duration killAfter) {
         for (Thread thread : threads) {
-            if (sawEnd.contains(thread)) {
+            if (sawEndAt.containsKey(thread)) {
                 spared.add(thread);
             } else {
                 thread.interrupt();

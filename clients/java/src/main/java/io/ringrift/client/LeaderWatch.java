@@ -27,6 +27,7 @@ final class LeaderWatch {
 
     private final Api agent;
     private final Duration grace;
+    private final boolean fenced;
     private final Optional<String> name;
     private final Tenure tenure;
     private final String task;
@@ -42,6 +43,7 @@ final class LeaderWatch {
     private LeaderWatch(Transport transport, Duration grace, boolean fenced, Optional<String> name) {
         this.agent = new Api(transport, Optional.empty(), PATIENCE);
         this.grace = grace;
+        this.fenced = fenced;
         this.name = name;
         this.task = "/leader/tasks/" + (fenced ? "fenced-" : "") + UUID.randomUUID() + "." + PROCESS;
         this.tenure = new Tenure(grace, fenced);
@@ -108,6 +110,11 @@ final class LeaderWatch {
 
     synchronized Duration borrowed() {
         return tenure.borrowed(System.nanoTime());
+    }
+
+    /** Whether a stopping task may still run at that time, because every successor waits longer or fences it. */
+    synchronized boolean isSafeAt(long nanoTime) {
+        return fenced || !tenure.trustedFor(nanoTime).plus(grace).isNegative();
     }
 
     synchronized OptionalLong epoch() {

@@ -158,7 +158,10 @@ public final class Leadership implements AutoCloseable {
         }
     }
 
-    /** Stops what runs, and waits for it for up to the grace. This node's agent may still lead. */
+    /**
+     * Stops what runs, and waits for it for up to the grace. Code that goes on after it saw {@link RingRift#isStopping}
+     * may get up to three times that. This node's agent may still lead.
+     */
     @Override
     public void close() {
         synchronized (this) {
@@ -167,7 +170,8 @@ public final class Leadership implements AutoCloseable {
                 control.interrupt();
             }
         }
-        Interrupts.deferred(() -> Threads.join(Set.of(control), grace.plusSeconds(2)));
+        Interrupts.deferred(
+                () -> Threads.join(Set.of(control), LeadCall.longestStop(grace).plusSeconds(2)));
         exitHook.remove();
     }
 

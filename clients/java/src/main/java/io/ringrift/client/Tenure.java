@@ -69,6 +69,11 @@ final class Tenure {
         return Duration.ofNanos(Math.max(0, Math.min(until - woke.orElse(until), until - end)));
     }
 
+    /** For how long the last answer of this unbroken leadership is still trusted. It is negative after that. */
+    Duration trustedFor(long now) {
+        return Duration.ofNanos(end - now);
+    }
+
     /** The epoch under which code may start now. */
     OptionalLong epoch(long now) {
         return !superseded && now - start >= 0 && now - end < 0 ? epoch : OptionalLong.empty();
