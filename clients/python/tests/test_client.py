@@ -106,7 +106,7 @@ def test_changes_begin_with_what_is_there(client: ringrift.Client) -> None:
     member, leader = itertools.islice(client.changes(), 2)
 
     assert isinstance(member, ringrift.Member) and (member.node_id, member.state) == ("n-0", "ALIVE")
-    assert isinstance(leader, ringrift.Leader) and leader.leader == "n-0"
+    assert isinstance(leader, ringrift.Leader) and leader.leader == "n-0" and leader.is_self
 
 
 def test_keys_that_change_are_told(client: ringrift.Client) -> None:

@@ -142,11 +142,17 @@ class AsyncClient:
         return read(Leader, await self.request("GET", "/leader", query={"lead": "false"}))
 
     def changes(self) -> AsyncIterator[Leader | Member]:
-        """The present leader and members, and then every change, without end."""
-        return changes.cluster_changes(self.transport)
+        """Every member, the leader, and then each change, without end. It waits until the agent has joined."""
+        return changes.ClusterFollower(self.transport).changes()
 
     def lock(
-        self, name: str, *, ttl: int | timedelta = 30, wait: Seconds | None = None, margin: Seconds | None = None
+        self,
+        name: str,
+        *,
+        ttl: int | timedelta = 30,
+        wait: Seconds | None = None,
+        margin: Seconds | None = None,
+        retry_for: Seconds = 30.0,
     ) -> AsyncLock:
         """A lock, for an `async with`. What that guards is cancelled when the lock is lost, and `LockLost` raised.
 

@@ -5,20 +5,28 @@ from __future__ import annotations
 import asyncio
 import json
 import logging
-from collections.abc import AsyncIterator
-from dataclasses import dataclass
+import math
+import time
+from collections.abc import AsyncGenerator, AsyncIterator
+from contextlib import aclosing
+from dataclasses import dataclass, replace
+from datetime import datetime, timezone
+from typing import Any
 
 import aiohttp
 
-from .errors import RingRiftError
+from .errors import NotReady, RingRiftError
 from .model import Leader, Member, read
-from .transport import Transport
+from .transport import ANSWER_SECONDS, Transport
 
 log = logging.getLogger("ringrift")
 
 # An agent sends a comment every 15 s.
 _SILENCE = 40.0
 _RECONNECT = 1.0
+_GONE = ("FAILED", "LEFT")
+_MISSING_FOR = 3.0
+_FAILURES_BEFORE_WARNING = 5
 
 
 @dataclass(frozen=True)
@@ -54,42 +62,126 @@ class EventReader:
         return None
 
 
-async def cluster_changes(transport: Transport) -> AsyncIterator[Leader | Member]:
-    """The present leader and members, and then every change of them. Goes on after whatever happens to agents and connections."""
-    reader = EventReader()
-    known: dict[str, object] = {}
-    failures = 0
-    while True:
-        headers = {"Last-Event-ID": reader.last_id} if reader.last_id else {}
-        try:
-            response = await transport.stream("/events", headers, _SILENCE)
-            async with response:
-                failures = 0
-                async for line in response.content:
-                    event = reader.line(line.decode(errors="replace").rstrip("\r\n"))
-                    change = _change(event) if event else None
-                    if change is not None and _differs(known, change):
+class ClusterFollower:
+    """Follows an agent's events, and completes them from its list of members."""
+
+    def __init__(self, transport: Transport) -> None:
+        self._transport = transport
+        self._reader = EventReader()
+        self._reported: dict[str, Member] = {}
+        self._leader: tuple[str | None, int] | None = None
+        self._listed: dict[str, Member] = {}
+        self._missing: set[str] = set()
+        self._agent: str | None = None
+        self._failures = 0
+
+    async def changes(self) -> AsyncIterator[Leader | Member]:
+        """The present members and leader, and then every change. It outlasts outages."""
+        while True:
+            headers = {"Last-Event-ID": self._reader.last_id} if self._reader.last_id else {}
+            try:
+                async with (
+                    await self._transport.stream("/events", headers, _SILENCE) as response,
+                    aclosing(self._read(response.content)) as changes,
+                ):
+                    async for change in changes:
                         yield change
-        except (RingRiftError, aiohttp.ClientError, asyncio.TimeoutError, OSError, ValueError) as error:
-            failures += 1
-            if failures == 5:
-                log.warning("Cannot read the event stream: %s. Retrying.", str(error).rstrip("."))
-        await asyncio.sleep(_RECONNECT)
+            except (RingRiftError, aiohttp.ClientError, asyncio.TimeoutError, OSError, ValueError) as error:
+                self._failures += 1
+                if self._failures == _FAILURES_BEFORE_WARNING:
+                    log.warning("Cannot read the event stream: %s. Retrying.", str(error).rstrip("."))
+            await asyncio.sleep(_RECONNECT)
+
+    async def _read(self, content: aiohttp.StreamReader) -> AsyncGenerator[Leader | Member, None]:
+        self._agent = None
+        compare_at = time.monotonic() + _MISSING_FOR if self._reported else math.inf
+        unread = b""
+        try:
+            if self._reported:
+                await self._meet_agent()
+            while not content.at_eof():
+                *lines, unread = (unread + await _read_until(content, compare_at)).split(b"\n")
+                for line in lines:
+                    event = self._reader.line(line.decode(errors="replace").rstrip("\r"))
+                    if event and (change := await self._change(event)):
+                        yield change
+                if time.monotonic() >= compare_at:
+                    for member in await self._departed():
+                        yield member
+                    compare_at = time.monotonic() + _MISSING_FOR if self._missing else math.inf
+        except RingRiftError:
+            self._reader = EventReader()  # An event may be lost, so the next stream has to begin with the whole state.
+            raise
+
+    async def _meet_agent(self) -> None:
+        """An agent that lists only itself may not have heard its peers yet. This then raises `NotReady`."""
+        await self._list()
+        if len(self._listed) <= 1:
+            await self._get("/health/ready")
+            await self._list()
+            if len(self._listed) > 1:
+                raise NotReady("The agent has only just joined its cluster.")
+        self._agent = (await self._get("/swim/instance"))["node_id"]
+        self._missing = self._reported.keys() - self._listed.keys()
+        self._failures = 0
+
+    async def _change(self, event: Event) -> Leader | Member | None:
+        """None unless the event is news. A stream that begins anew tells the present state once more."""
+        document = json.loads(event.data)
+        if event.name == "member":
+            return await self._member_change(read(Member, {**document, "since": document.get("at")}))
+        return await self._leader_change(read(Leader, document)) if event.name == "leader" else None
+
+    async def _member_change(self, member: Member) -> Member | None:
+        if self._agent is None:
+            await self._meet_agent()
+        if (listed := self._listed.get(member.node_id)) is None or listed.state != member.state:
+            await self._list()
+        before = self._reported.get(member.node_id)
+        listed = self._listed.get(member.node_id, before or member)
+        member = self._reported[member.node_id] = replace(member, address=listed.address, source=listed.source)
+        return None if before and (before.state, before.address) == (member.state, member.address) else member
+
+    async def _leader_change(self, leader: Leader) -> Leader | None:
+        if (leader.leader, leader.epoch) == self._leader:
+            return None
+        if self._leader is None and self._listed.keys() - self._reported.keys():
+            raise NotReady("The agent is still finding its peers.")  # The first leader comes after all members.
+        if self._agent and leader.leader:
+            await self._list()
+            listed = self._listed.get(leader.leader)
+            leader = replace(leader, address=listed.address if listed else None, is_self=leader.leader == self._agent)
+        self._leader = leader.leader, leader.epoch
+        return leader
+
+    async def _departed(self) -> list[Member]:
+        """A restarted agent finds its peers one by one, so a member is gone only if the list stays without it."""
+        await self._list()
+        before, self._missing = self._missing, self._reported.keys() - self._listed.keys()
+        if self._missing != before:
+            return []
+        gone, self._missing = [self._reported.pop(node) for node in sorted(before)], set()
+        now = datetime.now(timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+        return [replace(member, state="LEFT", since=now) for member in gone]
+
+    async def _list(self) -> None:
+        self._listed = {each["node_id"]: read(Member, each) for each in (await self._get("/members"))["members"]}
+        self._reported = {
+            node: it for node, it in self._reported.items() if node in self._listed or it.state not in _GONE
+        }
+
+    async def _get(self, path: str) -> Any:
+        return await self._transport.request("GET", path, timeout=ANSWER_SECONDS)
 
 
-def _change(event: Event) -> Leader | Member | None:
-    document = json.loads(event.data)
-    if event.name == "leader":
-        return read(Leader, document)
-    if event.name == "member":
-        return read(Member, {**document, "since": document.get("at")})
-    return None
-
-
-def _differs(known: dict[str, object], change: Leader | Member) -> bool:
-    """A stream that begins anew tells the present state once more."""
-    name = f"member {change.node_id}" if isinstance(change, Member) else "leader"
-    state = change.state if isinstance(change, Member) else (change.leader, change.epoch)
-    before = known.get(name)
-    known[name] = state
-    return state != before
+async def _read_until(content: aiohttp.StreamReader, deadline: float) -> bytes:
+    """Returns nothing if nothing has come by the deadline."""
+    if deadline == math.inf:
+        return await content.readany()
+    reading = asyncio.create_task(content.readany())
+    try:
+        await asyncio.wait([reading], timeout=deadline - time.monotonic())
+        return reading.result() if reading.done() else b""
+    finally:
+        reading.cancel()
+        await asyncio.wait([reading])

@@ -147,10 +147,12 @@ class Client:
         return self._portal.call(lambda it: it.leader())
 
     def changes(self) -> Iterator[Leader | Member]:
-        """The present leader and members, and then every change, without end."""
+        """Every member, the leader, and then each change, without end. It waits until the agent has joined."""
         return Blocking(self._portal, _itself).each(lambda it: it.changes())
 
-    def lock(self, name: str, *, ttl: int | timedelta = 30, wait: Seconds | None = None) -> Lock:
+    def lock(
+        self, name: str, *, ttl: int | timedelta = 30, wait: Seconds | None = None, retry_for: Seconds = 30.0
+    ) -> Lock:
         """A lock, for a `with`. When it is lost, `Interrupted` is raised inside, and `LockLost` comes out.
 
         :param ttl: seconds for which it outlives this process

@@ -82,6 +82,10 @@ def is_from_proxy(error: BaseException) -> bool:
     )
 
 
+def _with_token(headers: Mapping[str, str], token: str | None) -> Mapping[str, str]:
+    return {**headers, "Authorization": f"Bearer {token}"} if token else headers
+
+
 def segment(text: str) -> str:
     """A name as part of a path."""
     return quote(text, safe="")
@@ -239,6 +243,8 @@ class Transport:
         """
         limits = aiohttp.ClientTimeout(total=None, sock_connect=_CONNECT_SECONDS, sock_read=silence)
         url = await self.endpoints.url()
+        token = await self.endpoints.token()
+        headers = _with_token(headers, token)
         try:
             response = await (await self._open()).get(url + path, headers=headers, timeout=limits, **self._route())
             if response.status == 200 and response.content_type not in ("text/html", "application/json"):
@@ -247,7 +253,7 @@ class Transport:
                 content = await response.read()
         except (aiohttp.ClientError, asyncio.TimeoutError, OSError) as error:
             raise self._failed(url, _unreachable(self.endpoints.shown(url), error)) from error
-        raise self._failed(url, self._refusal(response, content, url, None))
+        raise self._failed(url, self._refusal(response, content, url, token))
 
     def _route(self) -> dict[str, Any]:
         """Agents never redirect. Following a proxy's redirect would take its login page for the answer."""
@@ -291,7 +297,7 @@ class Transport:
     ) -> Any:
         url = await self.endpoints.url()
         token = await self.endpoints.token()
-        sent = {**headers, "Authorization": f"Bearer {token}"} if token else headers
+        sent = _with_token(headers, token)
         limits = aiohttp.ClientTimeout(total=within, sock_connect=_CONNECT_SECONDS)
         try:
             async with (await self._open()).request(

@@ -1,0 +1,41 @@
+"""The stream of the leader and the members, at agents that start and restart."""
+
+import asyncio
+from pathlib import Path
+
+import pytest
+
+from ringrift import AsyncClient, Leader, Member
+
+from .agents import TOKEN, Cluster, until
+
+
+@pytest.mark.agents
+def test_changes_wait_for_the_join_and_notice_who_went_during_a_restart(tmp_path: Path) -> None:
+    other, own = Cluster(tmp_path, 2, stage=0).agents
+    own._environment["RINGRIFT_PROTECT_READS"] = "true"
+
+    async def follow() -> None:
+        own.start()
+        until("the agent answers", lambda: own.get("/health/live"))
+        other.start()
+        changes = AsyncClient(own.url, token=TOKEN).changes()
+        for agent in (other, own):
+            member = await anext(changes)
+            assert isinstance(member, Member)
+            assert (member.node_id, member.state, f"http://{member.address}") == (agent.node, "ALIVE", agent.url)
+        leader = await anext(it async for it in changes if isinstance(it, Leader) and it.leader)
+        assert leader.address and leader.is_self == (leader.leader == own.node)
+
+        own.kill()
+        other.kill()
+        del own._environment["RINGRIFT_PEERS"], own._environment["RAFT_VOTERS"]
+        own.start()
+        gone = await anext(it async for it in changes if isinstance(it, Member))
+        assert (gone.node_id, gone.state) == (other.node, "LEFT")
+
+    try:
+        asyncio.run(asyncio.wait_for(follow(), 90))
+    finally:
+        own.kill()
+        other.kill()
