@@ -159,8 +159,9 @@ class AsyncClient:
         :param ttl: seconds for which it outlives this process
         :param wait: seconds to wait for it; None: as long as it takes
         :param margin: how many seconds before its end it counts as lost; None: a tenth of `ttl`
+        :param retry_for: seconds for which a limited wait goes on while no agent can answer
         """
-        return AsyncLock(self.transport, name, ttl, wait, margin)
+        return AsyncLock(self.transport, name, ttl, wait, margin, retry_for)
 
     async def lead(
         self,

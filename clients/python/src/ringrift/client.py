@@ -157,8 +157,9 @@ class Client:
 
         :param ttl: seconds for which it outlives this process
         :param wait: seconds to wait for it; None: as long as it takes
+        :param retry_for: seconds for which a limited wait goes on while no agent can answer
         """
-        return Lock(self._portal, name, ttl, wait)
+        return Lock(self._portal, name, ttl, wait, retry_for)
 
     def lead(
         self,
@@ -292,11 +293,13 @@ class Lock:
     :ivar token: the fencing token, higher than all earlier ones; send it to the resource that the lock protects
     """
 
-    def __init__(self, portal: _Portal, name: str, ttl: int | timedelta, wait: Seconds | None) -> None:
+    def __init__(
+        self, portal: _Portal, name: str, ttl: int | timedelta, wait: Seconds | None, retry_for: Seconds = 30.0
+    ) -> None:
         self.name = name
         self.token = 0
         self._portal = portal
-        self._make = partial(AsyncClient.lock, name=name, ttl=ttl, wait=wait)
+        self._make = partial(AsyncClient.lock, name=name, ttl=ttl, wait=wait, retry_for=retry_for)
         self._lock = self._make(portal.inside)
         self._block: Block | None = None
 

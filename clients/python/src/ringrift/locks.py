@@ -25,6 +25,8 @@ log = logging.getLogger("ringrift")
 
 _LONGEST_WAIT = 20
 _MOMENT_SECONDS = 0.1
+# Even a single attempt needs time for its answer.
+_SHORTEST_RETRY = 0.5
 _STALLED = (
     "It was not renewed in time, because the process was paused, or a call blocked the event loop or held the GIL. "
     "Increase ttl, or in async code run blocking calls with asyncio.to_thread."
@@ -48,11 +50,13 @@ class AsyncLock:
         ttl: int | timedelta = 30,
         wait: float | timedelta | None = None,
         margin: float | timedelta | None = None,
+        retry_for: float | timedelta = 30.0,
     ) -> None:
         """
         :param ttl: seconds for which it outlives its holder's last renewal, from 1 to 86,400
         :param wait: seconds to wait for it; None: as long as it takes
         :param margin: how many seconds before its end it counts as lost; None: a tenth of `ttl`
+        :param retry_for: seconds for which a limited wait goes on while no agent can answer
         """
         ttl = math.ceil(to_seconds("ttl", ttl))
         if not 1 <= ttl <= 86_400:
@@ -65,6 +69,7 @@ class AsyncLock:
         self._ttl = ttl
         self._wait = None if wait is None else to_seconds("wait", wait)
         self._margin = ttl / 10 if margin is None else to_seconds("margin", margin)
+        self._retry_for = max(_SHORTEST_RETRY, to_seconds("retry_for", retry_for))
         # Another one for every lock that is taken: nobody shares it, not even within this process.
         self._owner = ""
         self._clock: Callable[[], float] = time.monotonic
@@ -137,7 +142,7 @@ class AsyncLock:
                 # It was granted at some time since then; only what is asked for now says until when it is held.
                 # An unlimited wait must outlast an outage, so it acquires the lock again instead of failing.
                 with suppress(RingRiftError) if self._wait is None else suppress(NotOwner, NotFound):
-                    await self._renew(within=self._ttl)
+                    await self._renew(within=self._ttl if self._wait is None else min(self._ttl, self._retry_for))
                     break
         except asyncio.CancelledError:
             await asyncio.shield(self._give_up(self._owner))
@@ -219,7 +224,7 @@ class AsyncLock:
         if wait:
             body["wait_seconds"] = wait
         try:
-            held = await self._ask("acquire", body, timeout=None if self._wait is None else wait + 30.0)
+            held = await self._ask("acquire", body, timeout=None if self._wait is None else wait + self._retry_for)
         except Locked:
             if last:
                 raise

@@ -36,6 +36,7 @@ from .errors import (
     TooManyRequests,
     Unauthorized,
 )
+from .resolver import Resolver
 from .settings import Settings
 from .tokens import is_revoked
 from .values import encode
@@ -63,10 +64,13 @@ _TOO_LARGE = (413, 414, 431)
 _TRANSIENT = (AgentUnreachable, NoQuorum, NotReady, OutcomeUnknown, Overloaded, TooManyRequests)
 
 
-async def _close_with_loop(session: aiohttp.ClientSession) -> AsyncIterator[None]:
+async def _close_with_loop(session: aiohttp.ClientSession, resolver: Resolver) -> AsyncIterator[None]:
     """An event loop closes its suspended generators before it ends."""
-    async with session:
-        yield
+    try:
+        async with session:
+            yield
+    finally:
+        await resolver.close()
 
 
 @functools.cache
@@ -282,13 +286,16 @@ class Transport:
             for ended in [other for other in self._sessions.copy() if other.is_closed()]:
                 self._sessions.pop(ended, None)
             tls = self.tls or self.settings.trust.context()
-            connector = aiohttp.TCPConnector(limit=0, keepalive_timeout=_IDLE_SECONDS, ssl=tls or True)
+            resolver = Resolver()
+            connector = aiohttp.TCPConnector(
+                limit=0, keepalive_timeout=_IDLE_SECONDS, ssl=tls or True, resolver=resolver
+            )
             session = aiohttp.ClientSession(
                 connector=connector, cookie_jar=aiohttp.DummyCookieJar(), headers={"Content-Type": "application/json"}
             )
             # aiohttp would repeat PUT and DELETE by itself, even those that have no Idempotency-Key.
             session._retry_connection = False
-            await anext(closing := _close_with_loop(session))
+            await anext(closing := _close_with_loop(session, resolver))
             self._sessions[loop] = session, closing
         return self._sessions[loop][0]
 

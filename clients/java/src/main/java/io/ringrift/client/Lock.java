@@ -71,7 +71,7 @@ public final class Lock implements AutoCloseable {
                 if (!refused.is("LOCKED")) {
                     throw refused;
                 }
-                if (wait.isPresent() && left.compareTo(Duration.ZERO) <= 0) {
+                if (wait.isPresent() && left.compareTo(Duration.ofNanos(System.nanoTime() - asked)) <= 0) {
                     return Optional.empty();
                 }
             } catch (CancellationException interrupted) {
@@ -88,7 +88,8 @@ public final class Lock implements AutoCloseable {
     /** An unlimited wait must outlast an outage, so it acquires the lock again instead of failing. */
     private boolean confirm(boolean unlimited) {
         try {
-            return renew(ttl);
+            boolean isHurried = !unlimited && api.patience().total().compareTo(ttl) < 0;
+            return isHurried ? renew(api.patience()) : renew(ttl);
         } catch (RingRiftException failure) {
             if (unlimited) {
                 return false;
@@ -212,9 +213,13 @@ public final class Lock implements AutoCloseable {
 
     /** @return false: it is held no more */
     private boolean renew(Duration within) {
+        return renew(new Patience(within, within.dividedBy(3)));
+    }
+
+    private boolean renew(Patience patience) {
         long asked = System.nanoTime();
         try {
-            new Locks(api.with(new Patience(within, within.dividedBy(3)))).renew(lease);
+            new Locks(api.with(patience)).renew(lease);
             since = asked;
             return true;
         } catch (ApiException refused) {

@@ -7,10 +7,12 @@ import java.util.Optional;
 /**
  * The cluster's locks, step by step. {@link RingRift#lock} takes these steps by itself. Safe for use by several threads.
  *
- * <p>{@link RingRift} lists what every call may throw; only refusals particular to a method are named here. Durations are sent in whole
- * seconds, rounded up.
+ * <p>{@link RingRift} lists what every call may throw; only refusals particular to a method are named here. A time to live is sent in
+ * whole seconds, rounded up.
  */
 public final class Locks {
+    private static final Duration POLL = Duration.ofMillis(50);
+
     private final Api api;
 
     Locks(Api api) {
@@ -27,6 +29,23 @@ public final class Locks {
      * @throws ApiException {@code LOCKED}: somebody else holds it; the details name the owner
      */
     public Lease acquire(String name, String owner, Duration ttl, Duration wait) {
+        long began = System.nanoTime();
+        // An agent waits for whole seconds only, so the last fraction is polled.
+        Duration whole = Duration.ofSeconds(wait.plus(POLL).toMillis() / 1000);
+        for (Duration held = whole; ; held = Duration.ZERO) {
+            try {
+                return request(name, owner, ttl, held);
+            } catch (ApiException refused) {
+                Duration left = wait.minusNanos(System.nanoTime() - began);
+                if (!refused.is("LOCKED") || wait.equals(whole) || left.isNegative()) {
+                    throw refused;
+                }
+                Transport.sleep(Patience.shorter(POLL, left), "the wait for the lock " + name);
+            }
+        }
+    }
+
+    private Lease request(String name, String owner, Duration ttl, Duration wait) {
         ObjectNode body = Json.object()
                 .put("owner", owner)
                 .put("ttl_seconds", Json.seconds(ttl))

@@ -187,7 +187,8 @@ public final class RingRift {
     }
 
     /**
-     * Waits for a lock up to a limit.
+     * Waits for a lock up to a limit. While no agent can answer, the call goes on for {@link Builder#retryFor} beyond
+     * that limit, and then throws. So give a request handler a client with a short {@code retryFor}.
      *
      * @param ttl as {@link #lock(String, Duration)} has it
      * @return empty: somebody else held it all the time

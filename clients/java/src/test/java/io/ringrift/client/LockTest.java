@@ -122,6 +122,20 @@ class LockTest {
     }
 
     @Test
+    void aFractionOfASecondIsNotRoundedUp() throws IOException {
+        Duration wait = Duration.ofMillis(300);
+        try (StubAgent agent = StubAgent.inTurn(Answer.refused(409, "LOCKED"))) {
+            RingRift client = client(agent);
+            long began = System.nanoTime();
+
+            assertThat(client.tryLock("shard", Duration.ofSeconds(30), wait)).isEmpty();
+            assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(wait);
+            assertThat(agent.asked())
+                    .allMatch(asked -> asked.body().path("wait_seconds").asInt() == 0);
+        }
+    }
+
+    @Test
     void whatSomebodyElseHoldsIsNotWaitedForLongerThanAsked() throws IOException {
         try (StubAgent agent = StubAgent.inTurn(Answer.refused(409, "LOCKED"))) {
             assertThat(client(agent).tryLock("shard", Duration.ofSeconds(30), Duration.ZERO))
