@@ -36,6 +36,7 @@ class OperatorArchitectureTest {
         "io.ringrift.operator.rollout.soak",
         "io.ringrift.operator.secrets",
         "io.ringrift.operator.status",
+        "io.ringrift.operator.status.memory",
         "io.ringrift.operator.status.pods",
         "io.ringrift.operator.storage",
         "io.ringrift.operator.suspension",

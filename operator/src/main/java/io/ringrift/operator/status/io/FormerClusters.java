@@ -13,7 +13,7 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.kube.LifecycleSource;
 import io.ringrift.operator.kube.Refusals;
 import io.ringrift.operator.logging.LoggerNames;
-import io.ringrift.operator.status.FormerCluster;
+import io.ringrift.operator.status.memory.FormerCluster;
 import io.vertx.core.json.JsonObject;
 import java.lang.System.Logger.Level;
 import java.net.HttpURLConnection;

@@ -1,4 +1,4 @@
-package io.ringrift.operator.status;
+package io.ringrift.operator.status.memory;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;

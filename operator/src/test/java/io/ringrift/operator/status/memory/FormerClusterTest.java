@@ -1,4 +1,4 @@
-package io.ringrift.operator.status;
+package io.ringrift.operator.status.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

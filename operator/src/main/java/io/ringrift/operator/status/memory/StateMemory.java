@@ -1,4 +1,4 @@
-package io.ringrift.operator.status;
+package io.ringrift.operator.status.memory;
 
 import io.ringrift.operator.api.LogPosition;
 import io.ringrift.operator.api.ReplicatedStateStatus;

@@ -1,4 +1,4 @@
-package io.ringrift.operator.status;
+package io.ringrift.operator.status.memory;
 
 import static io.ringrift.operator.observation.Reports.healthy;
 import static io.ringrift.operator.observation.Reports.three;
