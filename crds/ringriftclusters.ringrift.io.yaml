@@ -81,9 +81,9 @@ spec:
                 description: "The sidecar's image, resources and log level."
                 properties:
                   image:
-                    description: "The agent's image. Default: the operator's image\
-                      \ when this cluster's first agent started. Upgrading the operator\
-                      \ does not change it."
+                    description: "The agent's image. Default: the chart's agent.image\
+                      \ at the time when this cluster's first agent started. Upgrading\
+                      \ the operator does not change it."
                     maxLength: 500
                     minLength: 1
                     type: "string"
@@ -4916,6 +4916,28 @@ spec:
                 - "Stable"
                 - "Verifying"
                 type: "string"
+              placement:
+                description: "Attempts to separate voters. Present while some share\
+                  \ a node or a zone."
+                properties:
+                  moves:
+                    description: "The last moves of a voter that have gained nothing\
+                      \ so far, newest first."
+                    items:
+                      properties:
+                        nodes:
+                          description: "Digest of the nodes that could take a voter."
+                          type: "string"
+                        spread:
+                          description: "The number of different nodes plus that of\
+                            \ different zones, before the move."
+                          type: "integer"
+                        time:
+                          description: "When the move was tried."
+                          type: "string"
+                      type: "object"
+                    type: "array"
+                type: "object"
               protectReadsByDefault:
                 description: "True if reads are protected while spec.security.protectReads\
                   \ is unset."

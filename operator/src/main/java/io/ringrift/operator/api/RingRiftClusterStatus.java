@@ -52,6 +52,9 @@ public record RingRiftClusterStatus(
                 "The members that should be replaced, removed or updated, and what they wait for. At most 20.")
         List<DisruptionStatus> disruptions,
 
+        @JsonPropertyDescription("Attempts to separate voters. Present while some share a node or a zone.")
+        PlacementStatus placement,
+
         @JsonPropertyDescription("The work and pods that are waiting while the queue is suspended.")
         SuspensionStatus suspension,
 

@@ -25,13 +25,23 @@ record Drain(DrainView view, RollPod pod, String reason, Instant since, Optional
     private static final Duration CORDON_DELAY = Duration.ofSeconds(30);
 
     static Drain of(DrainView view, RollPod pod, String reason, Optional<DrainingPod> recorded) {
-        Instant since = recorded.map(DrainingPod::since).map(Instant::parse).orElseGet(() -> nextSecond(view.now()));
+        // The time that a move has waited does not count towards the deadline of a roll or drain that follows it.
+        boolean hasDeadline = view.finishWithin().isPresent() && !isMove(pod, reason);
+        Instant since = recorded.filter(known -> !hasDeadline || known.deadline() != null)
+                .map(DrainingPod::since)
+                .map(Instant::parse)
+                .orElseGet(() -> nextSecond(view.now()));
         // The cordon has expired while no operator ran. Work that the pod took meanwhile gets its full time.
         Optional<Instant> later = view.queue()
                 .heldBy(pod.name())
                 .map(HeldWork::since)
                 .filter(began -> isCordoned(view, pod) && began.isAfter(since.plus(CORDON_DELAY)));
         return new Drain(view, pod, reason, later.map(Drain::nextSecond).orElse(since), recorded);
+    }
+
+    /** Nobody has asked for a better placement, so it waits for a job however long that takes. */
+    private static boolean isMove(RollPod pod, String reason) {
+        return reason.equals(DrainingPod.REPLACEMENT) && !pod.outdated();
     }
 
     private static Instant nextSecond(Instant time) {
@@ -48,12 +58,13 @@ record Drain(DrainView view, RollPod pod, String reason, Instant since, Optional
         // The warning that a job gets on a terminating node waits for nothing.
         return view.toVacate().get(pod.name()) == NodeState.TERMINATING
                 ? Optional.of(since.minusSeconds(1))
-                : view.finishWithin().map(since::plus);
+                : view.finishWithin().filter(any -> !isMove(pod, reason)).map(since::plus);
     }
 
     /** Whether it may hold work and has time left for it. */
     boolean isFinishing() {
-        return deadline().isPresent() && new JobHold(view.mayBeBusy(pod), deadline()).keepsPod(view.now());
+        return (deadline().isPresent() || isMove(pod, reason))
+                && new JobHold(view.mayBeBusy(pod), deadline()).keepsPod(view.now());
     }
 
     /** Whether it may go: its work is done or not waited for, and it cannot have taken more since that was seen. */
@@ -85,7 +96,9 @@ record Drain(DrainView view, RollPod pod, String reason, Instant since, Optional
         if (!isFinishing()) {
             return Optional.of(pod.name() + " is being cordoned");
         }
-        String until = " until " + deadline().orElseThrow() + " (spec.work.finishWithin)";
+        String until = deadline()
+                .map(time -> " until " + time + " (spec.work.finishWithin)")
+                .orElse(" without a deadline");
         if (view.queue() instanceof QueueObservation.Unreadable unreadable) {
             return Optional.of(pod.name() + " is kept" + until
                     + ", because the work queue cannot tell whether it is idle: " + unreadable.reason());

@@ -2,7 +2,9 @@ package io.ringrift.operator.reconcile;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.ringrift.operator.api.PlacementStatus;
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.disruption.DisruptionPlan;
 import io.ringrift.operator.disruption.DisruptionPlanner;
 import io.ringrift.operator.disruption.DisruptionView;
@@ -11,7 +13,6 @@ import io.ringrift.operator.events.EventRecorder;
 import io.ringrift.operator.injection.RootAgent;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Obstacle;
-import io.ringrift.operator.podupdate.MisplacedVoter;
 import io.ringrift.operator.podupdate.Placement;
 import io.ringrift.operator.podupdate.io.PodRoller;
 import io.ringrift.operator.podupdate.io.VoterMoves;
@@ -42,11 +43,13 @@ record PodActor(
      * @param unpatched why a pod or an adopted workload could not be patched
      * @param nextPatch when another patch may be due
      * @param placement where Raft's voters run; empty if Raft does not decide
+     * @param moves null if there is nothing to record
      */
     record Result(
             Optional<Obstacle> unpatched,
             Optional<Duration> nextPatch,
             Optional<Placement> placement,
+            PlacementStatus moves,
             DisruptionPlan planned,
             DisruptionActor.Result done) {}
 
@@ -77,16 +80,18 @@ record PodActor(
         Optional<Placement> placement = Optional.of(plan.budget().electorate().electors())
                 .filter(any -> plan.pods().raft())
                 .map(voters -> voterMoves.locate(voters, observed.seen()));
-        Optional<MisplacedVoter> misplaced = placement
+        RingRiftClusterStatus recorded = observed.cluster().knownStatus();
+        Optional<VoterMoves.Proposal> misplaced = placement
                 .filter(any -> ours)
-                .flatMap(known -> voterMoves.find(model, known, observed.seen().leader()));
+                .flatMap(known ->
+                        voterMoves.find(model, recorded, known, observed.seen().leader()));
         DisruptionView view = plan.disruptions()
                 .with()
                 .model(plan.disruptions().model().with(observer.ownWorkload(observed.cluster(), context)))
                 .pods(ClusterObserver.pods(context))
                 .queue(disruptions.queues().latest(observed.id()))
                 .memory(disruptions.roller().memory(observed.id(), plan.pods()))
-                .misplaced(misplaced)
+                .misplaced(misplaced.map(VoterMoves.Proposal::voter))
                 .mountsExist(ClusterObjects.lacksNothing(model, objects.obstacles()))
                 .now(clock.instant())
                 .build();
@@ -95,14 +100,19 @@ record PodActor(
         DisruptionActor.Result done =
                 disruptions.apply(observed.id(), model.spec().knownWork(), planned, news -> {
                     events.publish(observed.cluster(), news);
-                    if (misplaced.isPresent() && news.reason().equals(PodRoller.EVICTED)) {
-                        voterMoves.moved(model, placement.orElseThrow());
+                    if (misplaced.isPresent()
+                            && !planned.progress().underWay()
+                            && news.reason().equals(PodRoller.EVICTED)) {
+                        voterMoves.moved(model, misplaced.get().move());
                     }
                 });
         observed.foreign()
                 .filter(any -> planned.injection().isEmpty())
                 .flatMap(workload -> RootAgent.in(model, workload))
                 .ifPresent(root -> events.publishOnce(observed.cluster(), root.warning()));
-        return new Result(done.obstacle().or(() -> unpatched), patches.recheck(), placement, planned, done);
+        PlacementStatus moves = placement.isPresent() && ours
+                ? voterMoves.status(model, recorded, placement.get())
+                : recorded.placement();
+        return new Result(done.obstacle().or(() -> unpatched), patches.recheck(), placement, moves, planned, done);
     }
 }

@@ -82,6 +82,7 @@ final class StatusReporter {
                 observed, plan, recorded, outcome.objects(), outcome.pods().get(), context);
         RingRiftClusterStatus status = StatusReport.withNewLeader(
                         StatusReport.of(facts), observer.members(observed.model(), context))
+                .withPlacement(outcome.pods().get().moves())
                 .withCorrectable(CorrectableFields.fields(
                         recorded,
                         plan.assignment().decidingStage(),

@@ -49,6 +49,7 @@ public final class StatusReport {
                 previous.replicatedState(),
                 previous.work(),
                 previous.disruptions(),
+                previous.placement(),
                 previous.suspension(),
                 previous.backup(),
                 previous.drills(),

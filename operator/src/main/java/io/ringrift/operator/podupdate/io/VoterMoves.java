@@ -3,16 +3,18 @@ package io.ringrift.operator.podupdate.io;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.ringrift.operator.api.PlacementStatus;
+import io.ringrift.operator.api.PlacementStatus.Move;
+import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.podupdate.MisplacedVoter;
+import io.ringrift.operator.podupdate.MoveHistory;
 import io.ringrift.operator.podupdate.Placement;
-import java.time.Duration;
-import java.time.Instant;
+import io.ringrift.operator.podupdate.RequiredAffinity;
 import java.time.InstantSource;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,26 +23,28 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds a voter that shares its node or zone with another and could run elsewhere. Whether a node has enough memory left, or may have the
- * pod's volume, only the scheduler knows: so what came out no better is not tried again for an hour. May be called from any thread.
+ * Finds a voter that shares its node or zone with another and could run elsewhere. {@link MoveHistory} keeps it from
+ * repeating a move in vain. May be called from any thread.
  */
 public final class VoterMoves {
-    private static final Duration TRY_AGAIN = Duration.ofHours(1);
+
     private static final int MOST_REMEMBERED = 1_000;
 
     private final NodeDirectory nodes;
     private final InstantSource clock;
-    private final Map<String, Tried> tried = new LinkedHashMap<>() {
+
+    /** By the cluster's uid, until the status has the move: the write that follows an eviction may fail. */
+    private final Map<String, Move> unrecorded = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Tried> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, Move> eldest) {
             return size() > MOST_REMEMBERED;
         }
     };
 
-    /** Since when, the placements that a voter was moved out of; who comes back to one of them finds no better place. */
-    private record Tried(Instant since, Set<Placement> placements) {}
+    /** A voter to move, and what to record once it is evicted. */
+    public record Proposal(MisplacedVoter voter, Move move) {}
 
     /** @param client with the right to list nodes; without it nobody is moved */
     public VoterMoves(KubernetesClient client, InstantSource clock) {
@@ -56,7 +60,8 @@ public final class VoterMoves {
     }
 
     /** The voter to move now, if one is. */
-    public Optional<MisplacedVoter> find(ClusterModel model, Placement placement, Optional<String> leader) {
+    public Optional<Proposal> find(
+            ClusterModel model, RingRiftClusterStatus status, Placement placement, Optional<String> leader) {
         if (!placement.isCrowded()) {
             return Optional.empty();
         }
@@ -65,25 +70,43 @@ public final class VoterMoves {
                 .map(node -> new Placement.Room(
                         node.name(), Optional.ofNullable(node.labels().get(PodObservation.ZONE))))
                 .toList();
-        return placement.misplaced(rooms, leader).filter(found -> isNew(model, placement));
+        Move move = MoveHistory.move(placement, rooms, clock.instant());
+        Optional<MisplacedVoter> voter = placement.misplaced(rooms, leader);
+        if (voter.isPresent() && wasLeftByOlderOperator(status, placement)) {
+            moved(model, move);
+        }
+        return voter.filter(any -> history(model, status, placement).allows(move))
+                .map(found -> new Proposal(found, move));
     }
 
-    /** A voter was moved out of that placement. */
-    public synchronized void moved(ClusterModel model, Placement placement) {
-        Tried before = tried.get(model.uid());
-        boolean old = before == null || isOver(before);
-        Set<Placement> placements = new HashSet<>(old ? Set.of() : before.placements());
-        placements.add(placement);
-        tried.put(model.uid(), new Tried(old ? clock.instant() : before.since(), Set.copyOf(placements)));
+    public synchronized void moved(ClusterModel model, Move move) {
+        unrecorded.put(model.uid(), move);
     }
 
-    private synchronized boolean isNew(ClusterModel model, Placement placement) {
-        Tried before = tried.get(model.uid());
-        return before == null || isOver(before) || !before.placements().contains(placement);
+    /** What to record; null if the voters are apart. */
+    public PlacementStatus status(ClusterModel model, RingRiftClusterStatus recorded, Placement placement) {
+        List<Move> moves = history(model, recorded, placement).moves();
+        return moves.isEmpty() && !placement.isCrowded() ? null : new PlacementStatus(moves);
     }
 
-    private boolean isOver(Tried before) {
-        return clock.instant().isAfter(before.since().plus(TRY_AGAIN));
+    private synchronized MoveHistory history(ClusterModel model, RingRiftClusterStatus status, Placement placement) {
+        var recorded = new MoveHistory(
+                status.placement() == null ? List.of() : status.placement().moves());
+        MoveHistory known = Optional.ofNullable(unrecorded.get(model.uid()))
+                .map(recorded::with)
+                .orElse(recorded)
+                .at(placement);
+        if (recorded.moves().containsAll(known.moves())) {
+            unrecorded.remove(model.uid());
+        }
+        return known;
+    }
+
+    /** Operators before 0.8.0 tried each move and recorded none. An upgrade must not restart a pod for it. */
+    private static boolean wasLeftByOlderOperator(RingRiftClusterStatus status, Placement placement) {
+        String words = placement.spread().words();
+        return status.placement() == null
+                && status.conditions().stream().anyMatch(condition -> words.equals(condition.getMessage()));
     }
 
     private static boolean takes(NodeDirectory.Schedulable node, ClusterModel model) {
@@ -92,6 +115,7 @@ public final class VoterMoves {
         List<Toleration> tolerations = pod == null ? List.of() : pod.getTolerations();
         Map<String, String> selector = pod == null || pod.getNodeSelector() == null ? Map.of() : pod.getNodeSelector();
         return node.labels().entrySet().containsAll(selector.entrySet())
+                && (pod == null || RequiredAffinity.allows(pod, node.name(), node.labels()))
                 && node.taints().stream()
                         .allMatch(taint -> tolerations.stream().anyMatch(toleration -> tolerates(toleration, taint)));
     }
