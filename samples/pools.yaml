@@ -22,7 +22,7 @@ metadata:
   name: short
 spec:
   cluster: fleet
-  scaling: {workTypes: [short], min: 1, max: 3, idleFor: 30s}
+  scaling: {workTypes: [short], min: 1, max: 3, idleFor: 30s, readyAtMin: true}
   template:
     spec:
       containers:
@@ -59,7 +59,7 @@ metadata:
   name: long
 spec:
   cluster: fleet
-  scaling: {workTypes: [long], min: 0, max: 4, idleFor: 30s}
+  scaling: {workTypes: [long], min: 0, max: 4, idleFor: 30s, readyAtMin: true}
   template:
     spec:
       containers:

@@ -108,6 +108,11 @@ spec:
                     maximum: 1000.0
                     minimum: 0.0
                     type: "integer"
+                  readyAtMin:
+                    description: "If true, the pool is Ready once it has min pods\
+                      \ and a working template, so that Helm and Flux wait neither\
+                      \ for its queue nor for its size. Default: false."
+                    type: "boolean"
                   workPerPod:
                     default: 1
                     description: "How many work items one pod runs at a time. It must\

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.fabric8.kubernetes.client.dsl.PodResource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.testing.FakePoolNodes;
 import io.ringrift.operator.testing.FakeQueue;
 import io.ringrift.operator.testing.KubeApi;
@@ -13,6 +14,7 @@ import io.ringrift.operator.testing.SharedKubeApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -147,18 +149,7 @@ class ReleaseHealthIT {
     void anAdoptedClusterAnswersForItsAgentsAlone() throws IOException {
         String spec = "stage: 0, workloadRef: {name: demo}, " + transport();
         tools.spec(spec).expect("is missing");
-        api.client().resource("""
-                apiVersion: apps/v1
-                kind: StatefulSet
-                metadata: {name: demo, namespace: %s, annotations: {ringrift.io/inject: demo}}
-                spec:
-                  replicas: 1
-                  updateStrategy: {type: OnDelete}
-                  selector: {matchLabels: {app: demo}}
-                  template: {metadata: {labels: {app: demo}}, spec: {containers: [{name: w, image: app}]}}
-                """.formatted(namespace)).create();
-        await().atMost(PATIENCE)
-                .until(() -> cluster.workload().get().getMetadata().getGeneration() > 1);
+        adopt(1);
         cluster.run(1);
         tools.expect("asked for");
         tools.spec(spec + ", agent: {image: next}").expect("OnDelete");
@@ -171,6 +162,87 @@ class ReleaseHealthIT {
         tools.expect("is missing");
         breakPod("demo-0", "ringrift-agent", "ImagePullBackOff", 0);
         tools.expect("wrong image");
+    }
+
+    @Test
+    void aFixOfAnAdoptedStatefulSetPassesAfterAFailedStageAndSoDoesAScaleToZero() throws IOException {
+        String spec =
+                "workloadRef: {name: demo}, consensus: {voterNames: [demo-0, demo-1, demo-2]}, rollout: {soak: 0s}, "
+                        + transport();
+        tools.spec("stage: 0, " + spec).expect("is missing");
+        adopt(3);
+        cluster.run(3).awaitCondition("RolledOut", "True");
+        cluster.nodes.agents().forEach(agent -> agent.refuse("no"));
+        tools.spec("stage: 1, " + spec).expect("stage failed");
+
+        // Kubernetes records the time of a write in whole seconds.
+        Instant failed = Instant.parse(cluster.status().rollout().failedSince());
+        await().until(() -> Instant.now().isAfter(failed.plusSeconds(1)));
+        assertThat(api.run("kubectl", "set", "image", "-n", namespace, "statefulset/demo", "w=fixed")
+                        .status())
+                .isZero();
+        cluster.awaitStatus(
+                "no Stalled",
+                status -> status.conditions().stream()
+                        .noneMatch(condition -> condition.getType().equals("Stalled")));
+        tools.expect("earlier release");
+
+        tools.spec("stage: 0, " + spec).expect("asked for");
+        cluster.workload().patch("{\"spec\": {\"replicas\": 0}}");
+        List.of(0, 1, 2).forEach(cluster.nodes::delete);
+        cluster.awaitStatus("no pods", status -> status.summary().ready().equals("0/0"));
+        tools.expect("scaled to zero");
+        assertThat(cluster.condition("Degraded").getStatus()).isEqualTo("False");
+    }
+
+    @Test
+    void theOnlyVoterIsReplacedWhileItsStateIsEmptyAndThenFailsTheRelease() throws IOException {
+        String spec = "replicas: 1, rollout: {verify: 0s}, " + transport() + ", ";
+        tools.spec(spec + "stage: 4, " + template("app")).expect("is missing");
+        cluster.run(1).nodes.control(cluster.port);
+        cluster.nodes.agent(0).nameGroup("1-a");
+        cluster.awaitCondition("RolledOut", "True");
+        tools.spec(spec + "stage: 4, " + template("next")).expect("asked for");
+        assertThat(pods("next")).hasSize(1);
+
+        // A pod counts as a copy of the state only if its kubelet says that the agent has run.
+        pod("demo-0").subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE), """
+                {"status": {"initContainerStatuses": [{"name": "ringrift-agent", "ready": true,
+                  "state": {"running": {"startedAt": "2020-01-01T00:00:00Z"}}}]}}""");
+        cluster.nodes.agent(0).holdState("1-b");
+        cluster.awaitStatus("the state", RingRiftClusterStatus::holdsState);
+        tools.spec(spec + "stage: 4, " + template("last")).expect("only voter");
+        tools.spec(spec + "stage: 3, " + template("last")).expect("suspended state");
+        tools.spec(spec + "stage: 0, " + template("last")).expect("suspended state");
+        assertThat(pods("next")).hasSize(1);
+    }
+
+    @Test
+    void aPoolWithReadyAtMinNeedsNoQueue() throws IOException {
+        cluster.create("{stage: 0, replicas: 1}").run(1);
+        var pool = new ToolVerdicts(api, namespace, "RingRiftPool", "gpu", scratch);
+        String spec = "cluster: demo, " + template("worker") + ", scaling: {workTypes: [train], max: 2";
+        pool.spec(spec + "}").expect("A pool shrinks");
+        pool.spec(spec + ", readyAtMin: true}").expect("has its minimum");
+        pool.spec(spec + ", readyAtMin: true, min: 1}").expect("being replaced");
+        await().atMost(PATIENCE).until(() -> pods("worker").size() == 1);
+        breakPod(pods("worker").getFirst(), "w", "ImagePullBackOff", 0);
+        pool.expect("wrong image");
+    }
+
+    private void adopt(int replicas) {
+        api.client().resource("""
+                apiVersion: apps/v1
+                kind: StatefulSet
+                metadata: {name: demo, namespace: %s, annotations: {ringrift.io/inject: demo}}
+                spec:
+                  replicas: %d
+                  updateStrategy: {type: OnDelete}
+                  selector: {matchLabels: {app: demo}}
+                  template: {metadata: {labels: {app: demo}}, spec: {containers: [{name: w, image: app}]}}
+                """.formatted(namespace, replicas)).create();
+        await().atMost(PATIENCE)
+                .until(() -> cluster.workload().get().getMetadata().getGeneration() > 1);
     }
 
     private void install(String settings) throws IOException {

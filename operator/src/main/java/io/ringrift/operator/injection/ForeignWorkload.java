@@ -7,14 +7,18 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.RolloutStatus;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
+import io.ringrift.operator.model.Ordinals;
 import io.ringrift.operator.model.PodAgent;
 import io.ringrift.operator.model.TemplateDigest;
 import io.ringrift.operator.workload.AgentContainer;
 import io.ringrift.operator.workload.AgentVolumes;
 import io.ringrift.operator.workload.PodAnnotations;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -84,13 +88,27 @@ public final class ForeignWorkload {
     }
 
     /**
-     * The cluster with as many members as its workload has pods: how many there are is its owner's business. At least one, so that
-     * it can be said what they will be.
+     * The cluster with as many members as its workload has pods: how many there are is its owner's business. Without any, its voters
+     * remain members, so that they need not change.
      */
     public static RingRiftCluster sized(RingRiftCluster cluster, Optional<StatefulSet> found) {
         Integer replicas =
                 found.map(workload -> workload.getSpec().getReplicas()).orElse(null);
-        return replicas == null ? cluster : cluster.withSpec(cluster.getSpec().withReplicas(Math.max(1, replicas)));
+        return replicas == null
+                ? cluster
+                : cluster.withSpec(cluster.getSpec().withReplicas(replicas > 0 ? replicas : upToLastVoter(cluster)));
+    }
+
+    private static int upToLastVoter(RingRiftCluster cluster) {
+        List<String> recorded = Optional.ofNullable(cluster.knownStatus().rollout())
+                .map(RolloutStatus::voters)
+                .orElse(List.of());
+        int named = Ordinals.replicasFor(cluster.getSpec().consensus().voterNames());
+        return Math.max(1, Math.max(named, Ordinals.replicasFor(recorded)));
+    }
+
+    public static boolean isScaledToZero(StatefulSet workload) {
+        return Objects.equals(workload.getSpec().getReplicas(), 0);
     }
 
     /**

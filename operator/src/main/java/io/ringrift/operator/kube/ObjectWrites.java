@@ -38,9 +38,9 @@ public final class ObjectWrites {
      * @throws KubernetesClientException if the API server is not well
      */
     public Optional<Obstacle> attempt(HasMetadata wanted, Supplier<Optional<Obstacle>> attempt) {
-        Optional<String> known = refusals.known(wanted, clock.instant());
+        Optional<Obstacle> known = refusals.known(wanted, clock.instant());
         if (known.isPresent()) {
-            return Optional.of(Obstacle.refused(wanted, known.get()));
+            return known;
         }
         try {
             Optional<Obstacle> obstacle = attempt.get();
@@ -52,8 +52,9 @@ public final class ObjectWrites {
             if (!Refusals.isRefusal(e)) {
                 throw e;
             }
-            refusals.remember(wanted, Refusals.words(e, wanted), clock.instant().plus(tryAgain));
-            return Optional.of(Obstacle.refused(wanted, Refusals.words(e, wanted)));
+            Obstacle refusal = Refusals.obstacle(e, wanted);
+            refusals.remember(wanted, refusal, clock.instant().plus(tryAgain));
+            return Optional.of(refusal);
         }
     }
 
@@ -70,9 +71,8 @@ public final class ObjectWrites {
             return Optional.empty();
         }
         return Optional.of(refusals.last(wanted)
-                .or(() -> Optional.of(SlowRequests.SILENCE)
-                        .filter(words -> requests.hasWaited(object, SlowRequests.WORTH_TELLING)))
-                .map(words -> Obstacle.refused(wanted, words))
+                .or(() -> Optional.of(Obstacle.outage(wanted, SlowRequests.SILENCE))
+                        .filter(any -> requests.hasWaited(object, SlowRequests.WORTH_TELLING)))
                 .orElseGet(() -> Obstacle.unanswered(wanted)));
     }
 
@@ -102,7 +102,7 @@ public final class ObjectWrites {
             if (Refusals.isRefusal(failed.answer)) {
                 // Its words stand until the next request has an answer: a Secret that is yet to be made is never the
                 // same twice.
-                refusals.remember(failed.wanted, Refusals.words(failed.answer, failed.wanted), clock.instant());
+                refusals.remember(failed.wanted, Refusals.obstacle(failed.answer, failed.wanted), clock.instant());
             }
             return call(wanted, request);
         }

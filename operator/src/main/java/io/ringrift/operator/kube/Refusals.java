@@ -3,11 +3,13 @@ package io.ringrift.operator.kube;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.ringrift.operator.model.Obstacle;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What the API server refused, so that the same is not asked again with every look at a cluster. It may be taken later, when a quota, a
@@ -31,11 +33,26 @@ public final class Refusals {
         }
     };
 
-    private record Refused(HasMetadata wanted, String words, Instant until) {}
+    private record Refused(HasMetadata wanted, Obstacle obstacle, Instant until) {}
 
     /** Whether the API server has judged what it was sent; else it is asked again soon, for this object and all others. */
     public static boolean isRefusal(KubernetesClientException answer) {
         return answer.getCode() > 0 && !TROUBLE_OF_THE_SERVERS.contains(answer.getCode());
+    }
+
+    /** Whether Kubernetes says that it could not judge a request. The code cannot tell: it is 500 for some invalid objects too. */
+    public static boolean isOutage(String kubernetesWords) {
+        return Stream.of(
+                        "failed calling webhook",
+                        "etcdserver:",
+                        "the object has been modified",
+                        "status unknown for quota")
+                .anyMatch(kubernetesWords::contains);
+    }
+
+    static Obstacle obstacle(KubernetesClientException answer, HasMetadata sent) {
+        String words = words(answer, sent);
+        return isOutage(words(answer)) ? Obstacle.outage(sent, words) : Obstacle.refused(sent, words);
     }
 
     /** OpenShift lets only those who may delete an object change its owners, and the operator may delete no Secret. */
@@ -63,22 +80,22 @@ public final class Refusals {
     }
 
     /** The words with which exactly this was refused a moment ago. */
-    synchronized Optional<String> known(HasMetadata wanted, Instant now) {
+    synchronized Optional<Obstacle> known(HasMetadata wanted, Instant now) {
         return Optional.ofNullable(refused.get(ObjectKey.of(wanted)))
                 .filter(before -> before.wanted().equals(wanted) && now.isBefore(before.until()))
-                .map(Refused::words);
+                .map(Refused::obstacle);
     }
 
     /** The words with which anything of this name was refused last, however long ago. A corrected template must not inherit them. */
-    synchronized Optional<String> last(HasMetadata wanted) {
+    synchronized Optional<Obstacle> last(HasMetadata wanted) {
         return Optional.ofNullable(refused.get(ObjectKey.of(wanted)))
                 .filter(before ->
                         !(wanted instanceof StatefulSet) || before.wanted().equals(wanted))
-                .map(Refused::words);
+                .map(Refused::obstacle);
     }
 
-    synchronized void remember(HasMetadata wanted, String words, Instant until) {
-        refused.put(ObjectKey.of(wanted), new Refused(wanted, words, until));
+    synchronized void remember(HasMetadata wanted, Obstacle obstacle, Instant until) {
+        refused.put(ObjectKey.of(wanted), new Refused(wanted, obstacle, until));
     }
 
     synchronized void forget(HasMetadata wanted) {

@@ -1,7 +1,6 @@
 package io.ringrift.operator.model;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import java.util.stream.Stream;
 
 /**
  * Why an object of a cluster is not as it should be.
@@ -10,10 +9,13 @@ import java.util.stream.Stream;
  * @param name of the object, in the cluster's namespace
  * @param taken somebody else's object has the name; else the API server refuses ours
  * @param words whose object it is, as the rest of a sentence; or the API server's own words
+ * @param outage the request could not be judged, so the object may be valid
  */
-public record Obstacle(String kind, String name, boolean taken, String words) {
-    /** Goes before the words of an error that says nothing about the object. */
-    public static final String OUTAGE = "the API server is unavailable: ";
+public record Obstacle(String kind, String name, boolean taken, String words, boolean outage) {
+
+    public Obstacle(String kind, String name, boolean taken, String words) {
+        this(kind, name, taken, words, false);
+    }
 
     /** Somebody else's object has the name. */
     public static Obstacle taken(HasMetadata object, String whose) {
@@ -30,16 +32,9 @@ public record Obstacle(String kind, String name, boolean taken, String words) {
         return refused(object, "");
     }
 
-    /** Whether these words tell of a request that could not be judged. The code is 500 for some invalid objects too. */
-    public static boolean isOutage(String words) {
-        return Stream.of(
-                        OUTAGE,
-                        "failed calling webhook",
-                        "etcdserver:",
-                        "the API server has not answered",
-                        "the object has been modified",
-                        "status unknown for quota")
-                .anyMatch(words::contains);
+    /** The API server could not judge it, for this reason. */
+    public static Obstacle outage(HasMetadata object, String words) {
+        return new Obstacle(object.getKind(), object.getMetadata().getName(), false, words, true);
     }
 
     /** Whether it is {@link #unanswered}. */
@@ -54,7 +49,7 @@ public record Obstacle(String kind, String name, boolean taken, String words) {
 
     /** The same with a clause before its words, if it has any. */
     public Obstacle prefaced(String clause) {
-        return isUnanswered() ? this : new Obstacle(kind, name, taken, clause + ": " + words);
+        return isUnanswered() ? this : new Obstacle(kind, name, taken, clause + ": " + words, outage);
     }
 
     /** Whether it is the workload itself: what is said of it is about the user's template. */

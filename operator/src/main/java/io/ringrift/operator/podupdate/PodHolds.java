@@ -39,15 +39,21 @@ public final class PodHolds {
     }
 
     public static Optional<PodHold> stateCopy(RollView view, RollPod pod) {
-        if (view.raft()
-                && !view.durable()
-                && view.electors().equals(Set.of(pod.name()))
-                && view.kept().isEmpty()) {
+        if (isOnlyVoterWithState(view, pod.name())) {
             return Optional.of(Kind.STATE_COPY.because(
                     pod.name() + " is the only voter and its log is in an emptyDir, so evicting it would lose the"
                             + " state: use three voters, or delete the pod manually"));
         }
         return Optional.ofNullable(view.kept().get(pod.name()));
+    }
+
+    /** Only a leader can tell that the state is empty, so a silent voter is taken to hold some. */
+    public static boolean isOnlyVoterWithState(RollView view, String member) {
+        return view.raft()
+                && !view.durable()
+                && view.electors().equals(Set.of(member))
+                && view.kept().isEmpty()
+                && (view.led() || view.leader().isEmpty());
     }
 
     public static Optional<PodHold> pause(RollView view) {

@@ -2,6 +2,7 @@ package io.ringrift.operator.podupdate;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Revisions;
 import io.ringrift.operator.model.VolumeRestore;
@@ -110,7 +111,7 @@ public record RollView(
                 model.spec().modesAt(stage).raftDecides(),
                 seen.isDurable(model.spec()),
                 seen.leadership().filter(leadership -> leadership.epoch() > 0).isPresent()
-                        && (model.state() != null || !seen.stateIsEmpty()),
+                        && (ReplicatedStateStatus.isHeld(model.state()) || !seen.stateIsEmpty()),
                 seen.leader(),
                 Optional.empty(),
                 Optional.empty(),

@@ -24,10 +24,10 @@ import java.util.function.Predicate;
  * while it is on its way there it is unknown. Pure.
  */
 final class PoolConditions {
-    private static final String READY = "Ready";
+    static final String READY = "Ready";
     private static final String DEGRADED = "Degraded";
     private static final String QUEUE_READABLE = "QueueReadable";
-    private static final String PODS_UPDATED = "PodsUpdated";
+    static final String PODS_UPDATED = "PodsUpdated";
 
     /** A worker may need a moment to load before its first claim. */
     private static final Duration CLAIM_WITHIN = Duration.ofSeconds(30);
@@ -103,6 +103,10 @@ final class PoolConditions {
         putPodsUpdated(conditions);
         conditions.putAllOf(
                 RolledOutCondition.TYPE, List.of(PODS_UPDATED, READY), "All desired pods run the current template.");
+        // This comes last, because RolledOut still waits for the desired size. The reason stays, for kubectl get.
+        unready.filter(any -> PoolHealth.isReadyAtMin(report, before))
+                .ifPresent(
+                        why -> conditions.put(READY, true, why.reason(), "The pool has its minimum. " + why.message()));
         return conditions.list();
     }
 

@@ -89,7 +89,7 @@ public record PoolReport(
                 .ifPresent(last -> status.decision(last.message())
                         .decisionReason(last.reason())
                         .decisionTime(now.toString()));
-        return PoolHealth.addTo(status.build(), before, pool, PoolHealth.pods(this), now);
+        return PoolHealth.addTo(status.build(), before, pool, PoolHealth.pods(this, before), now);
     }
 
     /** Those whose deadlines must survive a restart of the operator come first. */

@@ -14,9 +14,9 @@ import io.ringrift.operator.node.NodeView;
 import io.ringrift.operator.rollout.hooks.Hooks;
 import io.ringrift.operator.rollout.io.RolloutAnnotation;
 import io.ringrift.operator.status.BackupCondition;
+import io.ringrift.operator.status.ClusterHealth;
 import io.ringrift.operator.status.CorrectableFields;
 import io.ringrift.operator.status.Facts;
-import io.ringrift.operator.status.Health;
 import io.ringrift.operator.status.QueueConditions;
 import io.ringrift.operator.status.RefusedSpec;
 import io.ringrift.operator.status.RolledOutCondition;
@@ -103,7 +103,12 @@ final class StatusReporter {
         status = QueueConditions.addTo(status, recorded, outcome.pods().get().planned(), observed.now());
         var pods = new MemberPods(
                 observed.model(), observed.pods(), outcome.pods().get().planned(), observed.foreign());
-        status = Health.of(status, pods.at(observed.now()), observed.now()).addTo(status, recorded, observed.now());
+        status = new ClusterHealth(recorded, status, observed.foreign(), observed.now())
+                .judge(
+                        pods.at(observed.now()),
+                        facts.obstacles(),
+                        outcome.objects().volumeChange())
+                .addTo(status, recorded, observed.now());
         status = RefusedSpec.addTo(status, recorded, observed.accepted().problems(), observed.now());
         RingRiftCluster reported = statuses.write(recorded, status, context);
         metrics.silent(observed.id(), observed.seen().silent().size());

@@ -77,12 +77,12 @@ public final class VolumeChanger {
                     .map(Obstacle::sentence)
                     .toList();
             if (!refusals.isEmpty()) {
-                return new Result(VolumeReport.refused(refusals), true);
+                return new Result(VolumeReport.refused(refusals).causedBy(obstacles), true);
             }
             keep = !obstacles.isEmpty() || !VolumeReport.isUnfinished(status);
         }
         List<Growth> growths = Growth.of(model, existing);
-        return new Result(VolumeReport.of(outdated.isPresent(), growths, grow(growths)), keep);
+        return new Result(grow(outdated.isPresent(), growths), keep);
     }
 
     /** Returns why a member's pod or claim could not be created. */
@@ -136,16 +136,18 @@ public final class VolumeChanger {
         }
     }
 
-    /** Returns the first refusal. */
-    private Optional<String> grow(List<Growth> growths) {
-        List<String> refusals = new ArrayList<>();
+    /** Reports the first refusal. */
+    private VolumeReport grow(boolean recreating, List<Growth> growths) {
+        List<VolumeReport> refusals = new ArrayList<>();
         growths.stream()
                 .filter(growth -> !growth.isRequested())
                 .limit(MOST_AT_ONCE)
                 .forEach(growth -> writes.send(growth.patch(), () -> patch(growth.patch()))
                         .filter(Obstacle::isRefused)
-                        .ifPresent(obstacle -> refusals.add(growth.refusal(obstacle.words()))));
-        return refusals.stream().findFirst();
+                        .ifPresent(obstacle -> refusals.add(
+                                VolumeReport.of(recreating, growths, Optional.of(growth.refusal(obstacle.words())))
+                                        .causedBy(List.of(obstacle)))));
+        return refusals.isEmpty() ? VolumeReport.of(recreating, growths, Optional.empty()) : refusals.getFirst();
     }
 
     private void patch(PersistentVolumeClaim patch) {

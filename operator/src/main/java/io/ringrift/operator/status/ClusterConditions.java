@@ -62,7 +62,9 @@ final class ClusterConditions {
     static List<Condition> of(Facts facts) {
         var builder = new ClusterConditions(facts);
         builder.collectTroubles();
-        builder.collectPending();
+        if (!facts.isScaledToZero()) {
+            builder.collectPending();
+        }
         builder.collectCpuShortage();
         builder.collectMissingLeader();
         builder.putSummary();
@@ -101,6 +103,7 @@ final class ClusterConditions {
                 .ifPresent(words -> troubles.add(new Reason("DataLoss", words)));
         DisksCondition.full(seen).ifPresent(words -> troubles.add(new Reason("DisksFull", words)));
         VotersCondition.lasting(conditions, seen)
+                .filter(any -> !facts.isScaledToZero())
                 .ifPresent(words -> troubles.add(new Reason("VotersNotRunning", words)));
         FaultsCondition.describe(seen).ifPresent(words -> troubles.add(new Reason(FaultsCondition.REASON, words)));
         refusals().ifPresent(words -> troubles.add(new Reason("ConfigurationRefused", words)));
@@ -197,6 +200,12 @@ final class ClusterConditions {
                     false,
                     troubles.getFirst().word(),
                     troubles.getFirst().sentence());
+        } else if (facts.isScaledToZero()) {
+            conditions.put(
+                    READY,
+                    true,
+                    "ScaledToZero",
+                    "StatefulSet " + facts.cluster().workloadName() + " is scaled to zero.");
         } else if (pending.isEmpty()) {
             conditions.put(
                     READY,
@@ -337,7 +346,7 @@ final class ClusterConditions {
 
     /** Which pods do not come or do not start, and why, those with the same reason together. */
     private Optional<String> startTroubles() {
-        return described(seen.troubles());
+        return described(seen.troubles()).filter(any -> !facts.isScaledToZero());
     }
 
     private Optional<String> described(Map<String, String> reasons) {
@@ -363,7 +372,7 @@ final class ClusterConditions {
             conditions.put(PODS_UPDATED, false, "Rolling", roll.sentence() + adviceForStandbys());
         } else if (roll.scaleIn().isPresent()) {
             conditions.put(PODS_UPDATED, false, "ScalingIn", roll.sentence());
-        } else if (seen.podCount() == 0) {
+        } else if (seen.podCount() == 0 && !facts.isScaledToZero()) {
             conditions.put(PODS_UPDATED, false, "NoPods", "There are no pods yet.");
         } else {
             conditions.put(PODS_UPDATED, true, "AllUpdated", "All pods use the current template.");

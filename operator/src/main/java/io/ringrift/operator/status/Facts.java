@@ -49,6 +49,12 @@ public record Facts(
         return observation.members().size();
     }
 
+    /** Whether the owner of the adopted StatefulSet wants no pods. */
+    boolean isScaledToZero() {
+        return workload.orElse(null) instanceof ForeignWorkload.State.Invited invited
+                && ForeignWorkload.isScaledToZero(invited.workload());
+    }
+
     long resourceGeneration() {
         return cluster.getMetadata().getGeneration();
     }

@@ -6,7 +6,6 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RingRiftPoolStatus;
 import io.ringrift.operator.api.Summary;
-import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.storage.VolumeReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,10 +19,12 @@ import java.util.stream.Stream;
  * The verdict on a cluster or pool for deployment tools, which read kstatus' conditions {@code Reconciling} and
  * {@code Stalled}, and for the column {@code ROLLOUT}. A deliberate wait is healthy, because it may outlast any timeout.
  * Pure.
+ *
+ * @param column differs from the state if a stage has failed, and no release is to blame
  */
-public record Health(State state, String reason, String message) {
+public record Health(State state, String reason, String message, State column) {
     private static final String RECONCILING = "Reconciling";
-    private static final String STALLED = "Stalled";
+    static final String STALLED = "Stalled";
 
     /** Without it, the short jobs of a busy cluster would let a release pass before its first pod was tried. */
     private static final Duration SHORT_JOB = Duration.ofSeconds(15);
@@ -32,7 +33,6 @@ public record Health(State state, String reason, String message) {
     private static final Set<String> FAILURES = Set.of(
             "TemplateRefused",
             "ObjectRefused",
-            "RolloutFailed",
             "HasAgent",
             "OrdinalsNotFromZero",
             VolumeReport.State.GROWTH_REFUSED.reason(),
@@ -54,7 +54,7 @@ public record Health(State state, String reason, String message) {
         NOT_READY("NotReady"),
         FAILED("Failed");
 
-        private final String word;
+        final String word;
 
         State(String word) {
             this.word = word;
@@ -65,33 +65,38 @@ public record Health(State state, String reason, String message) {
     public enum Pods {
         /** None has to be replaced or removed. */
         CURRENT,
+        /** A release needs no more: a pool has its minimum, or an adopted StatefulSet is scaled to zero. */
+        ENOUGH,
         CHANGING,
         /** The rest waits for running jobs. */
         BUSY,
         /** The rest waits for a pause, a stage, a suspended state or the StatefulSet's owner. */
         HELD,
+        /** The only voter holds the state in an emptyDir, and only a person can replace it. */
+        BLOCKED,
         /** One of the desired template is broken or refused, and none of it is ready. */
         BROKEN
     }
 
-    /** @param status with all other conditions */
-    public static Health of(RingRiftClusterStatus status, Pods pods, Instant now) {
-        Health health = of(status.conditions(), pods, status.rollout().pausedSince() != null, status.phase(), now);
-        // RolledOut names the failure neither during the rollback nor during a retry.
-        return health.state != State.FAILED && status.rollout().failure() != null
-                ? new Health(
-                        State.FAILED,
-                        "RolloutFailed",
-                        ClusterConditions.sentence(status.rollout().failure()))
-                : health;
+    public Health(State state, String reason, String message) {
+        this(state, reason, message, state);
+    }
+
+    /**
+     * @param status with all other conditions
+     * @param outages the reasons of those conditions that are False only because the API server could not judge a request
+     */
+    static Health of(RingRiftClusterStatus status, Pods pods, Set<String> outages, Instant now) {
+        return of(status.conditions(), pods, outages, status.rollout().pausedSince() != null, status.phase(), now);
     }
 
     /** @param status with all other conditions */
     public static Health of(RingRiftPoolStatus status, Pods pods, Instant now) {
-        return of(status.conditions(), pods, pods == Pods.HELD, Phase.STABLE, now);
+        return of(status.conditions(), pods, Set.of(), pods == Pods.HELD, Phase.STABLE, now);
     }
 
-    private static Health of(List<Condition> conditions, Pods pods, boolean paused, Phase phase, Instant now) {
+    private static Health of(
+            List<Condition> conditions, Pods pods, Set<String> outages, boolean paused, Phase phase, Instant now) {
         Condition rolledOut = find(conditions, RolledOutCondition.TYPE).orElseThrow();
         Optional<Condition> unready = unmet(conditions, ClusterConditions.READY);
         List<Condition> obstacles = Stream.of(
@@ -101,9 +106,9 @@ public record Health(State state, String reason, String message) {
                         VolumeReport.CONDITION)
                 .flatMap(type -> unmet(conditions, type).stream())
                 .toList();
-        Optional<Condition> failure = Optional.of(rolledOut)
-                .filter(Health::isFailure)
-                .or(() -> obstacles.stream().filter(Health::isFailure).findFirst());
+        Optional<Condition> failure = Stream.concat(Stream.of(rolledOut), obstacles.stream())
+                .filter(unmet -> FAILURES.contains(unmet.getReason()) && !outages.contains(unmet.getReason()))
+                .findFirst();
         if (failure.isPresent()) {
             return because(State.FAILED, failure.get());
         }
@@ -111,8 +116,19 @@ public record Health(State state, String reason, String message) {
             return new Health(
                     State.FAILED, "PodsBroken", unready.orElse(rolledOut).getMessage());
         }
+        if (pods == Pods.BLOCKED) {
+            return new Health(
+                    State.FAILED,
+                    "PodsBlocked",
+                    unmet(conditions, ClusterConditions.PODS_UPDATED)
+                            .orElse(rolledOut)
+                            .getMessage());
+        }
         if (!obstacles.isEmpty()) {
             return because(unready.isPresent() ? State.NOT_READY : State.MOVING, obstacles.getFirst());
+        }
+        if (pods == Pods.ENOUGH && unready.isEmpty()) {
+            return because("True".equals(rolledOut.getStatus()) ? State.COMPLETE : State.WAITING, rolledOut);
         }
         boolean moves = pods == Pods.CHANGING
                 || (pods == Pods.BUSY && hasJustBegun(conditions, now))
@@ -127,7 +143,7 @@ public record Health(State state, String reason, String message) {
         if (paused) {
             return because(State.PAUSED, rolledOut);
         }
-        if (pods != Pods.CURRENT || unready.isPresent()) {
+        if (pods != Pods.CURRENT || unready.isPresent() || ClusterHealth.ROLLOUT_FAILED.equals(rolledOut.getReason())) {
             return because(State.WAITING, rolledOut);
         }
         State state = switch (phase) {
@@ -143,7 +159,7 @@ public record Health(State state, String reason, String message) {
         var added = new Conditions(
                 recorded.knownStatus().conditions(), recorded.getMetadata().getGeneration(), now);
         Summary summary = Objects.requireNonNullElse(status.summary(), Summary.EMPTY);
-        return status.withConditions(addTo(status.conditions(), added)).withSummary(summary.withRollout(state.word));
+        return status.withConditions(addTo(status.conditions(), added)).withSummary(summary.withRollout(column.word));
     }
 
     /** @param recorded the conditions of the stored status */
@@ -166,10 +182,6 @@ public record Health(State state, String reason, String message) {
                 .toList();
     }
 
-    private static boolean isFailure(Condition condition) {
-        return FAILURES.contains(condition.getReason()) && !Obstacle.isOutage(condition.getMessage());
-    }
-
     private static boolean hasJustBegun(List<Condition> conditions, Instant now) {
         return unmet(conditions, ClusterConditions.PODS_UPDATED)
                 .filter(roll -> "Rolling".equals(roll.getReason()))
@@ -182,11 +194,11 @@ public record Health(State state, String reason, String message) {
         return new Health(state, cause.getReason(), cause.getMessage());
     }
 
-    private static Optional<Condition> unmet(List<Condition> conditions, String type) {
+    static Optional<Condition> unmet(List<Condition> conditions, String type) {
         return find(conditions, type).filter(condition -> "False".equals(condition.getStatus()));
     }
 
-    private static Optional<Condition> find(List<Condition> conditions, String type) {
+    static Optional<Condition> find(List<Condition> conditions, String type) {
         return conditions.stream()
                 .filter(condition -> type.equals(condition.getType()))
                 .findFirst();

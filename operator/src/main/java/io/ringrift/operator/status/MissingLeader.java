@@ -27,7 +27,7 @@ final class MissingLeader {
     /** Empty if somebody leads, or if there is no member who could. */
     static Optional<String> describe(Facts facts) {
         ClusterObservation seen = facts.observation();
-        if (seen.leader().isPresent() || seen.members().isEmpty()) {
+        if (seen.leader().isPresent() || seen.members().isEmpty() || facts.isScaledToZero()) {
             return Optional.empty();
         }
         Map<String, String> reasons = new TreeMap<>(seen.absent());

@@ -52,8 +52,10 @@ public final class RolledOutCondition {
                                 TYPE,
                                 true,
                                 "AsSpecified",
-                                "All " + facts.replicas() + " pods run the current template at stage " + status.stage()
-                                        + "."));
+                                facts.isScaledToZero()
+                                        ? "No pods are wanted."
+                                        : "All " + facts.replicas() + " pods run the current template at stage "
+                                                + status.stage() + "."));
         return status.withConditions(Stream.concat(status.conditions().stream(), added.list().stream())
                 .toList());
     }
@@ -93,7 +95,8 @@ public final class RolledOutCondition {
 
     private static Optional<Missing> stage(RingRiftClusterStatus status, Facts facts) {
         Phase phase = facts.decision().phase();
-        boolean reached = facts.cluster().getSpec().stage().equals(status.stage()) && phase == Phase.STABLE;
+        boolean reached = facts.cluster().getSpec().stage().equals(status.stage())
+                && (phase == Phase.STABLE || facts.isScaledToZero());
         return reached
                 ? Optional.empty()
                 : Optional.of(new Missing(

@@ -39,7 +39,7 @@ public final class StatusReport {
                 facts.resourceGeneration(),
                 facts.stage(),
                 phase,
-                summary(facts.stage(), facts.cluster(), facts.observation()),
+                summary(facts),
                 facts.rollout(),
                 membership(facts.observation()),
                 consensus(
@@ -168,10 +168,12 @@ public final class StatusReport {
         return RingRiftCluster.GROUP + "/cluster=" + cluster.getMetadata().getName();
     }
 
-    private static Summary summary(Integer stage, RingRiftCluster cluster, ClusterObservation seen) {
-        String ofAll = "/" + seen.members().size();
+    private static Summary summary(Facts facts) {
+        RingRiftCluster cluster = facts.cluster();
+        ClusterObservation seen = facts.observation();
+        String ofAll = "/" + (facts.isScaledToZero() ? 0 : facts.replicas());
         return new Summary(
-                stage(stage, cluster.getSpec().stage()),
+                stage(facts.stage(), cluster.getSpec().stage()),
                 seen.readyPods() + ofAll,
                 membersAlive(seen) + ofAll,
                 Optional.ofNullable(cluster.knownStatus().summary())

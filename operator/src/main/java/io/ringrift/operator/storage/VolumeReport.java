@@ -2,6 +2,7 @@ package io.ringrift.operator.storage;
 
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.model.ClusterModel;
+import io.ringrift.operator.model.Obstacle;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,8 +12,9 @@ import java.util.Optional;
  *
  * @param message a sentence, possibly without its full stop
  * @param storageTooSmall a volume of {@code spec.storage} has not grown, so the size may be set back
+ * @param outage the API server could not judge the change, so it may be valid
  */
-public record VolumeReport(State state, String message, boolean storageTooSmall) {
+public record VolumeReport(State state, String message, boolean storageTooSmall, boolean outage) {
     public static final String CONDITION = "VolumesCurrent";
 
     public static final VolumeReport CURRENT =
@@ -35,6 +37,15 @@ public record VolumeReport(State state, String message, boolean storageTooSmall)
         public String reason() {
             return reason;
         }
+    }
+
+    public VolumeReport(State state, String message, boolean storageTooSmall) {
+        this(state, message, storageTooSmall, false);
+    }
+
+    public VolumeReport causedBy(List<Obstacle> obstacles) {
+        return new VolumeReport(
+                state, message, storageTooSmall, obstacles.stream().anyMatch(Obstacle::outage));
     }
 
     /** Whether the status has recorded that a change is unfinished. */

@@ -2,8 +2,10 @@ package io.ringrift.operator.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringrift.operator.api.RingRiftPool;
+import io.ringrift.operator.api.RingRiftPoolSpec;
 import io.ringrift.operator.api.RingRiftPoolStatus;
 import io.ringrift.operator.metrics.PoolMetrics;
 import io.ringrift.operator.model.Clusters;
@@ -127,6 +129,26 @@ class PoolReportTest {
         assertThat(degraded()).isEqualTo("True ReconcileFailed: No.");
         assertThat(new PoolMetrics(() -> List.of(pool)).collect().stream().flatMap(family -> family.samples.stream()))
                 .anyMatch(sample -> sample.name.equals("ringrift_cluster_pool_degraded") && sample.value == 1);
+    }
+
+    @Test
+    void withReadyAtMinAReleaseWaitsForItsFirstPodButNotForANodeOrLaterGrowth() {
+        pool.setSpec(Serialization.unmarshal("scaling: {readyAtMin: true}", RingRiftPoolSpec.class));
+        report(0, State.STARTING, Optional.empty());
+        assertThat(trueConditions()).contains("Reconciling").doesNotContain("Ready");
+
+        report(1, State.UNSCHEDULED, Optional.of("not scheduled: Insufficient gpu"));
+        assertThat(trueConditions()).contains("Ready", "Degraded").doesNotContain("Reconciling", "RolledOut");
+
+        report(2, State.STARTING, Optional.empty());
+        assertThat(trueConditions()).contains("Ready").doesNotContain("Reconciling", "RolledOut");
+    }
+
+    private List<String> trueConditions() {
+        return pool.getStatus().conditions().stream()
+                .filter(condition -> condition.getStatus().equals("True"))
+                .map(Condition::getType)
+                .toList();
     }
 
     private String degraded() {

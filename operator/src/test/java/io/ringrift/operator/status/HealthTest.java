@@ -12,6 +12,7 @@ import io.ringrift.operator.status.Health.State;
 import io.ringrift.operator.status.pods.BrokenPod;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,7 +32,6 @@ class HealthTest {
             PodsUpdated,      Rolling,         the stage,              VERIFYING,    HELD,     0,  WAITING
             PodsUpdated,      Rolling,         the stage,              ROLLING_BACK, HELD,     0,  MOVING
             TemplateAccepted, TemplateRefused, exceeded quota,         DEGRADED,     CHANGING, 0,  FAILED
-            TemplateAccepted, TemplateRefused, failed calling webhook, DEGRADED,     HELD,     0,  MOVING
             VolumesCurrent,   Growing,         the driver,             SOAKING,      CURRENT,  0,  MOVING
             VolumesCurrent,   GrowthRefused,   the class,              SOAKING,      CURRENT,  0,  FAILED
             """)
@@ -45,7 +45,8 @@ class HealthTest {
                 .withRollout(RolloutStatusBuilder.builder().build())
                 .withConditions(conditions.list());
 
-        assertThat(Health.of(status, pods, START.plusSeconds(seconds)).state()).isEqualTo(expected);
+        assertThat(Health.of(status, pods, Set.of(), START.plusSeconds(seconds)).state())
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest

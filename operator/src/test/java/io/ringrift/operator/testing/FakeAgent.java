@@ -121,6 +121,11 @@ public final class FakeAgent implements AutoCloseable {
         raftState = new JsonObject().put("group", group).put("holds_state", true);
     }
 
+    /** From now on its Raft group is this one, in which nothing is stored. */
+    public void nameGroup(String group) {
+        raftState = new JsonObject().put("group", group);
+    }
+
     /** Tells of a first write by an event alone, as an agent does that ends before it is asked. */
     public void tellOfState(String group) {
         tell("state", new JsonObject().put("group", group));

@@ -33,7 +33,11 @@ final class Backoff {
     }
 
     void refused(String reason, String message) {
-        problem = Optional.of(new Reason(reason, message));
+        refused(new Reason(reason, message));
+    }
+
+    void refused(Reason why) {
+        problem = Optional.of(why);
         until = clock.instant().plus(pause);
     }
 

@@ -180,8 +180,9 @@ final class PoolActor {
                     store.unexpect(pool, name);
                 }
                 String words = QuotaAdvice.addTo(Refusals.words(e)).replace(name, pool.getName() + "-...");
-                String preface = "A pod cannot be created: " + (Refusals.isRefusal(e) ? "" : Obstacle.OUTAGE);
-                creating.refused("PodsRefused", preface + Redaction.withoutTemplate(words, pod));
+                boolean outage = !Refusals.isRefusal(e) || Refusals.isOutage(words);
+                creating.refused(new Reason(
+                        "PodsRefused", "A pod cannot be created: " + Redaction.withoutTemplate(words, pod), outage));
             }
         }
         return created;

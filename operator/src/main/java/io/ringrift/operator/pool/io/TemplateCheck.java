@@ -10,7 +10,6 @@ import io.ringrift.operator.kube.ObjectWrites;
 import io.ringrift.operator.kube.OneTry;
 import io.ringrift.operator.kube.Refusals;
 import io.ringrift.operator.model.Labels;
-import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.pool.PoolObjects;
 import io.ringrift.operator.pool.PoolPod;
 import io.ringrift.operator.pool.Reason;
@@ -48,10 +47,7 @@ final class TemplateCheck {
             tried = digest;
             // A pool may grow until its quota is full, so only its minimum has to fit.
             dryRun(wanted, Math.clamp(sizing.min(), 1, staying.size()))
-                    .ifPresentOrElse(
-                            why -> backoff.refused(
-                                    "PodsRefused", "No pod is replaced, because the new pods would be refused: " + why),
-                            backoff::reset);
+                    .ifPresentOrElse(backoff::refused, backoff::reset);
         }
         if (refusal().isEmpty()) {
             accepted = Optional.of(wanted);
@@ -59,13 +55,19 @@ final class TemplateCheck {
         return accepted.orElse(wanted);
     }
 
-    private Optional<String> dryRun(PoolObjects wanted, int replicas) {
+    private Optional<Reason> dryRun(PoolObjects wanted, int replicas) {
         Pod pod = wanted.pod(pool.getName() + "-dry-run", 0, false);
         try {
-            return new PodDryRun(client).refusal(pod, this::charged, replicas);
+            return new PodDryRun(client)
+                    .refusal(pod, this::charged, replicas)
+                    .map(why -> notReplaced("the new pods would be refused: " + why, Refusals.isOutage(why)));
         } catch (KubernetesClientException unwell) {
-            return Optional.of(Obstacle.OUTAGE + Refusals.words(unwell, pod));
+            return Optional.of(notReplaced("the API server is unavailable: " + Refusals.words(unwell, pod), true));
         }
+    }
+
+    private static Reason notReplaced(String why, boolean outage) {
+        return new Reason("PodsRefused", "No pod is replaced, because " + why, outage);
     }
 
     /** The pods that a quota counts. The pool's watch does not keep their specs. */

@@ -4,12 +4,15 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.api.DisruptionStatus;
 import io.ringrift.operator.api.DrainingPod;
+import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.disruption.DisruptionPlan;
+import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.injection.Injection;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.PodAgent;
 import io.ringrift.operator.model.TemplateDigest;
 import io.ringrift.operator.podupdate.PodHold.Kind;
+import io.ringrift.operator.podupdate.PodHolds;
 import io.ringrift.operator.podupdate.RollStep;
 import io.ringrift.operator.status.Health;
 import io.ringrift.operator.status.Health.Pods;
@@ -26,6 +29,9 @@ import java.util.stream.Stream;
  */
 public record MemberPods(ClusterModel model, List<Pod> pods, DisruptionPlan plan, Optional<StatefulSet> adopted) {
     public Pods at(Instant now) {
+        if (adopted.filter(ForeignWorkload::isScaledToZero).isPresent()) {
+            return Pods.ENOUGH;
+        }
         if (areBroken(now)) {
             return Pods.BROKEN;
         }
@@ -42,6 +48,10 @@ public record MemberPods(ClusterModel model, List<Pod> pods, DisruptionPlan plan
             return Pods.CHANGING;
         }
         if (left.stream().allMatch(this::isHeld) || blocksTheRest(left)) {
+            if (left.stream().anyMatch(this::waitsForPerson)) {
+                // A new or silent voter may yet report that its state is empty.
+                return ReplicatedStateStatus.isHeld(model.state()) ? Pods.BLOCKED : Pods.CHANGING;
+            }
             return left.stream().anyMatch(verdict -> waitsFor(verdict, Kind.JOB)) ? Pods.BUSY : Pods.HELD;
         }
         return Pods.CHANGING;
@@ -68,11 +78,21 @@ public record MemberPods(ClusterModel model, List<Pod> pods, DisruptionPlan plan
                         .anyMatch(now::isAfter);
     }
 
+    private boolean waitsForPerson(DisruptionStatus verdict) {
+        return PodHolds.isOnlyVoterWithState(plan.roll(), verdict.pod())
+                && plan.roll().outdatedMembers().contains(verdict.pod())
+                && !plan.roll().paused()
+                && !isKeptByOwner(verdict);
+    }
+
     private boolean isHeld(DisruptionStatus verdict) {
+        return waitsFor(verdict, Kind.STATE_COPY, Kind.JOB, Kind.PAUSE) || isKeptByOwner(verdict);
+    }
+
+    private boolean isKeptByOwner(DisruptionStatus verdict) {
         int ordinal = plan.roll().members().indexOf(verdict.pod());
-        return waitsFor(verdict, Kind.STATE_COPY, Kind.JOB, Kind.PAUSE)
-                || adopted.filter(set -> !Injection.rolls(set) || (ordinal >= 0 && ordinal < Injection.partition(set)))
-                        .isPresent();
+        return adopted.filter(set -> !Injection.rolls(set) || (ordinal >= 0 && ordinal < Injection.partition(set)))
+                .isPresent();
     }
 
     /** One held pod keeps an adopted template as it is. In our own roll, the others wait behind the next pod. */
