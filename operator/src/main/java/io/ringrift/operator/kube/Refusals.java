@@ -55,6 +55,11 @@ public final class Refusals {
         return isOutage(words(answer)) ? Obstacle.outage(sent, words) : Obstacle.refused(sent, words);
     }
 
+    /** Whether a server-side apply had a field that the CRD lacks. */
+    public static boolean isAboutUnknownField(KubernetesClientException answer) {
+        return words(answer).contains("field not declared in schema");
+    }
+
     /** OpenShift lets only those who may delete an object change its owners, and the operator may delete no Secret. */
     static boolean isAboutOwner(KubernetesClientException answer) {
         return words(answer).contains("cannot set an ownerRef");

@@ -196,12 +196,18 @@ public final class RingRiftClusterReconciler
     }
 
     @Override
-    public UpdateControl<RingRiftCluster> reconcile(RingRiftCluster stored, Context<RingRiftCluster> context) {
+    public UpdateControl<RingRiftCluster> reconcile(RingRiftCluster read, Context<RingRiftCluster> context) {
+        RingRiftCluster stored = statuses.writer().completed(read);
         try {
             if (!ClusterSources.areFilled(stored.getMetadata().getNamespace(), context)) {
                 return UpdateControl.<RingRiftCluster>noUpdate().rescheduleAfter(SEE_AGAIN);
             }
+            boolean crdWasOutdated = statuses.writer().hasOutdatedCrd(stored);
             Optional<Duration> next = reconcileAccepted(stored, context);
+            if (!crdWasOutdated && statuses.writer().hasOutdatedCrd(stored)) {
+                // The status that revealed it does not say so yet.
+                next = Optional.of(Requeue.FOR_NEWER_VERSION);
+            }
             apiErrorLog.over(stored);
             metrics.failing(ResourceID.fromResource(stored), false);
             // Secrets are not watched, so a soak that is due in an hour must not put off the next look.
@@ -269,7 +275,8 @@ public final class RingRiftClusterReconciler
     }
 
     private void report(RingRiftCluster cluster, String words, Context<RingRiftCluster> context) throws StaleException {
-        RingRiftClusterStatus failed = StatusReport.failed(cluster, words, clock.instant());
+        RingRiftClusterStatus failed =
+                StatusReport.failed(statuses.writer().completed(cluster), words, clock.instant());
         statuses.write(cluster, failed, context);
     }
 }

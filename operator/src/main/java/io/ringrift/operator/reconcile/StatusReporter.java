@@ -137,6 +137,7 @@ final class StatusReporter {
                 .filter(obstacle -> !obstacle.isUnanswered())
                 .toList();
         List<String> warnings = new ArrayList<>(objects.secrets().problems());
+        statuses.writer().crdWarning(recorded).ifPresent(warnings::add);
         pods.done().stuck().ifPresent(warnings::add);
         if (observed.model().spec().knownWork().holdsDrains()
                 && observed.nodes().access() == NodeView.Access.FORBIDDEN) {

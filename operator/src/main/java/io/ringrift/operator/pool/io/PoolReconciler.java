@@ -261,7 +261,7 @@ final class PoolReconciler {
                 view.queue(),
                 plan,
                 problem.or(actor::refusal).or(queue::refusal),
-                budget.refusal().or(() -> NodeDrains.warning(drainView)),
+                budget.refusal().or(() -> NodeDrains.warning(drainView)).or(recorder::crdWarning),
                 created,
                 removed,
                 now);

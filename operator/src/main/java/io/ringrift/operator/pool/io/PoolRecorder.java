@@ -13,6 +13,7 @@ import io.ringrift.operator.kube.OneTry;
 import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.pool.PoolReport;
 import io.ringrift.operator.pool.Reason;
+import io.ringrift.operator.status.io.OutdatedCrd;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,6 +37,9 @@ final class PoolRecorder {
     private final InstantSource clock;
     private RingRiftPoolStatus status;
     private Instant writtenAt = Instant.MIN;
+
+    /** The last written status, if an older CRD has dropped some of its fields. */
+    private Optional<RingRiftPoolStatus> pruned = Optional.empty();
 
     /** The version from which the finalizer was removed. The watch may still show that one. */
     private String releasedVersion = "";
@@ -68,6 +72,10 @@ final class PoolRecorder {
                 .orElse(stored);
     }
 
+    Optional<Reason> crdWarning() {
+        return pruned.map(any -> new Reason("CrdOutdated", OutdatedCrd.warning(RingRiftPool.class)));
+    }
+
     void publish(RingRiftPool pool, List<Transition> news) {
         news.forEach(transition -> events.publish(pool, transition));
     }
@@ -95,7 +103,8 @@ final class PoolRecorder {
     private void store(RingRiftPool pool, RingRiftPoolStatus next) {
         PoolReport.warning(status, next).ifPresent(warning -> events.publish(pool, warning));
         status = next;
-        if (!next.equals(pool.knownStatus()) && !clock.instant().isBefore(writtenAt.plus(BETWEEN_WRITES))) {
+        Duration pause = pruned.equals(Optional.of(next)) ? OutdatedCrd.TRY_AGAIN : BETWEEN_WRITES;
+        if (!next.equals(pool.knownStatus()) && !clock.instant().isBefore(writtenAt.plus(pause))) {
             writtenAt = clock.instant();
             String patch = json(List.of(
                     Map.of(
@@ -106,8 +115,11 @@ final class PoolRecorder {
                             "value",
                             pool.getMetadata().getUid()),
                     Map.of("op", "add", "path", "/status", "value", next)));
-            write(() -> once.call(
-                    api -> api.resource(pool).subresource("status").patch(PatchContext.of(PatchType.JSON), patch)));
+            write(() -> {
+                RingRiftPool stored = once.call(
+                        api -> api.resource(pool).subresource("status").patch(PatchContext.of(PatchType.JSON), patch));
+                pruned = Optional.of(next).filter(sent -> !sent.equals(stored.knownStatus()));
+            });
         }
     }
 
