@@ -434,6 +434,9 @@ public final class KubeApi implements AutoCloseable {
     }
 
     private static String clientProgram(String program) {
+        if (Path.of(program).isAbsolute()) {
+            return program;
+        }
         return CLIENTS.computeIfAbsent(
                 program, name -> output(List.of(PROJECT + "/hack/client", name)).strip());
     }
