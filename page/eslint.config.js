@@ -21,5 +21,5 @@ export default [
       "no-implied-eval": "error",
     },
   },
-  { files: ["*.js", "test/**"], languageOptions: { globals: { ...globals.node, ...globals.browser } } },
+  { files: ["*.js", "*.mjs", "test/**"], languageOptions: { globals: { ...globals.node, ...globals.browser } } },
 ];

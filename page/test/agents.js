@@ -68,8 +68,9 @@ export class Agent {
     await log.close();
   }
 
-  kill() {
-    this.#process?.kill("SIGKILL");
+  /** @param {NodeJS.Signals} signal */
+  kill(signal = "SIGKILL") {
+    this.#process?.kill(signal);
   }
 
   /** @param {string} path @returns {Promise<any>} */

@@ -1,0 +1,60 @@
+// Runs work() only in the leader's pod. docs/use/leading-over-http.md explains the four rules.
+
+import { randomUUID } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+
+const AGENT = process.env.RINGRIFT_URL ?? "http://127.0.0.1:8770";
+const TOKEN_FILE = process.env.RINGRIFT_CLUSTER_AUTH_TOKEN_FILE;
+const GRACE_MS = 5000; // This is the longest that work() needs to stop. Use the same value in all pods.
+
+/** Replace this with your own code. @param {number} epoch @param {AbortSignal} signal */
+async function work(epoch, signal) {
+  console.log("started in epoch", epoch);
+  while (!signal.aborted) await sleep(2000);
+  console.log("stopped");
+}
+
+/** Returns the answer, or nothing after a failure. @param {string} path @param {object} [body] @returns {Promise<any>} */
+async function post(path, body) {
+  try {
+    const token = TOKEN_FILE ? readFileSync(TOKEN_FILE, "utf8").trim() : process.env.RINGRIFT_CLUSTER_AUTH_TOKEN;
+    const headers = { "Content-Type": "application/json", Authorization: `Bearer ${token}` };
+    const request = { method: "POST", headers, body: JSON.stringify(body), signal: AbortSignal.timeout(2000) };
+    const response = await fetch(AGENT + path, request);
+    if (!response.ok) throw new Error(await response.text());
+    return await response.json();
+  } catch (error) {
+    console.error(`POST ${AGENT}${path}: ${error}`);
+    await sleep(500);
+  }
+}
+
+/** Waits until this pod leads, and runs work() until it must stop. @param {AbortController} stop */
+async function leadOnce(stop) {
+  const task = `/leader/tasks/${randomUUID()}`;
+  let first, expiry, running, overdue;
+  stop.signal.onabort = () => (overdue = setTimeout(() => { throw new Error("work() outlasted GRACE_MS"); }, GRACE_MS));
+  while (!stop.signal.aborted) {
+    const sent = performance.now();
+    const answer = await post(`${task}/renew`, { grace_ms: GRACE_MS });
+    if (first && answer && (answer.since_epoch ?? answer.epoch) > first.epoch) stop.abort(); // Rule 3
+    if (!answer?.is_self || stop.signal.aborted) continue;
+    const trustedFor = sent + answer.held_ms + 2000 - performance.now(); // Rule 2
+    if (trustedFor <= 0) continue;
+    clearTimeout(expiry);
+    expiry = setTimeout(() => stop.abort(), trustedFor);
+    first ??= { epoch: answer.epoch, at: performance.now() };
+    if (answer.may_start || sent - first.at >= GRACE_MS + 3000) { // Rule 1
+      running ??= work(answer.epoch, stop.signal).catch(console.error).finally(() => stop.abort());
+    }
+  }
+  await running; // Rule 4
+  clearTimeout(overdue);
+  await post(`${task}/release`);
+}
+
+let stop = new AbortController();
+let exiting = false;
+process.on("SIGTERM", () => { exiting = true; stop.abort(); });
+while (!exiting) await leadOnce((stop = new AbortController()));
