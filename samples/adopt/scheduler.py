@@ -8,6 +8,7 @@ import sys
 import threading
 import time
 import urllib.request
+from collections.abc import Callable
 from http.client import HTTPException
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any, NamedTuple
@@ -41,11 +42,12 @@ def own_election() -> View:
     return View(peers, leading=max(peers, default=None) == ME, source="own")
 
 
-def ask_agent() -> View:
+def ask_agent(agent: str = "http://127.0.0.1:8770") -> View:
     """Ask the sidecar. Without an answer, this pod must not lead."""
-    members = get("http://127.0.0.1:8770/members")
-    leader = get("http://127.0.0.1:8770/leader")
-    if not members or not leader:
+    ready = get(f"{agent}/health/ready")
+    members = get(f"{agent}/members")
+    leader = get(f"{agent}/leader?lead=true")
+    if not members or not leader or (len(members["members"]) == 1 and not ready):
         return View([], leading=False)
     peers = [m["node_id"] for m in members["members"] if m["state"] in ("ALIVE", "SUSPECTED")]
     return View(peers, leading=leader["is_self"], source=leader["source"], epoch=leader["epoch"])
@@ -68,7 +70,8 @@ class Health(BaseHTTPRequestHandler):
 
 def main() -> None:
     """Log this pod's role every second. A real leader would assign tasks to its peers here."""
-    elect = {"own": own_election, "agent": ask_agent, "none": no_election}[os.environ["ELECTION"]]
+    elections: dict[str, Callable[[], View]] = {"own": own_election, "agent": ask_agent, "none": no_election}
+    elect = elections[os.environ["ELECTION"]]
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
     threading.Thread(target=ThreadingHTTPServer(("", 8080), Health).serve_forever, daemon=True).start()
     while True:
