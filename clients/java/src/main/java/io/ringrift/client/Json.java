@@ -21,6 +21,8 @@ final class Json {
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .addModule(StandardTypes.module())
+            .addModule(ForeignTrees.module())
+            .nodeFactory(new PortableNodes())
             .build();
 
     private Json() {}
@@ -71,6 +73,15 @@ final class Json {
         } catch (IOException e) {
             return MissingNode.getInstance();
         }
+    }
+
+    static JsonNode parse(String text) throws JsonProcessingException {
+        return MAPPER.readTree(text);
+    }
+
+    /** The same content as maps, lists, strings, numbers and booleans. */
+    static Object plain(JsonNode tree) {
+        return MAPPER.convertValue(tree, Object.class);
     }
 
     static Stream<JsonNode> elements(JsonNode array) {

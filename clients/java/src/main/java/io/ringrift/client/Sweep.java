@@ -78,12 +78,12 @@ public final class Sweep {
      *     name is in use.
      */
     public Stream<JsonNode> map(Iterable<?> configs) {
-        return items(configs, true).map(item -> {
-            if (!item.status().equals("completed")) {
-                throw new WorkFailedException(item);
-            }
-            return item.result();
-        });
+        return items(configs, true).map(WorkItem::requireResult);
+    }
+
+    /** Like {@link #map}, but reads each result with {@link WorkItem#resultAs}. */
+    public <T> Stream<T> mapAs(Iterable<?> configs, Class<T> resultType) {
+        return items(configs, true).map(item -> item.resultAs(resultType));
     }
 
     /** Like {@link #map}, but delivers each item as it ends, with its config, status, and result or error. */

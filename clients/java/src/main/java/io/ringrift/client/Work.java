@@ -50,6 +50,15 @@ public final class Work {
         return item.config();
     }
 
+    /**
+     * The configuration as a record or another class of yours.
+     *
+     * @throws IllegalArgumentException it does not fit that class
+     */
+    public <T> T configAs(Class<T> type) {
+        return item.configAs(type);
+    }
+
     /** 1 the first time, and higher each time; use it where two attempts must not write over each other. */
     public int attempt() {
         return item.attempt();
@@ -75,6 +84,15 @@ public final class Work {
     /** The progress that an earlier attempt reported last; a missing node if there is none. */
     public JsonNode earlierProgress() {
         return item.progress();
+    }
+
+    /**
+     * An earlier attempt's last progress as a class of yours; empty if there is none.
+     *
+     * @throws IllegalArgumentException it does not fit that class
+     */
+    public <T> Optional<T> earlierProgressAs(Class<T> type) {
+        return item.progressAs(type);
     }
 
     /**

@@ -32,6 +32,15 @@ public record WorkItem(JsonNode json) {
         return json.path("config");
     }
 
+    /**
+     * The configuration as a record or another class of yours.
+     *
+     * @throws IllegalArgumentException it does not fit that class
+     */
+    public <T> T configAs(Class<T> type) {
+        return TypedJson.read(config(), type, "The config of work " + id());
+    }
+
     /** One of pending, claimed, running, completed, failed and cancelled. */
     public String status() {
         return json.path("status").asText();
@@ -89,9 +98,40 @@ public record WorkItem(JsonNode json) {
         return json.path("progress");
     }
 
+    /**
+     * The last progress as a class of yours; empty if there is none.
+     *
+     * @throws IllegalArgumentException it does not fit that class
+     */
+    public <T> Optional<T> progressAs(Class<T> type) {
+        return Optional.ofNullable(TypedJson.read(progress(), type, "The progress of work " + id()));
+    }
+
     /** The result of completed work. */
     public JsonNode result() {
         return json.path("result");
+    }
+
+    /**
+     * The result as a record or another class of yours; null if the function returned null.
+     *
+     * @throws WorkFailedException the work has failed or was cancelled
+     * @throws IllegalStateException the work has not ended
+     * @throws IllegalArgumentException the result does not fit that class
+     */
+    public <T> T resultAs(Class<T> type) {
+        if (!isOver()) {
+            throw new IllegalStateException(
+                    label() + " is " + status() + ", and has no result yet. Wait for it with work().await.");
+        }
+        return TypedJson.read(requireResult(), type, "The result of work " + id());
+    }
+
+    JsonNode requireResult() {
+        if (!status().equals("completed")) {
+            throw new WorkFailedException(this);
+        }
+        return result();
     }
 
     /** The last error of work that is not completed. */
