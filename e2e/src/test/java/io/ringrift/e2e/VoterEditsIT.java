@@ -29,7 +29,7 @@ class VoterEditsIT {
     private static final int EDITS = 6;
 
     /** A walk mostly waits, so several share the machine. */
-    private static final int WALKS_AT_ONCE = 2;
+    private static final int WALKS_AT_ONCE = 3;
 
     @Test
     void aChangeOfVotersIsRevertedTogetherWithTheStage(Kubernetes kubernetes, Release release) {
@@ -101,14 +101,16 @@ class VoterEditsIT {
             try (var writer = new KeyWriter(ring.worker(NAME + "-0"))) {
                 writer.awaitKey();
                 for (int edit = 0; edit < EDITS; edit++) {
-                    specs.add(next(specs, random));
+                    // Random edits alone rarely meet a change of voters.
+                    boolean change = edit % 3 == 0;
+                    specs.add(change ? withOtherVoters(specs.getLast(), random).with(4, "") : next(specs, random));
                     System.out.printf(
                             "seed %d: %s meets \"%s\"%n",
                             seed,
                             specs.getLast(),
                             ring.status().at("/rollout/message").asText());
                     ring.apply(specs.getLast().yaml(volumes)).ok();
-                    aim(ring, random);
+                    aim(ring, change, random);
                 }
                 finish(ring, specs.getLast().with(4, ""), volumes, writer);
                 System.out.printf("seed %d converged with %d keys%n", seed, writer.acknowledged());
@@ -116,35 +118,40 @@ class VoterEditsIT {
         }
     }
 
-    /** Lets the next edit meet a random moment of the prepare or the commit step, if one is under way. */
-    private static void aim(RingRift ring, SplittableRandom random) {
+    /** Lets the next edit meet a random moment of a prepare or a commit step, unless the cluster comes to rest first. */
+    private static void aim(RingRift ring, boolean atVoters, SplittableRandom random) {
         int step = 1 + random.nextInt(2);
         await(ring.fullName() + " takes a step")
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(300))
                 .until(() -> {
                     JsonNode resource = ring.resource();
+                    JsonNode rollout = resource.at("/status/rollout");
+                    boolean rests = resource.at("/status/phase").asText().equals("Stable");
                     return isObserved(resource)
-                            && resource.at("/status/rollout/step").asInt(step) >= step;
+                            && rollout.path("step").asInt(step) >= step
+                            && (!atVoters || rests || rollout.has("nextVoters"));
                 });
-        await().pollDelay(Duration.ofMillis(random.nextInt(5_000))).until(() -> true);
+        await().pollDelay(Duration.ofMillis(random.nextInt(4_000))).until(() -> true);
+    }
+
+    private static Spec withOtherVoters(Spec spec, SplittableRandom random) {
+        int replicas = 2 + random.nextInt(4);
+        int voters = replicas < 3 || random.nextInt(4) == 0 ? 1 : 3;
+        List<Integer> named = random.ints(0, replicas)
+                .distinct()
+                .limit(voters)
+                .sorted()
+                .boxed()
+                .toList();
+        Spec other = new Spec(spec.stage, replicas, voters, random.nextInt(4) == 0 ? List.of() : named, spec.modes);
+        return other.voterNames().equals(spec.voterNames()) ? withOtherVoters(spec, random) : other;
     }
 
     private static Spec next(List<Spec> earlier, SplittableRandom random) {
-        Spec spec = earlier.getLast();
-        if (earlier.size() > 1 && random.nextInt(3) == 0) {
-            spec = earlier.get(random.nextInt(earlier.size() - 1));
-        } else {
-            int replicas = 2 + random.nextInt(4);
-            int voters = replicas < 3 || random.nextInt(4) == 0 ? 1 : 3;
-            List<Integer> named = random.ints(0, replicas)
-                    .distinct()
-                    .limit(voters)
-                    .sorted()
-                    .boxed()
-                    .toList();
-            spec = new Spec(spec.stage, replicas, voters, random.nextInt(4) == 0 ? List.of() : named, spec.modes);
-        }
+        Spec spec = random.nextBoolean()
+                ? earlier.get(random.nextInt(earlier.size() - 1))
+                : withOtherVoters(earlier.getLast(), random);
         return switch (random.nextInt(8)) {
             case 0, 1 -> spec.with(random.nextInt(4), "");
             case 2 -> spec.with(2, "shadow: true, ");
