@@ -1,9 +1,9 @@
 package io.ringrift.operator.rollout;
 
 import io.ringrift.operator.api.Modes;
+import io.ringrift.operator.model.StrandedGroup;
 import io.ringrift.operator.observation.BrokenLinks;
 import io.ringrift.operator.observation.RaftLinks;
-import io.ringrift.operator.observation.StrandedGroup;
 import io.ringrift.operator.rollout.Gate.Name;
 import io.ringrift.operator.rollout.Gate.Verdict;
 import java.util.Collection;

@@ -6,6 +6,7 @@ import io.ringrift.operator.rollout.Decision.Kind;
 import io.ringrift.operator.rollout.Decision.Transition;
 import io.ringrift.operator.rollout.RolloutState.Direction;
 import io.ringrift.operator.rollout.RolloutState.Move;
+import io.ringrift.operator.rollout.config.RunningConfig;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ringrift.operator.rollout;
 
-import io.ringrift.operator.observation.StrandedGroup;
+import io.ringrift.operator.model.StrandedGroup;
 import io.ringrift.operator.rollout.Decision.Kind;
 import io.ringrift.operator.rollout.Decision.Transition;
 import io.ringrift.operator.rollout.RolloutState.Move;

@@ -2,9 +2,9 @@ package io.ringrift.operator.status;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.model.StrandedGroup;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.ClusterObservation;
-import io.ringrift.operator.observation.StrandedGroup;
 import io.ringrift.operator.rollout.UnreachableMembers;
 import java.time.Duration;
 import java.time.Instant;

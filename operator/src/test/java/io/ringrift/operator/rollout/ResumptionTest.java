@@ -8,6 +8,7 @@ import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.MembershipMode;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.api.Phase;
+import io.ringrift.operator.rollout.config.RunningConfig;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

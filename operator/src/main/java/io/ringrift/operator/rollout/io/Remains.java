@@ -8,7 +8,7 @@ import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.rollout.Resumption;
-import io.ringrift.operator.rollout.RunningConfig;
+import io.ringrift.operator.rollout.config.RunningConfig;
 import io.ringrift.operator.rollout.config.RuntimeConfig;
 import io.ringrift.operator.rollout.config.RuntimeDocuments;
 import java.time.Instant;

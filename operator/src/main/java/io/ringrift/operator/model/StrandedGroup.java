@@ -1,6 +1,5 @@
-package io.ringrift.operator.observation;
+package io.ringrift.operator.model;
 
-import io.ringrift.operator.model.Ordinals;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

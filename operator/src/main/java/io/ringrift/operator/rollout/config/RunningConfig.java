@@ -1,4 +1,4 @@
-package io.ringrift.operator.rollout;
+package io.ringrift.operator.rollout.config;
 
 import io.ringrift.operator.api.Modes;
 import java.util.List;
