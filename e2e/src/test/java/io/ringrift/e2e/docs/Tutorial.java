@@ -36,15 +36,20 @@ public final class Tutorial {
                 .toList();
     }
 
-    /** With {@code -Dringrift.docs.update=true}, the page gets the output of this run. */
-    public static void follow(String file, Path kubeconfig, Path scratch) throws IOException, InterruptedException {
+    /** Returns all output. With {@code -Dringrift.docs.update=true}, the page gets the output of this run. */
+    public static String follow(String file, Path kubeconfig, Path scratch) throws IOException, InterruptedException {
         String page = Files.readString(Tools.project(file));
         List<Step> steps = steps(page);
         List<String> printed = run(steps, kubeconfig, scratch);
         if (Boolean.getBoolean("ringrift.docs.update")) {
             Files.writeString(Tools.project(file), withOutput(page, printed));
-            return;
+        } else {
+            compare(steps, printed);
         }
+        return String.join("", printed);
+    }
+
+    private static void compare(List<Step> steps, List<String> printed) {
         SoftAssertions softly = new SoftAssertions();
         for (int i = 0; i < steps.size(); i++) {
             Step step = steps.get(i);

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringrift.e2e.Tools;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The runner of the tutorial notices a failure, so that a passing {@code TutorialIT} means something. */
 class TutorialTest {
@@ -45,15 +45,12 @@ class TutorialTest {
                 .isEqualTo(page.formatted("```text\n$2\n```\n", "3"));
     }
 
-    @Test
-    void theAdoptionPageQuotesTheCodeThatItRuns() throws IOException {
-        List<String> quoted = Pattern.compile("(?s)```python\n(.*?)```")
-                .matcher(Files.readString(Tools.project("docs/start/adopt.md")))
-                .results()
-                .map(block -> block.group(1))
-                .toList();
+    @ParameterizedTest
+    @CsvSource({"docs/start/adopt.md, samples/adopt/scheduler.py", "docs/start/tutorial.md, samples/leader.yaml"})
+    void aPageQuotesTheCodeThatItRuns(String page, String sample) {
+        List<String> quoted = Markdown.read(Tools.project(page)).blocks("python");
 
-        assertThat(Tools.project("samples/adopt/scheduler.py")).content().contains(quoted);
+        assertThat(Tools.project(sample)).content().containsIgnoringWhitespaces(quoted.toArray(String[]::new));
     }
 
     private List<String> run(String page) throws IOException, InterruptedException {
