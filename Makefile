@@ -1,9 +1,9 @@
 # Thin on purpose: what a target does stands in hack/, and each script can be run by itself.
 .DEFAULT_GOAL := help
-.PHONY: help local worker sweep demo demo-down check test test-all build images push release e2e audit bench crd docs format lint setup clean
+.PHONY: help local worker sweep demo demo-down check test test-all build java-client images push release e2e audit bench crd docs format lint setup clean
 
 help: ## lists the targets
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-11s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 local: ## runs five agents as processes, with the live page and a prompt; needs no Kubernetes
 	@hack/local
@@ -34,6 +34,9 @@ e2e: ## runs only the end-to-end tests
 
 build: ## builds the jars and the kubectl plugin, without tests
 	@hack/build
+
+java-client: ## installs the Java client, with sources and Javadoc, in your local Maven repository
+	@hack/java-client
 
 images: build ## builds target/images/*.tar with Docker, or else with buildah
 	@hack/images
@@ -66,4 +69,4 @@ setup: ## installs or builds what the tests need on this machine
 	@hack/setup
 
 clean: ## removes what was built here; caches under ~/.cache stay
-	@rm -rf target */target clients/java/target
+	@rm -rf target */target clients/java/target samples/*/target

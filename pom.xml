@@ -39,6 +39,8 @@
     <operator.vertx.version>4.5.36</operator.vertx.version>
     <!-- Of the operator and the Java client. -->
     <jackson.version>2.21.9</jackson.version>
+    <!-- The Java client is tested beside it, as in Spring Boot 4. -->
+    <jackson3.version>3.1.8</jackson3.version>
     <helm-java.version>0.0.21</helm-java.version>
     <prometheus.version>1.7.0</prometheus.version>
     <!-- Writes the copies of records with another value in one place. Only the compiler needs it. -->
@@ -69,6 +71,9 @@
     <surefire-plugin.version>3.5.6</surefire-plugin.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>
     <jar-plugin.version>3.4.2</jar-plugin.version>
+    <source-plugin.version>3.4.0</source-plugin.version>
+    <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
+    <install-plugin.version>3.1.4</install-plugin.version>
     <dependency-plugin.version>2.8</dependency-plugin.version>
     <shade-plugin.version>3.6.2</shade-plugin.version>
     <build-helper-plugin.version>3.6.2</build-helper-plugin.version>
@@ -226,6 +231,18 @@
             <goals>
               <goal>check</goal>
             </goals>
+          </execution>
+          <!-- The samples are not modules, but make format and make lint cover them. -->
+          <execution>
+            <id>default-cli</id>
+            <inherited>false</inherited>
+            <configuration>
+              <java>
+                <includes>
+                  <include>samples/*/src/**/*.java</include>
+                </includes>
+              </java>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>ringrift-client</artifactId>
   <name>RingRift client</name>
-  <description>Keys, work and locks of a RingRift cluster for programs in Java.</description>
+  <description>Leadership, members, locks, keys and work of a RingRift cluster for programs in Java.</description>
 
   <properties>
     <!-- For its users, who may be on an older Java than the agent. -->
@@ -39,6 +39,12 @@
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <version>${awaitility.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson3.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -77,4 +83,47 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- hack/java-client uses it. Other builds do not wait for Javadoc. -->
+    <profile>
+      <id>documented</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>${source-plugin.version}</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>${javadoc-plugin.version}</version>
+            <configuration>
+              <doclint>all,-missing</doclint>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-install-plugin</artifactId>
+            <version>${install-plugin.version}</version>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
