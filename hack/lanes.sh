@@ -17,6 +17,7 @@ simulations      idle   classes
 lint-python      idle   python
 unit             any    classes
 unit-slow        any    classes
+spring-boot      any    classes
 python-unit      any    python
 python-versions  any    python-versions
 smoke            quiet  jars python
@@ -118,6 +119,7 @@ SLOW_UNIT_TESTS=$(printf '**/%s.java,' '*PropertyTest' '*ArchitectureTest' agent
   {client/Worker,WaitList,MessageCodec,StateTime,HostileHttp,EventStreams,TlsServer,ManyAgents,ManyClusters,SlowHandshake}Test)
 lane_unit() { junit simulation surefire:test -pl clients/java,agent,operator,e2e "-Dsurefire.excludes=$SLOW_UNIT_TESTS$PROPERTY_TESTS,**/chart/*"; }
 lane_unit_slow() { junit simulation surefire:test -pl clients/java,agent,operator "-Dsurefire.includes=${SLOW_UNIT_TESTS%,}"; }
+lane_spring_boot() { "$ROOT/hack/java-client" sample package "${CLASSPATHS[@]}"; "$ROOT/hack/lint" sample; }
 lane_python_unit() { "$ROOT/hack/python" marked 'not agents and not long' --numprocesses 3 --dist worksteal; }
 lane_python_versions() { "$ROOT/hack/python" versions; }
 lane_smoke() { "$ROOT/hack/python" marked smoke; }

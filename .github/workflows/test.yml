@@ -21,7 +21,7 @@ jobs:
           - quick
           - lint-java lint-shell lint-python lint-go simulations chart page
           - agents releases faults
-          - unit-slow python python-versions released-clients
+          - unit-slow spring-boot python python-versions released-clients
           - operator operator-oldest
           - pods
           - pods-oldest

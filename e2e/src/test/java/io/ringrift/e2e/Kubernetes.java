@@ -75,8 +75,12 @@ final class Kubernetes implements AutoCloseable {
 
     /** Builds the image with Python and the client, and loads it into the nodes. */
     void loadWorkerImage() {
-        Command.run(Tools.project("hack/images").toString(), "worker").ok();
-        String image = Tools.project("target/images/worker.tar").toString();
+        loadImage("worker");
+    }
+
+    void loadImage(String name) {
+        Command.run(Tools.project("hack/images").toString(), name).ok();
+        String image = Tools.project("target/images/" + name + ".tar").toString();
         Command.run(Tools.project("hack/cluster").toString(), "load", clusterName(), image)
                 .ok();
     }

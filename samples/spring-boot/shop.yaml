@@ -1,0 +1,51 @@
+# Three pods of the Spring Boot service. docs/use/java.md builds the image.
+apiVersion: ringrift.io/v1alpha1
+kind: RingRiftCluster
+metadata:
+  name: shop
+spec:
+  stage: 4  # The leader and the members work at any stage. Locks and keys need 3 or 4.
+  replicas: 3
+  security:
+    protectReads: true  # other pods need the credential to read keys, work and backups
+  # Leave this out in production, where each stage should prove itself for a day.
+  rollout:
+    soak: 0s
+    verify: 1s
+  template:
+    metadata:
+      labels:
+        app: shop
+    spec:
+      containers:
+        - name: app
+          image: ringrift/shop:0.8.0
+          ports:
+            - name: web
+              containerPort: 8080
+          readinessProbe:
+            httpGet:
+              path: /health
+              port: web
+            periodSeconds: 5
+            timeoutSeconds: 3
+          resources:
+            requests:
+              cpu: 100m
+              memory: 256Mi
+            limits:
+              memory: 512Mi
+          securityContext:
+            runAsNonRoot: true
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: ["ALL"]
+            seccompProfile:
+              type: RuntimeDefault
+          volumeMounts:
+            - name: tomcat
+              mountPath: /tmp
+      volumes:
+        - name: tomcat
+          emptyDir: {}
