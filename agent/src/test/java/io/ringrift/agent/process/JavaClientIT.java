@@ -196,9 +196,9 @@ class JavaClientIT {
 
             Iterable<Map<String, Integer>> endless =
                     () -> Stream.generate(() -> configs.get(0)).iterator();
-            try (Stream<JsonNode> stream =
-                    client.work().sweep("divide").window(5).map(endless)) {
-                assertThat(stream.limit(12)).hasSize(12);
+            try (Stream<Integer> stream =
+                    client.work().sweep("divide").window(5).mapAs(endless, Integer.class)) {
+                assertThat(stream.limit(12)).hasSize(12).containsOnly(12);
             }
         }
     }
@@ -438,7 +438,7 @@ class JavaClientIT {
     @Test
     void theManualsWorkerWorksUntilItIsToldToEnd() throws Exception {
         Path log = root.resolve("worker.txt");
-        Process worker = launch(firstExample("docs/use/java.md"), urls(), "n-2", log);
+        Process worker = launch(firstExample("docs/use/java.md", "## Workers in Java"), urls(), "n-2", log);
         try {
             RingRift client = client("n-0");
             String id = client.work()
@@ -457,7 +457,8 @@ class JavaClientIT {
 
     @Test
     void theReadmesLeaderRunsAtTheLeader() throws Exception {
-        String program = "import io.ringrift.client.RingRift; void main() {" + firstExample("README.md") + "}";
+        String program =
+                "import io.ringrift.client.RingRift; void main() {" + firstExample("README.md", "## A leader") + "}";
         String name = cluster.awaitLeader().getString("leader");
         Path log = root.resolve("leader.txt");
         Process process =
@@ -471,8 +472,11 @@ class JavaClientIT {
         assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
     }
 
-    private static String firstExample(String page) throws IOException {
-        return Files.readString(Path.of("..", page)).split("```java\n")[1].split("```")[0];
+    private static String firstExample(String page, String heading) throws IOException {
+        return Files.readString(Path.of("..", page))
+                .split(heading)[1]
+                .split("```java\n")[1]
+                .split("```")[0];
     }
 
     private static Process launch(String program, String agents, String nodeId, Path log) throws IOException {
