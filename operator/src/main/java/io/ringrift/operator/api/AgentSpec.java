@@ -22,8 +22,7 @@ public record AgentSpec(
         @JsonPropertyDescription(
                 "The agent's image. Default: the chart's agent.image at the time when this cluster's first agent"
                         + " started. Upgrading the operator does not change it.")
-        @Size(min = 1, max = 500)
-        String image,
+        @Size(min = 1, max = 500) String image,
 
         @JsonPropertyDescription(
                 "CPU and memory of the agent's container. Default: requests of 100m and 144Mi, and a limit of"

@@ -25,15 +25,12 @@ import java.util.List;
 public record RingRiftPoolSpec(
         @JsonPropertyDescription("The name of the RingRiftCluster in this namespace that the pods join. Immutable.")
         @Required
-        @Size(min = 1, max = RingRiftCluster.MAX_NAME_LENGTH)
-        @ValidationRule(value = Rules.UNCHANGED, message = "cluster cannot be changed: create another pool")
+        @Size(min = 1, max = RingRiftCluster.MAX_NAME_LENGTH) @ValidationRule(value = Rules.UNCHANGED, message = "cluster cannot be changed: create another pool")
         String cluster,
 
         @SpecReplicas
         @JsonPropertyDescription("A fixed number of pods, instead of scaling. kubectl scale and KEDA can set it.")
-        @Min(0)
-        @Max(RingRiftPool.MOST_PODS)
-        Integer replicas,
+        @Min(0) @Max(RingRiftPool.MOST_PODS) Integer replicas,
 
         @JsonPropertyDescription("Makes the number of pods follow the work queue, instead of replicas.")
         @ValidationRule(value = "self.min <= self.max", message = "min must be at most max")
@@ -54,8 +51,7 @@ public record RingRiftPoolSpec(
                     "The work types whose claimable items are counted. The workers themselves decide which"
                             + " types they claim.")
             @Required
-            @Size(min = 1, max = 32)
-            List<String> workTypes,
+            @Size(min = 1, max = 32) List<String> workTypes,
 
             @JsonPropertyDescription("The minimum number of pods.") @Min(0) @Max(RingRiftPool.MOST_PODS) @Default("0")
             Integer min,
@@ -63,20 +59,15 @@ public record RingRiftPoolSpec(
             @JsonPropertyDescription(
                     "The maximum number of pods. It includes terminating pods, but not pods on lost nodes.")
             @Required
-            @Min(0)
-            @Max(RingRiftPool.MOST_PODS)
-            Integer max,
+            @Min(0) @Max(RingRiftPool.MOST_PODS) Integer max,
 
             @JsonPropertyDescription(
                     "How many work items one pod runs at a time. It must match the worker's own setting.")
-            @Min(1)
-            @Max(10_000)
-            @Default("1")
+            @Min(1) @Max(10_000) @Default("1")
             Integer workPerPod,
 
             @JsonPropertyDescription("How long a pod must have been idle and not needed before it is removed.")
-            @Size(max = 24)
-            @Default("5m")
+            @Size(max = 24) @Default("5m")
             @ValidationRule(
                     value = Rules.SOAK,
                     message = "idleFor must be a time of at most 720h (30d), such as 30s or 5m")
