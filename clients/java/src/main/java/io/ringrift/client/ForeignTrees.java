@@ -17,8 +17,6 @@ final class ForeignTrees extends JsonSerializer<Object> {
     private static final Set<String> TREES = Set.of(
             "tools.jackson.databind.JsonNode",
             "com.google.gson.JsonElement",
-            "io.vertx.core.json.JsonArray",
-            "io.vertx.core.json.JsonObject",
             "jakarta.json.JsonValue",
             "org.json.JSONArray",
             "org.json.JSONObject");
