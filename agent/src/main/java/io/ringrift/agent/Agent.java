@@ -7,10 +7,9 @@ import io.ringrift.agent.config.parser.ConfigState;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.coordinator.Boot;
 import io.ringrift.agent.coordinator.HybridCoordinator;
-import io.ringrift.agent.coordinator.io.CoreLoop;
-import io.ringrift.agent.coordinator.io.EventLog;
+import io.ringrift.agent.coordinator.io.StartupValidation;
+import io.ringrift.agent.coordinator.io.ViewMetrics;
 import io.ringrift.agent.cpu.io.CpuWatch;
-import io.ringrift.agent.disk.io.DiskMonitor;
 import io.ringrift.agent.election.io.EpochStore;
 import io.ringrift.agent.faults.io.FaultMonitor;
 import io.ringrift.agent.gateway.Course;
@@ -25,8 +24,6 @@ import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.incidents.IncidentLog;
 import io.ringrift.agent.logging.LoggerNames;
-import io.ringrift.agent.membership.swim.io.SwimLoop;
-import io.ringrift.agent.membership.swim.io.SwimTcp;
 import io.ringrift.agent.network.AdvertisedHost;
 import io.ringrift.agent.network.EventLoops;
 import io.ringrift.agent.network.PortProbe;
@@ -35,12 +32,18 @@ import io.ringrift.agent.peers.KnownPeers;
 import io.ringrift.agent.peers.MessageDropped;
 import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.ratis.RaftHost;
+import io.ringrift.agent.ratis.RaftSetup;
 import io.ringrift.agent.ratis.storage.DataDirectory;
 import io.ringrift.agent.ratis.storage.EmptyDirDetector;
 import io.ringrift.agent.relay.ViewTopology;
 import io.ringrift.agent.relay.io.HealthChecks;
 import io.ringrift.agent.relay.io.RelayRoute;
 import io.ringrift.agent.relay.io.RelayRouter;
+import io.ringrift.agent.runtime.CoreLoop;
+import io.ringrift.agent.runtime.EventLog;
+import io.ringrift.agent.runtime.disk.DiskMonitor;
+import io.ringrift.agent.runtime.swim.SwimLoop;
+import io.ringrift.agent.runtime.swim.SwimTcp;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsMaterial;
 import io.ringrift.agent.security.TlsWatch;
@@ -48,7 +51,6 @@ import io.ringrift.agent.succession.io.NoticeSender;
 import io.ringrift.agent.succession.io.SuccessionService;
 import io.ringrift.agent.telemetry.Logs;
 import io.ringrift.agent.telemetry.Metrics;
-import io.ringrift.agent.telemetry.StartupValidation;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -118,10 +120,10 @@ final class Agent {
                 .ifPresent(how -> log.log(advertised.certain() ? Level.INFO : Level.WARNING, "[Agent] {0}", how));
         EpochStore.Opened stored = EpochStore.open(config.dataDir());
         stored.problem().ifPresent(problem -> log.log(Level.ERROR, "[Bully] {0}", problem));
-        RaftHost.setEarlierLogAside(config);
+        RaftSetup.setEarlierLogAside(config);
         Boot boot = boot(config, stored);
         cpu.start(vertx);
-        Metrics metrics = new Metrics(this::viewWithDisks, () -> loop.now(), version);
+        Metrics metrics = new Metrics(() -> loop.now(), version);
         return openTls(config, metrics)
                 .compose(opened -> {
                     build(config, boot, stored.store(), metrics);
@@ -202,7 +204,7 @@ final class Agent {
                     "[Bully] Cannot write to RINGRIFT_DATA_DIR ({0}): this node neither votes nor leads until it can",
                     e.toString());
         }
-        return new Boot(instance, incarnation, stored.remembered(), stored.raftOnly(), RaftHost.remembered(config));
+        return new Boot(instance, incarnation, stored.remembered(), stored.raftOnly(), RaftSetup.remembered(config));
     }
 
     private Future<Void> openTls(AgentConfig config, Metrics metrics) {
@@ -238,7 +240,7 @@ final class Agent {
                 store,
                 new EventLog(config.nodeId(), System.getLogger(LoggerNames.EVENT_LOG)),
                 swim::seeds);
-        raft = RaftHost.of(config, tls, cpu);
+        raft = RaftSetup.host(config, tls, cpu);
         disks = new DiskMonitor(loop::view, store, loop.diskProblems(), raft::isLogDeleted);
         disks.start(vertx, CoreLoop.diskExecutor(vertx));
         succession = new SuccessionService(
@@ -293,7 +295,7 @@ final class Agent {
                         metrics,
                         () -> dataDirectory.after(disks.health()).token()));
         loop.subscribe(server::publish);
-        loop.subscribe(metrics::record);
+        loop.subscribe(new ViewMetrics(metrics, this::viewWithDisks)::record);
         loop.subscribe(state::note);
         state.observe(metrics);
         output.start(metrics);

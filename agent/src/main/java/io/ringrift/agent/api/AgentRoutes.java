@@ -1,11 +1,11 @@
 package io.ringrift.agent.api;
 
 import io.ringrift.agent.api.events.EventStreams;
-import io.ringrift.agent.api.state.StateApi;
 import io.ringrift.agent.api.status.Documents;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.cpu.CpuUse;
 import io.ringrift.agent.faults.Fault;
+import io.ringrift.agent.gateway.api.StateApi;
 import io.ringrift.agent.http.Route;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;

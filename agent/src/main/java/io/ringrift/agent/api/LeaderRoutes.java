@@ -5,6 +5,7 @@ import static io.ringrift.agent.http.validation.Shape.required;
 
 import io.ringrift.agent.api.status.Documents;
 import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.gateway.api.RaftApi;
 import io.ringrift.agent.http.Route;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;

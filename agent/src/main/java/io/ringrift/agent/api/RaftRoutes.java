@@ -6,6 +6,7 @@ import static io.ringrift.agent.http.validation.Shape.optional;
 import static io.ringrift.agent.http.validation.Shape.required;
 
 import io.ringrift.agent.api.state.QueueDocuments;
+import io.ringrift.agent.gateway.api.RaftApi;
 import io.ringrift.agent.http.Route;
 import io.ringrift.agent.http.message.Reply;
 import io.ringrift.agent.http.message.Request;

@@ -1,10 +1,11 @@
 package io.ringrift.agent.api;
 
-import io.ringrift.agent.api.state.StateApi;
 import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.cpu.CpuUse;
 import io.ringrift.agent.faults.Fault;
+import io.ringrift.agent.gateway.api.RaftApi;
+import io.ringrift.agent.gateway.api.StateApi;
 import io.ringrift.agent.http.connections.ListenException;
 import io.ringrift.agent.http.connections.ShutdownGrace;
 import io.ringrift.agent.incidents.Incidents;

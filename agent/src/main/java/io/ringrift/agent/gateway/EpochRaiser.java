@@ -1,6 +1,6 @@
 package io.ringrift.agent.gateway;
 
-import io.ringrift.agent.api.state.StateApi;
+import io.ringrift.agent.gateway.api.StateApi;
 import io.ringrift.agent.gateway.leader.EpochRange;
 import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Answer.Code;

@@ -1,8 +1,8 @@
 package io.ringrift.agent.gateway;
 
-import io.ringrift.agent.api.state.StateApi;
 import io.ringrift.agent.coordinator.AgentEvent;
 import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.gateway.api.StateApi;
 import io.ringrift.agent.gateway.leader.LeaderFinder;
 import io.ringrift.agent.gateway.load.AnswerLimit;
 import io.ringrift.agent.gateway.load.LargeResults;

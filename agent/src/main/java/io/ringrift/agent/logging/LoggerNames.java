@@ -10,6 +10,7 @@ public final class LoggerNames {
     public static final String DISK_WATCH = "io.ringrift.agent.raft.DiskWatch";
     public static final String ENTRY_CLOCK = "io.ringrift.agent.raft.EntryClock";
     public static final String EVENT_LOG = "io.ringrift.agent.runtime.EventLog";
+    public static final String GROUP_ACCESS = "io.ringrift.agent.disk.io.GroupAccess";
     public static final String HAND_OVER = "io.ringrift.agent.raft.HandOver";
     public static final String LINK_APPENDER = "io.ringrift.agent.raft.wire.LinkAppender";
     public static final String PEER_PORT = "io.ringrift.agent.raft.wire.PeerPort";
@@ -24,6 +25,7 @@ public final class LoggerNames {
     public static final String SNAPSHOT_SENDER = "io.ringrift.agent.raft.wire.SnapshotSender";
     public static final String STATE_LIMIT_UPDATER = "io.ringrift.agent.gateway.LimitKeeper";
     public static final String SWIM_LOOP = "io.ringrift.agent.runtime.SwimLoop";
+    public static final String WRITE_PROBE = "io.ringrift.agent.disk.io.WriteProbe";
 
     private LoggerNames() {}
 }

@@ -1,48 +1,32 @@
 package io.ringrift.agent.ratis;
 
-import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.coordinator.io.RaftPort;
-import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.faults.Fault;
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.membership.Address;
-import io.ringrift.agent.network.PortProbe;
 import io.ringrift.agent.raft.DiskUse;
 import io.ringrift.agent.raft.PeerDisk;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.PeerPlan;
 import io.ringrift.agent.raft.RaftOrder;
-import io.ringrift.agent.raft.RaftProblem;
 import io.ringrift.agent.raft.RaftReport;
 import io.ringrift.agent.raft.RaftReport.State;
 import io.ringrift.agent.raft.RaftRole;
 import io.ringrift.agent.raft.authority.LeaderGate;
 import io.ringrift.agent.raft.authority.Supervision;
 import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
-import io.ringrift.agent.ratis.settings.RaftTls;
 import io.ringrift.agent.ratis.storage.DamagedStateException;
-import io.ringrift.agent.ratis.storage.DataDirectory;
 import io.ringrift.agent.ratis.storage.DeletedLog;
-import io.ringrift.agent.ratis.storage.DiskObstacle;
 import io.ringrift.agent.ratis.storage.PeerDiskStore;
-import io.ringrift.agent.ratis.storage.ProblemCodes;
 import io.ringrift.agent.ratis.storage.RaftDirectory;
-import io.ringrift.agent.ratis.transport.Sockets;
-import io.ringrift.agent.security.TlsWatch;
-import io.ringrift.agent.telemetry.OutOfMemoryExit;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.FileSystemException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -73,12 +57,11 @@ public final class RaftHost implements RaftPort {
     private final PeerMaker maker;
     private final Supplier<Optional<String>> obstacle;
     private final ScheduledThreadPoolExecutor thread;
-    private final List<Consumer<RaftReport>> followers = new CopyOnWriteArrayList<>();
     private final AtomicBoolean reporting = new AtomicBoolean();
     private final Supervision supervision = new Supervision();
     private final LocalLog localLog;
     private final PeerDiskStore disk;
-    private final DiskWatch diskWatch;
+    private final HostReporter reporter;
     private final DeletedLog deletedLog;
     private final LeaderDeath death;
     private final VoterConnections connections = new VoterConnections();
@@ -89,14 +72,11 @@ public final class RaftHost implements RaftPort {
     private Map<PeerId, Address> addresses = Map.of();
     private Map<String, Integer> announcedKinds = Map.of();
     private Optional<ScheduledFuture<?>> looking = Optional.empty();
-    private volatile Optional<String> trouble = Optional.empty();
-    private volatile Optional<RaftProblem> problem = Optional.empty();
     private volatile Peer peer;
 
     private boolean abstains;
     private boolean damaged;
     private boolean blocked;
-    private volatile RaftReport latest = RaftReport.off();
 
     /** Makes a running peer; blocks. */
     @FunctionalInterface
@@ -116,11 +96,12 @@ public final class RaftHost implements RaftPort {
         this.directory = directory;
         this.maker = maker;
         this.obstacle = obstacle;
-        this.localLog = new LocalLog(directory.nodeId(), () -> Optional.ofNullable(peer), () -> latest, this::tellSoon);
-        this.epochs = new EpochStarter(directory.nodeId(), this::now, this::tellSoon);
         this.disk = new PeerDiskStore(directory);
         this.deletedLog = new DeletedLog(directory);
-        this.diskWatch = new DiskWatch(directory.root());
+        this.reporter = new HostReporter(disk, new DiskWatch(directory.root()), deletedLog, this::tellSoon);
+        this.localLog =
+                new LocalLog(directory.nodeId(), () -> Optional.ofNullable(peer), reporter::latest, this::tellSoon);
+        this.epochs = new EpochStarter(directory.nodeId(), this::now, this::tellSoon);
         this.thread = new ScheduledThreadPoolExecutor(
                 1, run -> Thread.ofPlatform().daemon().name("ringrift-raft").unstarted(run));
         this.death = new LeaderDeath(
@@ -131,53 +112,11 @@ public final class RaftHost implements RaftPort {
                 this::stand);
     }
 
-    /**
-     * A host that runs no peer yet.
-     *
-     * @param tls how peers prove to each other who they are; empty: anybody may speak to this one
-     */
-    public static RaftHost of(AgentConfig config, Optional<TlsWatch> tls, Slowdown slowdown) {
-        RaftDirectory directory = directory(config);
-        PortProbe port =
-                new PortProbe(config.network().listenHost(), config.network().raftPort());
-        Sockets sockets = tls.map(RaftTls::of).orElseGet(Sockets::plain);
-        EntryClock clock = new EntryClock(System::currentTimeMillis, System::nanoTime);
-        return new RaftHost(
-                directory,
-                (plan, addresses, changed, failed) -> new RatisPeer(
-                        plan,
-                        new RatisPeer.Place(directory, port.host(), port.number(), sockets, clock, slowdown),
-                        addresses,
-                        changed,
-                        failed),
-                () -> port.obstacle()
-                        .map(why -> "TCP port " + port.number() + " cannot be bound: " + why
-                                + ". Retrying; set RINGRIFT_RAFT_PORT to use another port."));
-    }
-
-    /** The peer that the disk makes this node, where it holds a group's log. Blocks on the disk, and writes nothing. */
-    public static Optional<PeerDisk> remembered(AgentConfig config) {
-        return directory(config).remembered();
-    }
-
-    /** Call this before anything reads the disk. The operator itself refuses to add claims that have an earlier log. */
-    public static void setEarlierLogAside(AgentConfig config) {
-        if (DataDirectory.isOnOwnersVolume(config.dataDir())) {
-            config.raft().known().group().ifPresent(directory(config)::setAsideUnlessOf);
-        }
-    }
-
-    private static RaftDirectory directory(AgentConfig config) {
-        // Gossip keeps this cluster's own name, so a copy never mixes with an original that still runs.
-        String owner = config.raft().disksOf().orElse(config.clusterName());
-        return new RaftDirectory(config.dataDir(), owner, config.nodeId(), new SecureRandom());
-    }
-
     // ---- the loop's side
 
     @Override
     public void follow(Consumer<RaftReport> follower) {
-        followers.add(follower);
+        reporter.follow(follower);
     }
 
     @Override
@@ -237,7 +176,7 @@ public final class RaftHost implements RaftPort {
 
     /** The voters' slow disks and packet loss that this node knows of. */
     public List<Fault> faults() {
-        return latest.health().faults();
+        return reporter.latest().health().faults();
     }
 
     /** Whether the log that the peer needs was deleted. From any thread. */
@@ -256,9 +195,9 @@ public final class RaftHost implements RaftPort {
         if (disk.remembered().isEmpty()) {
             try {
                 disk.open();
-                trouble = Optional.empty();
+                reporter.clearTrouble();
             } catch (IOException unusable) {
-                fail("Raft cannot use " + directory.root() + ": ", unusable);
+                reporter.fail("Raft cannot use " + directory.root() + ": ", unusable);
                 later(LOOK, this::openDisk);
             }
         }
@@ -271,10 +210,10 @@ public final class RaftHost implements RaftPort {
         }
         try {
             if (disk.readLog()) {
-                trouble = Optional.empty();
+                reporter.clearTrouble();
             }
         } catch (IOException | RuntimeException unreadable) {
-            fail(
+            reporter.fail(
                     "The log under " + directory.root() + " cannot be read, so the group cannot be recovered from it: ",
                     unreadable);
         }
@@ -294,7 +233,7 @@ public final class RaftHost implements RaftPort {
             disk.forget(damaged);
             damaged = false;
         } catch (IOException unusable) {
-            fail("Raft cannot use " + directory.root() + ": ", unusable);
+            reporter.fail("Raft cannot use " + directory.root() + ": ", unusable);
             later(LOOK, () -> forget(known));
         }
         tell();
@@ -306,7 +245,7 @@ public final class RaftHost implements RaftPort {
         }
         plan = wanted;
         supervision.reset();
-        trouble = Optional.empty();
+        reporter.clearTrouble();
         blocked = false;
         stop();
         looking.ifPresent(timer -> timer.cancel(false));
@@ -321,7 +260,7 @@ public final class RaftHost implements RaftPort {
         Optional<String> now = obstacle.get().or(() -> disk.remembered().flatMap(directory::obstacle));
         if (now.isPresent()) {
             blocked = true;
-            fail(now.get());
+            reporter.fail(now.get());
             return;
         }
         if (blocked) {
@@ -329,35 +268,19 @@ public final class RaftHost implements RaftPort {
             log.log(Level.INFO, "[Raft] The problem is resolved; starting the peer");
         }
         try {
-            peer = maker.make(disk.prepare(wanted), addresses, this::tellSoon, failure -> fail("", failure));
+            peer = maker.make(disk.prepare(wanted), addresses, this::tellSoon, failure -> reporter.fail("", failure));
             disk.remembered().flatMap(PeerDisk::group).ifPresent(group -> localLog.queueMemory.follow(peer, group));
             peer.announcedKinds(announcedKinds);
             if (abstains) {
                 peer.abstain(true);
             }
-            trouble = Optional.empty();
+            reporter.clearTrouble();
             damaged = false;
         } catch (IOException | RuntimeException failure) {
             damaged = Stream.iterate((Throwable) failure, Objects::nonNull, Throwable::getCause)
                     .anyMatch(DamagedStateException.class::isInstance);
-            fail("The Raft peer failed to start: ", failure);
+            reporter.fail("The Raft peer failed to start: ", failure);
         }
-    }
-
-    /** What went wrong, without what threads and libraries have wrapped it in. */
-    private static String reason(Throwable failure) {
-        Throwable reason = failure;
-        while (reason.getCause() != null
-                && (reason instanceof CompletionException
-                        || reason instanceof UncheckedIOException
-                        || reason instanceof IllegalStateException)) {
-            reason = reason.getCause();
-        }
-        return switch (reason) {
-            case FileSystemException refused -> refused.getFile() + ": " + DiskObstacle.reason(refused);
-            case Throwable other when other.getMessage() != null -> other.getMessage();
-            default -> reason.toString();
-        };
     }
 
     private void stop() {
@@ -414,14 +337,18 @@ public final class RaftHost implements RaftPort {
 
     private void begin(RaftOrder.Begin order) {
         Peer running = peer;
-        if (running == null || latest.term() != order.term()) {
+        if (running == null || reporter.latest().term() != order.term()) {
             return;
         }
         epochs.begin(running, order);
     }
 
     private void act(long epoch) {
-        log.log(Level.INFO, "[Raft] Became leader for term {0} (epoch {1})", text(latest.term()), text(epoch));
+        log.log(
+                Level.INFO,
+                "[Raft] Became leader for term {0} (epoch {1})",
+                text(reporter.latest().term()),
+                text(epoch));
         localLog.gate.grant(epoch);
     }
 
@@ -482,29 +409,12 @@ public final class RaftHost implements RaftPort {
     /** It is started again as one that failed by itself is. */
     private void giveUp(String why) {
         stop();
-        fail(why);
+        reporter.fail(why);
     }
 
     private void startAgain() {
         stop();
         plan.ifPresent(this::start);
-    }
-
-    private void fail(String why) {
-        setTrouble(why, Optional.empty());
-    }
-
-    private void fail(String preface, Exception failure) {
-        setTrouble(preface + reason(failure), ProblemCodes.of(failure));
-    }
-
-    private void setTrouble(String why, Optional<RaftProblem> code) {
-        if (!trouble.equals(Optional.of(why))) {
-            log.log(Level.ERROR, "[Raft] {0}", why);
-        }
-        problem = code;
-        trouble = Optional.of(why);
-        tellSoon();
     }
 
     private void tellSoon() {
@@ -523,41 +433,11 @@ public final class RaftHost implements RaftPort {
                 own.withReach(Optional.ofNullable(peer).flatMap(running -> connections.follow(running, own, now())));
         supervise(now);
         death.follow(now, addresses);
-        tellStall(now);
-        if (!now.health().successors().isEmpty() && latest.health().successors().isEmpty()) {
-            log.log(
-                    Level.WARNING,
-                    "[Raft] This leader has a slow disk or loses packets; trying to hand over to one of {0}",
-                    now.health().successors());
-        }
-        latest = now;
-        followers.forEach(follower -> follower.accept(now));
-    }
-
-    private void tellStall(RaftReport now) {
-        if (now.isStalled() && !latest.isStalled()) {
-            // Ratis' writer ends in silence if it gets no direct memory, which looks the same.
-            OutOfMemoryExit.ifDirectMemoryIsFull();
-            log.log(Level.ERROR, "[Raft] {0}", now.trouble().orElseThrow());
-        } else if (latest.isStalled() && now.trouble().isEmpty()) {
-            log.log(Level.INFO, "[Raft] The disk has recovered");
-        }
+        reporter.publish(now);
     }
 
     private RaftReport report() {
-        Peer running = peer;
-        boolean deleted = deletedLog.check(plan.flatMap(wanted -> disk.remembered()), now());
-        if (running == null || trouble.isPresent()) {
-            State state = trouble.isPresent() ? State.FAILED : plan.isPresent() ? State.STARTING : State.OFF;
-            return RaftReport.without(disk.remembered(), state, trouble)
-                    .withProblem(trouble.flatMap(any -> problem))
-                    .withDiskUse(plan.flatMap(wanted -> diskWatch.look(Optional.empty(), deleted)))
-                    .withDamaged(damaged);
-        }
-        return running.report()
-                .withDisk(disk.remembered())
-                .withDiskUse(diskWatch.look(Optional.of(running), deleted))
-                .withDamaged(deleted && damaged);
+        return reporter.report(peer, plan, damaged, now());
     }
 
     private void supervise(RaftReport now) {
@@ -565,7 +445,7 @@ public final class RaftHost implements RaftPort {
             return;
         }
         if (now.state() == State.FAILED) {
-            if (supervision.failed(now()) && trouble.isEmpty()) {
+            if (supervision.failed(now()) && !reporter.hasTrouble()) {
                 now.trouble().ifPresent(why -> log.log(Level.WARNING, "[Raft] {0}", why));
             }
         } else {

@@ -1,20 +1,20 @@
 package io.ringrift.agent.ratis;
 
+import static io.ringrift.agent.ratis.RatisIds.id;
+import static io.ringrift.agent.ratis.RatisIds.peers;
+
 import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.raft.DiskUse;
-import io.ringrift.agent.raft.HealthAssessment;
 import io.ringrift.agent.raft.PeerId;
 import io.ringrift.agent.raft.PeerPlan;
 import io.ringrift.agent.raft.RaftReport;
-import io.ringrift.agent.raft.RaftRole;
 import io.ringrift.agent.raft.RaftTimes;
 import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import io.ringrift.agent.raft.failover.ElectionBackoff;
 import io.ringrift.agent.raft.failover.FormerLeases;
 import io.ringrift.agent.raft.failover.PreVoteTieBreak;
-import io.ringrift.agent.raft.group.RemovedVoters;
 import io.ringrift.agent.ratis.health.HealthMonitor;
 import io.ringrift.agent.ratis.health.PeerProbes;
 import io.ringrift.agent.ratis.leader.Followers;
@@ -22,8 +22,6 @@ import io.ringrift.agent.ratis.leader.ReadConfirmer;
 import io.ringrift.agent.ratis.settings.RaftSettings;
 import io.ringrift.agent.ratis.settings.VariableTimeouts;
 import io.ringrift.agent.ratis.storage.RaftDirectory;
-import io.ringrift.agent.ratis.transport.PeerVersions;
-import io.ringrift.agent.ratis.transport.PeerWrites;
 import io.ringrift.agent.ratis.transport.Sockets;
 import io.ringrift.agent.ratis.transport.WireSettings;
 import io.ringrift.agent.state.Applied;
@@ -31,19 +29,14 @@ import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.compat.WritableKinds;
 import io.ringrift.agent.state.forward.StateLogException;
-import io.ringrift.agent.state.model.EntryKinds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -51,7 +44,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -71,14 +63,12 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
-import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
-import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 
 /** The one place that drives Ratis: a server with one group, which has one state machine. */
@@ -87,10 +77,7 @@ final class RatisPeer implements Peer {
 
     private final System.Logger log = System.getLogger(LoggerNames.RATIS_PEER);
     private volatile Map<String, Address> addresses;
-    private volatile RemovedVoters removed = RemovedVoters.NONE;
-    private volatile Map<String, Integer> announcedKinds = Map.of();
     private final Followers followers = new Followers();
-    private final FormerLeases leases;
     private final AdaptiveElectionTimeout timeout;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
@@ -101,6 +88,8 @@ final class RatisPeer implements Peer {
     private final RaftGroupId group;
     private final RaftServer server;
     private final ReadConfirmer reads;
+    private final PeerReporter reporter;
+    private final VoterKinds voterKinds;
 
     /**
      * Where and how a peer runs.
@@ -115,7 +104,7 @@ final class RatisPeer implements Peer {
             throws IOException {
         RaftTimes times = RaftTimes.of(plan.profile());
         lease = times.lease();
-        leases = new FormerLeases(times, System.nanoTime());
+        FormerLeases leases = new FormerLeases(times, System.nanoTime());
         self = id(plan.self());
         UUID groupId = place.directory.groupId(plan.incarnation());
         group = RaftGroupId.valueOf(groupId);
@@ -157,6 +146,8 @@ final class RatisPeer implements Peer {
         boolean founder = plan.founders().contains(plan.self());
         List<RaftPeer> first = founder ? peers(plan.founders()) : List.of();
         server = builder.setGroup(RaftGroup.valueOf(group, first)).build();
+        reporter = new PeerReporter(server, group, machine, followers, leases, health);
+        voterKinds = new VoterKinds(server, group, machine);
         try {
             VariableTimeouts.install(server.getDivision(group), backoff);
             reads = new ReadConfirmer(server.getDivision(group), followers);
@@ -189,86 +180,7 @@ final class RatisPeer implements Peer {
 
     @Override
     public RaftReport report() {
-        try {
-            RaftServer.Division division = server.getDivision(group);
-            DivisionInfo info = division.getInfo();
-            if (!info.isAlive()) {
-                return RaftReport.without(
-                        Optional.empty(),
-                        RaftReport.State.FAILED,
-                        Optional.of("The Raft peer stopped unexpectedly (" + info.getLifeCycleState() + ")"));
-            }
-            RaftReport running = running(division, info);
-            RaftReport report =
-                    ((PeerWrites) server.getServerRpc()).isStalled(division.getRaftLog()) ? running.stalled() : running;
-            return report.withHealth(health.assess(report));
-        } catch (IOException | IllegalStateException closed) {
-            // A peer that closes itself after the check above leaves a log that throws.
-            return RaftReport.without(
-                    Optional.empty(), RaftReport.State.FAILED, Optional.of("The Raft peer has stopped: " + closed));
-        }
-    }
-
-    private RaftReport running(RaftServer.Division division, DivisionInfo info) {
-        RaftConfiguration configuration = division.getRaftConf();
-        Collection<RaftPeer> voters = configuration.getCurrentPeers(RaftPeerRole.FOLLOWER);
-        Collection<RaftPeer> listeners = configuration.getCurrentPeers(RaftPeerRole.LISTENER);
-        boolean leads = info.isLeader();
-        boolean joined = voters.stream().anyMatch(peer -> peer.getId().equals(self))
-                || listeners.stream().anyMatch(peer -> peer.getId().equals(self));
-        boolean starting = info.getLifeCycleState() == LifeCycle.State.STARTING || !joined;
-        long term = info.getCurrentTerm();
-        long applied = info.getLastAppliedIndex();
-        return new RaftReport(
-                Optional.empty(),
-                starting ? RaftReport.State.STARTING : RaftReport.State.RUNNING,
-                starting
-                        ? Optional.of("The Raft peer is waiting for the leader to add it to the group")
-                        : Optional.empty(),
-                joined ? role(info.getCurrentRole()) : RaftRole.NONE,
-                term,
-                Optional.ofNullable(info.getLeaderId())
-                        .flatMap(RatisPeer::peerId)
-                        .map(PeerId::nodeId),
-                leads && info.isLeaderReady(),
-                leads ? formerLeaseAge(term) : Duration.ZERO,
-                machine.read(ReplicatedState::epoch),
-                machine.read(ReplicatedState::holder),
-                index(division.getRaftLog().getLastCommittedIndex()),
-                index(applied),
-                machine.read(state -> state.sizes().get("bytes")) > 0,
-                !joined && applied < 0 && division.getRaftLog().getLastEntryTermIndex() == null,
-                ids(voters),
-                ids(configuration.getPreviousPeers(RaftPeerRole.FOLLOWER)),
-                ids(listeners),
-                leads ? progress(division, voters) : Map.of(),
-                Optional.empty(),
-                false,
-                Optional.empty(),
-                HealthAssessment.NONE,
-                Optional.empty());
-    }
-
-    private Duration formerLeaseAge(long term) {
-        long expiry = leases.expiry(term, machine.leaderSinceNanos());
-        return Duration.ofNanos(System.nanoTime() - expiry);
-    }
-
-    private Map<PeerId, RaftReport.Progress> progress(RaftServer.Division division, Collection<RaftPeer> voters) {
-        long last = Optional.ofNullable(division.getRaftLog().getLastEntryTermIndex())
-                .map(TermIndex::getIndex)
-                .orElse(-1L);
-        Map<PeerId, RaftReport.Progress> progress = new HashMap<>();
-        voters.forEach(peer -> followers
-                .of(peer.getId())
-                .ifPresent(follower -> peerId(peer.getId())
-                        .ifPresent(id -> progress.put(
-                                id,
-                                new RaftReport.Progress(
-                                        last - follower.getMatchIndex(),
-                                        followers.silence(peer.getId()),
-                                        follower.getMatchIndex())))));
-        return progress;
+        return reporter.report();
     }
 
     @Override
@@ -291,44 +203,12 @@ final class RatisPeer implements Peer {
 
     @Override
     public WritableKinds kinds() {
-        try {
-            List<PeerId> voters = ids(server.getDivision(group).getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER));
-            Predicate<String> isVoter =
-                    node -> voters.stream().map(PeerId::nodeId).anyMatch(node::equals);
-            List<OptionalInt> others = voters.stream()
-                    .filter(peer -> !id(peer).equals(self))
-                    .map(peer -> newestEntryOf(id(peer)))
-                    .toList();
-            return new WritableKinds(
-                    machine.kinds(), others, removed.newestEntry(isVoter, now()), lastHeardKind(voters));
-        } catch (IOException closed) {
-            return WritableKinds.ofClosedPeer(machine.kinds());
-        }
+        return voterKinds.writable();
     }
 
     @Override
     public void announcedKinds(Map<String, Integer> byNode) {
-        announcedKinds = byNode;
-    }
-
-    /** Agents before 0.7.0 announce nothing, so their last Raft connection speaks for them. */
-    private int lastHeardKind(List<PeerId> voters) {
-        PeerVersions versions = (PeerVersions) server.getServerRpc();
-        Map<String, Integer> byNode = new HashMap<>(announcedKinds);
-        for (PeerId voter : voters) {
-            if (!id(voter).equals(self) && byNode.getOrDefault(voter.nodeId(), 0) == 0) {
-                byNode.put(voter.nodeId(), versions.lastHeardEntry(voter.toString()));
-            }
-        }
-        return byNode.values().stream().reduce(EntryKinds.NEWEST, Math::min);
-    }
-
-    private OptionalInt newestEntryOf(RaftPeerId peer) {
-        return ((PeerVersions) server.getServerRpc()).newestEntry(peer.toString());
-    }
-
-    private static Duration now() {
-        return Duration.ofNanos(System.nanoTime());
+        voterKinds.announced(byNode);
     }
 
     @Override
@@ -433,10 +313,7 @@ final class RatisPeer implements Peer {
 
     @Override
     public CompletionStage<Void> reconfigure(List<PeerId> from, List<PeerId> voters) {
-        from.stream()
-                .filter(peer -> !voters.contains(peer))
-                .forEach(peer ->
-                        newestEntryOf(id(peer)).ifPresent(kind -> removed = removed.with(peer.nodeId(), kind, now())));
+        voterKinds.reconfiguring(from, voters);
         var arguments = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .setServersInCurrentConf(peers(from))
@@ -571,44 +448,5 @@ final class RatisPeer implements Peer {
         } catch (UncheckedIOException closed) {
             return CompletableFuture.failedFuture(closed.getCause());
         }
-    }
-
-    // ---- names
-
-    private static RaftPeerId id(PeerId peer) {
-        return RaftPeerId.valueOf(peer.toString());
-    }
-
-    private static RaftPeer.Builder peer(PeerId peer) {
-        return RaftPeer.newBuilder().setId(id(peer)).setAddress(peer.toString());
-    }
-
-    private static List<RaftPeer> peers(List<PeerId> peers) {
-        return peers.stream().map(id -> peer(id).build()).toList();
-    }
-
-    private static Optional<PeerId> peerId(RaftPeerId id) {
-        return PeerId.parse(id.toString());
-    }
-
-    private static List<PeerId> ids(Collection<RaftPeer> peers) {
-        return peers.stream()
-                .flatMap(peer -> peerId(peer.getId()).stream())
-                .sorted()
-                .toList();
-    }
-
-    private static OptionalLong index(long index) {
-        return index < 0 ? OptionalLong.empty() : OptionalLong.of(index);
-    }
-
-    private static RaftRole role(RaftPeerRole role) {
-        return switch (role) {
-            case LEADER -> RaftRole.LEADER;
-            case CANDIDATE -> RaftRole.CANDIDATE;
-            case FOLLOWER -> RaftRole.FOLLOWER;
-            case LISTENER -> RaftRole.LISTENER;
-            case UNRECOGNIZED -> RaftRole.NONE;
-        };
     }
 }

@@ -3,29 +3,24 @@ package io.ringrift.agent.telemetry;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.MultiCollector;
-import io.ringrift.agent.coordinator.AgentEvent;
-import io.ringrift.agent.coordinator.AgentView;
-import io.ringrift.agent.coordinator.FallbackState;
-import io.ringrift.agent.membership.MemberState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What {@code /metrics} shows; docs/reference/metrics.md says what each means. Gauges read the view when they are scraped, counters are fed by events.
+ * What {@code /metrics} shows; docs/reference/metrics.md says what each means.
  * Every label has a bounded set of values. Safe for use from any thread.
  */
 public final class Metrics {
@@ -33,8 +28,6 @@ public final class Metrics {
     public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final Supplier<AgentView> view;
-    private final Counter configRefused;
     private final Counter certificateRefused;
     private final AtomicReference<Instant> certificateNotAfter = new AtomicReference<>();
     // Micrometer's function counters hold what they read only weakly.
@@ -44,28 +37,11 @@ public final class Metrics {
     private final Map<List<Object>, Timer> requests = new ConcurrentHashMap<>();
 
     /**
-     * @param view read at every scrape
      * @param clock time since the process started
      */
-    public Metrics(Supplier<AgentView> view, Supplier<Duration> clock, String version) {
-        this.view = view;
-        this.configRefused = counter("ringrift_config_refused", "Configuration changes that were refused.");
+    public Metrics(Supplier<Duration> clock, String version) {
         this.certificateRefused = counter("ringrift_certificate_refused", "New certificates that were refused.");
-        registerConfiguration();
-        registerLeadership();
-        registerRaft();
-        registerMembers();
-        registerFallback("membership", AgentView::membershipFallback);
-        registerFallback("consensus", AgentView::consensusFallback);
         ProcessMetrics.register(registry, clock, version);
-    }
-
-    /** Counts what an event says. */
-    public void record(AgentEvent event) {
-        if (event instanceof AgentEvent.ConfigChanged config
-                && config.status().refused().isPresent()) {
-            configRefused.increment();
-        }
     }
 
     /** Another agent's messages that were not taken. @param reason lower case, from a fixed set: it becomes a label */
@@ -134,6 +110,11 @@ public final class Metrics {
         registry.getPrometheusRegistry().register(collector);
     }
 
+    /** For meters that need more than the other methods offer. */
+    public MeterRegistry registry() {
+        return registry;
+    }
+
     /** Another certificate is in use. */
     public void certificateLoaded(Instant notAfter) {
         if (certificateNotAfter.getAndSet(notAfter) == null) {
@@ -155,79 +136,7 @@ public final class Metrics {
         return registry.scrape();
     }
 
-    private void registerConfiguration() {
-        gauge(
-                "ringrift_config_generation",
-                "Generation of the active configuration, or 0 if it has none.",
-                () -> view.get().configStatus().generation().orElse(0));
-        gauge(
-                "ringrift_ready",
-                "1 while this node has a view of the cluster.",
-                () -> flag(view.get().notReady().isEmpty()));
-    }
-
-    private void registerLeadership() {
-        gauge(
-                "ringrift_leader_epoch",
-                "The highest epoch seen.",
-                () -> view.get().leadership().epoch());
-        gauge(
-                "ringrift_has_leader",
-                "1 while this node knows a leader.",
-                () -> flag(view.get().leadership().leader().isPresent()));
-        gauge("ringrift_is_leader", "1 while this node leads.", () -> {
-            AgentView now = view.get();
-            return flag(now.leadership().leader().filter(now.nodeId()::equals).isPresent());
-        });
-    }
-
-    private void registerRaft() {
-        gauge(
-                "ringrift_raft_data_lost",
-                "1 while replicated state is known to be lost.",
-                () -> flag(view.get().raft().hasLostData()));
-    }
-
-    private void registerMembers() {
-        registerMembers("ringrift_members", "Members by state, this node included, without pool members.", false);
-        registerMembers("ringrift_pool_members", "Pool members by state.", true);
-    }
-
-    private void registerMembers(String name, String description, boolean inPool) {
-        for (MemberState state : MemberState.values()) {
-            Gauge.builder(
-                            name,
-                            () -> view.get().members().stream()
-                                    .filter(member -> member.state() == state
-                                            && member.pool().isPresent() == inPool)
-                                    .count())
-                    .description(description)
-                    .tag("state", state.name().toLowerCase(Locale.ROOT))
-                    .register(registry);
-        }
-    }
-
-    private void registerFallback(String protocol, Function<AgentView, FallbackState> state) {
-        Gauge.builder(
-                        "ringrift_fallback_active",
-                        () -> flag(state.apply(view.get()).active()))
-                .description("1 while a fallback replaces the desired protocol.")
-                .tag("protocol", protocol)
-                .register(registry);
-        FunctionCounter.builder(
-                        "ringrift_fallback_activations",
-                        view,
-                        source -> state.apply(source.get()).activations())
-                .description("How often a fallback became active.")
-                .tag("protocol", protocol)
-                .register(registry);
-    }
-
     private Counter counter(String name, String help) {
         return Counter.builder(name).description(help).register(registry);
-    }
-
-    private static int flag(boolean value) {
-        return value ? 1 : 0;
     }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.config.ConfigStatus;
 import io.ringrift.agent.coordinator.AgentEvent;
-import io.ringrift.agent.coordinator.io.LoopCounters;
 import io.ringrift.agent.faults.Fault;
 import io.ringrift.agent.faults.io.FaultMonitor;
-import io.ringrift.agent.membership.swim.io.SwimCounters;
+import io.ringrift.agent.runtime.LoopCounters;
+import io.ringrift.agent.runtime.swim.SwimCounters;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -78,8 +78,8 @@ class MetricsRouteTest {
             assertThat(agent.metric("ringrift_config_generation")).isEqualTo(12);
             ConfigStatus refused = new ConfigStatus(
                     OptionalLong.of(12), Optional.of(new ConfigStatus.Refusal(OptionalLong.of(13), List.of("no"))));
-            agent.metrics.record(new AgentEvent.ConfigChanged(refused, Duration.ZERO));
-            agent.metrics.record(new AgentEvent.ConfigChanged(
+            agent.viewMetrics.record(new AgentEvent.ConfigChanged(refused, Duration.ZERO));
+            agent.viewMetrics.record(new AgentEvent.ConfigChanged(
                     new ConfigStatus(OptionalLong.of(14), Optional.empty()), Duration.ZERO));
             assertThat(agent.metric("ringrift_config_refused_total")).isEqualTo(1);
         }

@@ -15,6 +15,7 @@ import io.ringrift.agent.config.Secret;
 import io.ringrift.agent.contract.AnswerCheck;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.coordinator.FallbackState;
+import io.ringrift.agent.coordinator.io.ViewMetrics;
 import io.ringrift.agent.cpu.Slowdown;
 import io.ringrift.agent.disk.DiskHealth;
 import io.ringrift.agent.election.Leadership;
@@ -28,6 +29,7 @@ import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.output.io.OutputGateway;
 import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.ratis.RaftHost;
+import io.ringrift.agent.ratis.RaftSetup;
 import io.ringrift.agent.relay.io.HealthChecks;
 import io.ringrift.agent.relay.io.RelayRoute;
 import io.ringrift.agent.security.Credential;
@@ -67,6 +69,7 @@ final class TestAgent implements AutoCloseable {
     final AtomicReference<AgentView> view;
     final AtomicReference<Duration> now = new AtomicReference<>(Duration.ofSeconds(100));
     final Metrics metrics;
+    final ViewMetrics viewMetrics;
     final Credential credential;
     /** As in an agent whose Raft peer does not run. */
     final StateGateway state;
@@ -76,7 +79,7 @@ final class TestAgent implements AutoCloseable {
     final HttpClient http = HttpClient.newHttpClient();
     private final Optional<TlsWatch> tls;
     final RaftHost raft =
-            RaftHost.of(config(0, MembershipMode.HTTP, ConsensusMode.BULLY), Optional.empty(), Slowdown.NONE);
+            RaftSetup.host(config(0, MembershipMode.HTTP, ConsensusMode.BULLY), Optional.empty(), Slowdown.NONE);
 
     /** What differs from test to test. */
     record Setup(
@@ -118,7 +121,8 @@ final class TestAgent implements AutoCloseable {
 
     TestAgent(Setup setup) {
         view = new AtomicReference<>(setup.view());
-        metrics = new Metrics(view::get, now::get, "0.1.0");
+        metrics = new Metrics(now::get, "0.1.0");
+        viewMetrics = new ViewMetrics(metrics, view::get);
         credential = new Credential(setup.token());
         tls = setup.tlsDir().map(dir -> orClose(TlsWatch.open(vertx, dir, metrics)));
         state = new StateGateway(vertx, view::get, now::get, raft.localLog(), peers(), "boot1");

@@ -2,7 +2,7 @@ package io.ringrift.agent.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringrift.agent.api.state.StateApi;
+import io.ringrift.agent.gateway.api.StateApi;
 import io.ringrift.agent.gateway.leader.EpochRange;
 import io.ringrift.agent.state.ReplicatedState;
 import io.ringrift.agent.state.model.Answer;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringrift.agent.config.AgentConfig.BullyQuorum;
 import io.ringrift.agent.coordinator.AgentEvent;
+import io.ringrift.agent.coordinator.io.LogLines;
 import io.ringrift.agent.election.Leadership;
 import io.ringrift.agent.election.Leadership.Source;
-import io.ringrift.agent.telemetry.LogLines;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package io.ringrift.agent.api.state;
 
+import io.ringrift.agent.gateway.api.StateApi;
 import io.ringrift.agent.http.message.Reply;
 import io.ringrift.agent.http.message.Request;
 import io.ringrift.agent.http.validation.Problems;

@@ -5,6 +5,7 @@ import static io.ringrift.agent.http.validation.Check.nodeId;
 import static io.ringrift.agent.http.validation.Check.oneOf;
 import static io.ringrift.agent.http.validation.Check.text;
 
+import io.ringrift.agent.gateway.api.StateApi;
 import io.ringrift.agent.http.OffLoopExecutor;
 import io.ringrift.agent.http.PathTemplate;
 import io.ringrift.agent.http.Route;

@@ -16,6 +16,7 @@ import static io.ringrift.agent.http.validation.Check.whole;
 import static io.ringrift.agent.http.validation.Shape.optional;
 import static io.ringrift.agent.http.validation.Shape.required;
 
+import io.ringrift.agent.gateway.api.StateApi;
 import io.ringrift.agent.http.Route;
 import io.ringrift.agent.http.message.Reply;
 import io.ringrift.agent.http.message.Request;

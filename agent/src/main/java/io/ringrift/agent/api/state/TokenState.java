@@ -2,6 +2,7 @@ package io.ringrift.agent.api.state;
 
 import io.ringrift.agent.config.tokens.LimitedToken;
 import io.ringrift.agent.config.tokens.LimitedToken.Role;
+import io.ringrift.agent.gateway.api.StateApi;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.state.model.Answer;

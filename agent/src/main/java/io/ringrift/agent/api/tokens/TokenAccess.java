@@ -1,10 +1,10 @@
 package io.ringrift.agent.api.tokens;
 
-import io.ringrift.agent.api.state.StateApi;
 import io.ringrift.agent.api.state.TokenState;
 import io.ringrift.agent.config.tokens.LimitedToken;
 import io.ringrift.agent.config.tokens.LimitedTokens;
 import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.gateway.api.StateApi;
 import io.ringrift.agent.http.AccessRules;
 import io.ringrift.agent.http.Route;
 import io.ringrift.agent.http.TokenGate;

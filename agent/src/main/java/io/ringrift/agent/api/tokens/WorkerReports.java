@@ -1,6 +1,6 @@
 package io.ringrift.agent.api.tokens;
 
-import io.ringrift.agent.api.state.StateApi;
+import io.ringrift.agent.gateway.api.StateApi;
 import io.ringrift.agent.state.model.QueueCommands;
 import io.ringrift.agent.state.model.StateRequest;
 import java.time.Duration;

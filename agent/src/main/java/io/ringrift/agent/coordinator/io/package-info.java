@@ -1,2 +1,2 @@
-/** The event loop that runs the coordinator and carries out its effects. */
+/** The coordinator's log lines and metrics, and its interface to the Raft peer. */
 package io.ringrift.agent.coordinator.io;

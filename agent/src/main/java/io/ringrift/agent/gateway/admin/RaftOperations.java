@@ -1,11 +1,11 @@
 package io.ringrift.agent.gateway.admin;
 
-import io.ringrift.agent.api.RaftApi;
-import io.ringrift.agent.api.state.StateApi;
 import io.ringrift.agent.coordinator.AgentView;
 import io.ringrift.agent.gateway.Course;
 import io.ringrift.agent.gateway.LeaderWaitTimeout;
 import io.ringrift.agent.gateway.VoterMemoryQuery;
+import io.ringrift.agent.gateway.api.RaftApi;
+import io.ringrift.agent.gateway.api.StateApi;
 import io.ringrift.agent.gateway.restore.RestoreGate;
 import io.ringrift.agent.gateway.restore.Restorer;
 import io.ringrift.agent.gateway.restore.Retries;

@@ -1,7 +1,7 @@
 package io.ringrift.agent.gateway.queue;
 
-import io.ringrift.agent.api.state.StateApi;
 import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.gateway.api.StateApi;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.state.StateLog;
 import io.ringrift.agent.state.forward.StateLogException;

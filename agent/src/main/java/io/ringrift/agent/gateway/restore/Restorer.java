@@ -1,6 +1,6 @@
 package io.ringrift.agent.gateway.restore;
 
-import io.ringrift.agent.api.state.StateApi;
+import io.ringrift.agent.gateway.api.StateApi;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.http.validation.Body;

@@ -1,8 +1,8 @@
 package io.ringrift.agent.output.io;
 
-import io.ringrift.agent.api.state.StateApi;
 import io.ringrift.agent.config.AgentConfig;
 import io.ringrift.agent.coordinator.AgentView;
+import io.ringrift.agent.gateway.api.StateApi;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
 import io.ringrift.agent.output.AttemptKey;

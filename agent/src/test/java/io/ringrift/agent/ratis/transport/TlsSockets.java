@@ -27,7 +27,7 @@ public final class TlsSockets implements AutoCloseable {
 
     private TlsSockets(Path directory, Runnable issue) {
         issue.run();
-        Metrics metrics = new Metrics(() -> null, () -> Duration.ZERO, "test");
+        Metrics metrics = new Metrics(() -> Duration.ZERO, "test");
         sockets = RaftTls.of(await(TlsWatch.open(vertx, directory, metrics)));
     }
 

@@ -1,2 +1,0 @@
-/** The event loop, UDP socket and TCP requests that run SWIM. */
-package io.ringrift.agent.membership.swim.io;
