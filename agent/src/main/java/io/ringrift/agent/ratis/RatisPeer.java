@@ -314,6 +314,7 @@ final class RatisPeer implements Peer {
     @Override
     public CompletionStage<Void> reconfigure(List<PeerId> from, List<PeerId> voters) {
         voterKinds.reconfiguring(from, voters);
+        followers.leftovers().remove();
         var arguments = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .setServersInCurrentConf(peers(from))

@@ -21,6 +21,7 @@ public final class Followers {
 
     private final Map<RaftPeerId, Follower> latest = new ConcurrentHashMap<>();
     private final Map<RaftPeerId, HeartbeatSender> senders = new ConcurrentHashMap<>();
+    private final LeftoverAppenders leftovers = new LeftoverAppenders();
 
     /** @param followed when that was sent what it answered last as one who follows; empty: it never did */
     private record Follower(FollowerInfo info, Optional<Timestamp> followed) {}
@@ -53,6 +54,10 @@ public final class Followers {
         } else {
             sender.sendHeartbeat(outcome);
         }
+    }
+
+    public LeftoverAppenders leftovers() {
+        return leftovers;
     }
 
     public Optional<FollowerInfo> of(RaftPeerId peer) {

@@ -49,7 +49,9 @@ public final class VoterRpc implements RpcType {
             AttentiveLeader leader = new AttentiveLeader(state, followers, lateness);
             LogAppender appender = wires.newLogAppender(server, leader, follower);
             followers.sendWith(follower.getId(), (HeartbeatSender) appender);
-            return leader.patient(appender);
+            LogAppender guarded = leader.patient(appender);
+            followers.leftovers().watch(leader, appender);
+            return guarded;
         }
     }
 }
