@@ -3,6 +3,8 @@ package io.ringrift.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.ringrift.operator.testing.KubeApi;
 import io.ringrift.operator.testing.SharedKubeApi;
 import java.nio.file.Path;
@@ -66,6 +68,24 @@ class ChangesByHandIT {
         assertThat(annotations()).containsEntry(ROLLOUT, "pause").containsKey("ringrift.io/revoke-old-tokens");
         assertThat(cluster.get().getSpec().membership().shadow()).isTrue();
         assertThat(cluster.get().getSpec().stage()).isZero();
+    }
+
+    /** Flux writes back the managed fields that it read a moment ago, without a precondition. */
+    @Test
+    void aPauseEndsAlthoughItsStatusFieldHasLostItsOwner() {
+        flux("stage: 0, replicas: 1");
+        cluster.run(1);
+        cluster.awaitCondition("Ready", "True");
+        var earlier = Map.of("managedFields", cluster.get().getMetadata().getManagedFields());
+        plugin("pause");
+        cluster.resource()
+                .patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        api.client().getKubernetesSerialization().asJson(Map.of("metadata", earlier)));
+
+        plugin("resume");
+
+        assertThat(cluster.get().getStatus().rollout().pausedSince()).isNull();
     }
 
     @Test

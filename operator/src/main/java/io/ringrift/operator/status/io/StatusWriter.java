@@ -92,7 +92,7 @@ public final class StatusWriter {
 
     private RingRiftCluster store(KubernetesClient client, RingRiftCluster cluster, RingRiftClusterStatus status) {
         try {
-            RingRiftCluster stored = apply(client, cluster, status, List.of());
+            RingRiftCluster stored = LeftoverFields.remove(client, apply(client, cluster, status, List.of()), status);
             outdated.superseded(stored);
             return stored;
         } catch (KubernetesClientException e) {
