@@ -79,7 +79,26 @@ public record AgentUpdate(RollPod pod, PodHold hold, Optional<Action> action, bo
                         restarting(pod, pods.get(pod.uid()), suspension.isPresent() || next.isPresent(), view.now())
                                 .stream())
                 .findFirst()
-                .or(() -> next.map(pod -> setImage(roll, pod, pods.get(pod.uid()), image, view.now())));
+                .or(() -> next.map(pod -> setImage(roll, pod, pods.get(pod.uid()), image, view.now())))
+                .map(update -> update.unlessMajorityNeedsIt(roll));
+    }
+
+    /** A restart is checked too, because another voter may have gone since the image was set. */
+    private AgentUpdate unlessMajorityNeedsIt(RollView roll) {
+        return new PodHolds(roll)
+                .majority(pod)
+                .filter(any -> action.isPresent() && roll.raft() && pod.answers())
+                .map(majority -> new AgentUpdate(pod, majority, Optional.empty(), false))
+                .orElse(this);
+    }
+
+    /** A voter whose image has been set may stop at any moment, so no other working voter may be evicted. */
+    boolean delaysEviction(RollPod other, RollView roll) {
+        return stopsAgent
+                && action.filter(SetImage.class::isInstance).isEmpty()
+                && !other.equals(pod)
+                && !other.down()
+                && roll.electors().containsAll(List.of(pod.name(), other.name()));
     }
 
     private static boolean isTemplateRefused(DisruptionView view) {
@@ -108,10 +127,6 @@ public record AgentUpdate(RollPod pod, PodHold hold, Optional<Action> action, bo
     }
 
     private static AgentUpdate setImage(RollView roll, RollPod member, Pod pod, String image, Instant now) {
-        Optional<PodHold> hold = new PodHolds(roll).majority(member).filter(any -> roll.raft() && member.answers());
-        if (hold.isPresent()) {
-            return new AgentUpdate(member, hold.get(), Optional.empty(), false);
-        }
         ContainerStatus agent = agent(pod).orElseThrow();
         var action = new SetImage(
                 pod.getStatus().getInitContainerStatuses().contains(agent),

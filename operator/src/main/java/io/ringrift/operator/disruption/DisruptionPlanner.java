@@ -98,7 +98,9 @@ public final class DisruptionPlanner {
                         .anyMatch(kind -> kind == Kind.MAJORITY || (kind == Kind.JOB && adopted.isPresent()));
         return new DisruptionPlan(
                 roll,
-                drains,
+                drains.withVacate(drains.vacate().stream()
+                        .filter(pod -> pendingRestart(pod).isEmpty())
+                        .toList()),
                 watch && view.status().suspension() == null,
                 step,
                 RollPlanner.isSettled(roll, view.now()),
@@ -119,6 +121,10 @@ public final class DisruptionPlanner {
                 soon ? Optional.of(RECHECK) : drains.recheck());
     }
 
+    private Optional<PodHold> pendingRestart(RollPod toEvict) {
+        return update.filter(next -> next.delaysEviction(toEvict, roll)).map(AgentUpdate::hold);
+    }
+
     private Stream<Verdict> scaleIn() {
         PodHold hold = drains.scaleIn()
                 .map(Kind.JOB::because)
@@ -135,6 +141,7 @@ public final class DisruptionPlanner {
     private Optional<Verdict> verdict(RollPod pod) {
         if (work.mustVacate(pod)) {
             PodHold hold = holds.ofEviction(pod)
+                    .or(() -> pendingRestart(pod))
                     .orElse(Kind.TURN.because("it is evicted as soon as the disruption budgets allow"));
             return Optional.of(new Verdict(pod.name(), PodDemand.NODE_DRAIN, hold));
         }

@@ -35,6 +35,10 @@ public record DrainPlan(
     public static final DrainPlan NONE = new DrainPlan(
             Optional.empty(), WorkGate.OPEN, Optional.empty(), List.of(), List.of(), false, Optional.empty());
 
+    DrainPlan withVacate(List<RollPod> pods) {
+        return new DrainPlan(status, gate, scaleIn, events, pods, watch, recheck);
+    }
+
     /** The uid of each pod to cordon, by its name. */
     public Map<String, String> cordons() {
         return status.stream()

@@ -6,6 +6,7 @@ import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Clusters;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,6 +66,44 @@ class WayBackTest {
         operator.until(operator::isSettled);
         assertThat(operator.world.images()).containsOnly("mirror/" + Clusters.IMAGE);
         assertThat(uids()).isEqualTo(before);
+    }
+
+    @Test
+    void aDrainWaitsForAVoterThatIsAboutToRestartInPlace() {
+        startWithAPendingRestartOfDemo2();
+        operator.drained.add("demo-1");
+        operator.steps(3);
+        operator.world.restartAgent("demo-2");
+
+        assertTheQueueStaysOnUntilTheImageIsCorrected();
+    }
+
+    @Test
+    void noVoterIsRestartedInPlaceWhileAnotherIsGone() {
+        startWithAPendingRestartOfDemo2();
+        operator.step();
+        operator.world.delete("demo-1");
+
+        assertTheQueueStaysOnUntilTheImageIsCorrected();
+    }
+
+    /** The queue returns just after the operator has given a pod an image that does not start. */
+    private void startWithAPendingRestartOfDemo2() {
+        start(OURS, "");
+        operator.world.oldKubelets = true;
+        edit(4, "image: wrong");
+        String now = "" + operator.world.now.getEpochSecond();
+        operator.world.setImage(
+                "demo-2", "wrong", Map.of("ringrift.io/agent-updated", "0 wrong", "ringrift.io/agent-updated-at", now));
+    }
+
+    private void assertTheQueueStaysOnUntilTheImageIsCorrected() {
+        operator.steps(20);
+        assertThat(operator.world.queueIsOn()).isTrue();
+
+        edit(4, "");
+        operator.until(operator::isSettled);
+        assertThat(operator.events).doesNotContain("DataLoss");
     }
 
     @Test
