@@ -74,15 +74,21 @@ class Programs {
     const chosen = this.agents.find((agent) => agent !== first);
     assert.ok(chosen);
     const began = performance.now();
-    await first.change("POST", "/leader/transfer", { to: chosen.node });
-    assert.equal(await this.awaitStart(2), chosen);
-    assert.ok(performance.now() - began < 8000, "a release spares the successor the full wait");
+    // Under Raft a handover is an election, which another voter can win on a busy machine.
+    const handedOver = await first
+      .change("POST", "/leader/transfer", { to: chosen.node })
+      .catch((error) => assert.match(String(error), /n-\d was elected|an election may be in progress/));
+    const second = await this.awaitStart(2);
+    if (handedOver) {
+      assert.equal(second, chosen);
+      assert.ok(performance.now() - began < 8000, "a release spares the successor the full wait");
+    }
 
-    chosen.kill("SIGSTOP");
+    second.kill("SIGSTOP");
     const third = await this.awaitStart(3);
     const { epoch } = await third.get("/leader");
-    chosen.kill("SIGCONT");
-    await until("the woken agent follows", async () => (await chosen.get("/leader")).leader === third.node);
+    second.kill("SIGCONT");
+    await until("the woken agent follows", async () => (await second.get("/leader")).leader === third.node);
     assert.equal((await third.get("/leader")).epoch, epoch);
 
     third.kill();

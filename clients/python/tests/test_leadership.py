@@ -272,6 +272,7 @@ def test_the_next_process_starts_when_the_one_before_it_has_ended(tmp_path: Path
 
 
 @pytest.mark.long
+@pytest.mark.alone
 @pytest.mark.agents
 @pytest.mark.parametrize("old_client", [False, True])
 def test_a_handover_is_quick_unless_an_old_client_may_lead(tmp_path: Path, old_client: bool) -> None:

@@ -110,7 +110,8 @@ class Server:
 
 @pytest.fixture(scope="module")
 def pair(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
-    with Cluster(tmp_path_factory.mktemp("pair"), 2).running() as running:
+    # Starting servers starve the agents: Linux gives each server's session as much CPU as all tests and agents share.
+    with Cluster(tmp_path_factory.mktemp("pair"), 2, profile="throttled").running() as running:
         pretend_to_have_led_for_a_day(running.leader().url)
         yield running
 
@@ -129,6 +130,14 @@ def leading(log: Path) -> int | None:
         assert running == (None if event == "leads" else int(pid)), f"{pid} {event} while {running} leads"
         running = int(pid) if event == "leads" else None
     return running
+
+
+def leading_at(agent: Agent, pair: Cluster, log: Path) -> int | None:
+    """The same, after moving leadership to this agent. A starved pair can hold an election at any time."""
+    if (leader := pair.leader()) is not agent:
+        with ringrift.Client(leader.url, token=TOKEN) as client, suppress(ringrift.WrongState):
+            client.request("POST", "/leader/transfer", body={"to": agent.node})
+    return leading(log)
 
 
 @pytest.mark.parametrize(
@@ -163,16 +172,15 @@ def test_an_example_through_a_change_of_leader_a_reload_and_sigterm(
                     numbers.extend(pool.map(Server.next_number, servers * 6))
             numbers.extend(client.work.wait(job, timeout=60).result for job in jobs)
 
-        until("the first leader", lambda: leading(log) in first.pids())
+        until("the first leader", lambda: leading_at(leader, pair, log) in first.pids())
         draw_numbers(first, second)
 
-        client.request("POST", "/leader/transfer", body={"to": follower.node})
-        until("its successor", lambda: leading(log) in second.pids())
+        until("its successor", lambda: leading_at(follower, pair, log) in second.pids())
         first.terminate()
 
         before = second.pids()
         second.reload()
-        until("a new process that leads", lambda: leading(log) in second.pids() - before)
+        until("a new process that leads", lambda: leading_at(follower, pair, log) in second.pids() - before)
         draw_numbers(second)
         second.terminate()
 
