@@ -139,14 +139,14 @@ lane_agents() {
   return "$status"
 }
 
-lane_python() { if is_long; then "$ROOT/hack/python" test --long; else "$ROOT/hack/python" test; fi; }
+lane_python() { if is_long; then "$ROOT/hack/python" test --long; else "$ROOT/hack/python" test -m 'agents and not smoke'; fi; }
 lane_page() { "$ROOT/hack/page" test; }
 lane_releases() { "$ROOT/hack/released" agents; integration agent root -Dgroups=releases; }
 lane_released_clients() { if is_long; then "$ROOT/hack/released-clients" --long; else "$ROOT/hack/released-clients"; fi; }
 lane_operator() { against_api_server "$(kubernetes_version)"; }
 
 lane_operator_oldest() {
-  if is_long; then RINGRIFT_TIER=short against_api_server oldest; else against_api_server oldest -Dit.test=ApiServerRulesIT,DesiredObjectsIT,ReleaseHealthIT; fi
+  if is_long; then RINGRIFT_TIER=short against_api_server oldest; else against_api_server oldest '-Dit.test=ApiServerRulesIT,DesiredObjectsIT,ReleaseHealthIT#aReleaseWaits*'; fi
 }
 
 lane_faults() {

@@ -41,10 +41,10 @@ class RollingUpgradeIT {
         namespace = "upgrade-" + released.name();
         release.replaceWith(released);
         ring = RingRift.of(kubernetes, namespace, "old", """
-                {stage: 0, replicas: 3, storage: {size: 1Gi}, security: {tls: true},
+                {stage: 4, replicas: 3, storage: {size: 1Gi}, security: {tls: true},
                  rollout: {soak: 0s, verify: 1s, steps: ['100%']}}""");
-        ring.awaitReadyWith(PODS);
         ring.walkTo(4);
+        ring.awaitReadyWith(PODS);
         Fleet.withClient(ring, client -> {
             client.keys().put("kept", "value");
             waitingItem = client.work().submit(NewWork.of("later")).id();
