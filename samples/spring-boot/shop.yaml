@@ -2,7 +2,7 @@
 apiVersion: ringrift.io/v1alpha1
 kind: RingRiftCluster
 metadata:
-  name: shop
+  name: shop-ring  # the operator creates a Service and Secrets with this name, so leave "shop" to the application
 spec:
   stage: 4  # The leader and the members work at any stage. Locks and keys need 3 or 4.
   replicas: 3
@@ -49,3 +49,15 @@ spec:
       volumes:
         - name: tomcat
           emptyDir: {}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: shop
+spec:
+  selector:
+    app: shop
+  ports:
+    - name: web
+      port: 80
+      targetPort: web

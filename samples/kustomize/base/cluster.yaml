@@ -1,7 +1,7 @@
 apiVersion: ringrift.io/v1alpha1
 kind: RingRiftCluster
 metadata:
-  name: shop
+  name: shop-ring  # the operator creates a Service and Secrets with this name, so leave "shop" to the application
 spec:
   stage: 0
   replicas: 3

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(4)
 class SpringBootIT {
     private static final String NAMESPACE = "spring-boot";
-    private static final List<String> PODS = List.of("shop-0", "shop-1", "shop-2");
+    private static final List<String> PODS = List.of("shop-ring-0", "shop-ring-1", "shop-ring-2");
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration BETWEEN_REQUESTS = Duration.ofMillis(500);
@@ -59,8 +59,8 @@ class SpringBootIT {
         kubernetes.loadImage("shop");
         String sample = Files.readString(Tools.project("samples/spring-boot/shop.yaml"));
         Path file = Files.writeString(directory.resolve("shop.yaml"), sample.replace("stage: 4", "stage: 0"));
-        try (RingRift cluster = RingRift.fromFile(kubernetes, NAMESPACE, file, "shop")) {
-            cluster.kubectl("wait", "--for=condition=Ready", "rrc/shop", "--timeout=170s")
+        try (RingRift cluster = RingRift.fromFile(kubernetes, NAMESPACE, file, "shop-ring")) {
+            cluster.kubectl("wait", "--for=condition=Ready", "rrc/shop-ring", "--timeout=170s")
                     .ok();
             cluster.awaitReadyWith(PODS.size());
             await().atMost(PATIENCE).until(() -> logs(cluster).contains("Reports started"));

@@ -25,7 +25,7 @@ class PackagingIT {
         var cluster = api.client()
                 .resources(RingRiftCluster.class)
                 .inNamespace(namespace)
-                .withName("shop");
+                .withName("shop-ring");
         Container app =
                 cluster.get().getSpec().template().getSpec().getContainers().getFirst();
         cluster.delete();
