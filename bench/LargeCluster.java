@@ -69,6 +69,15 @@ final class LargeCluster implements AutoCloseable {
         System.err.printf("%d agents run Raft after %.0f s%n", size, seconds(begun));
     }
 
+    /** Returns when all others have reported them as failed. They stay in the list of peers. */
+    void killLast(int count) throws InterruptedException {
+        for (int killed = 0; killed < count; killed++) {
+            Agent victim = agents.removeLast();
+            victim.process.destroyForcibly().waitFor();
+        }
+        require("the killed agents to be missed", () -> agents.stream().allMatch(agent -> agent.failures.get() >= count));
+    }
+
     void tell(int generation, String membership, String consensus) {
         String body = document(generation, size, membership, consensus).entrySet().stream()
                 .map(key -> "\"" + key.getKey() + "\": \"" + key.getValue() + "\"")
@@ -160,6 +169,7 @@ final class LargeCluster implements AutoCloseable {
         final int index;
         final Process process;
         final AtomicInteger leaderChanges = new AtomicInteger();
+        private final AtomicInteger failures = new AtomicInteger();
         private volatile boolean started;
         /** The epoch of the leader that it names; 0 if it names none. */
         private volatile long epoch;
@@ -207,6 +217,7 @@ final class LargeCluster implements AutoCloseable {
                 leaderChanges.incrementAndGet();
             } else if (VERDICT.matcher(line).find()) {
                 verdicts.incrementAndGet();
+                failures.addAndGet(line.contains("is now FAILED") ? 1 : 0);
             }
         }
 

@@ -20,6 +20,7 @@ record RollbackBench(LargeCluster cluster) {
             cluster.tell(2, "swim", "raft");
             bench.awaitFirstPolls();
             Thread.sleep(Duration.ofSeconds(Long.parseLong(arguments[3])));
+            cluster.killLast(Integer.getInteger("absent"));
             bench.measure(Duration.ofSeconds(Long.parseLong(arguments[4])));
         }
     }
