@@ -19,7 +19,7 @@ spec:
     spec:
       containers:
         - name: app
-          image: ringrift/shop:0.8.0
+          image: ringrift/shop:0.9.0
           ports:
             - name: web
               containerPort: 8080
