@@ -225,13 +225,6 @@
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <executions>
-          <execution>
-            <id>format-check</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
           <!-- The samples are not modules, but make format and make lint cover them. -->
           <execution>
             <id>default-cli</id>

@@ -116,9 +116,9 @@ lane_simulations() {
 
 # Fuzzing, Raft groups and servers under load take most of the unit tests' time, which make test does not have.
 SLOW_UNIT_TESTS=$(printf '**/%s.java,' '*PropertyTest' '*ArchitectureTest' agent/{ratis,sim,state/backup}/'**/*Test' \
-  {client/Worker,WaitList,MessageCodec,StateTime,HostileHttp,EventStreams,TlsServer,ManyAgents,ManyClusters,SlowHandshake}Test)
+  {client/Worker,WaitList,MessageCodec,StateTime,HostileHttp,EventStreams,TlsServer,ManyAgents,ManyClusters,SlowHandshake,IncrementalCompiler}Test)
 lane_unit() { junit simulation surefire:test -pl clients/java,agent,operator,e2e "-Dsurefire.excludes=$SLOW_UNIT_TESTS$PROPERTY_TESTS,**/chart/*"; }
-lane_unit_slow() { junit simulation surefire:test -pl clients/java,agent,operator "-Dsurefire.includes=${SLOW_UNIT_TESTS%,}"; }
+lane_unit_slow() { junit simulation surefire:test -pl clients/java,agent,operator,e2e "-Dsurefire.includes=${SLOW_UNIT_TESTS%,}"; }
 lane_spring_boot() { "$ROOT/hack/java-client" sample package "${CLASSPATHS[@]}"; "$ROOT/hack/lint" sample; }
 lane_python_unit() { "$ROOT/hack/python" marked 'not agents and not long' --numprocesses 3 --dist worksteal; }
 lane_python_versions() { "$ROOT/hack/python" versions; }
@@ -166,7 +166,7 @@ lane_pods() {
   trap '[ -n "${RINGRIFT_E2E_KEEP:-}" ] || "$ROOT/hack/cluster" down e2e' EXIT
   # The tests make a cluster by hack/cluster themselves; one that is given gets the images here.
   [ "$("$ROOT/hack/cluster" whose e2e)" != given ] || "$ROOT/hack/cluster" load e2e "$ROOT"/target/images/{agent,operator,helper}.tar
-  junit simulation verify -pl e2e -Pe2e -Dsurefire.skip=true -Dspotless.check.skip=true
+  junit simulation verify -pl e2e -Pe2e -Dsurefire.skip=true
 }
 
 lane_pods_oldest() {

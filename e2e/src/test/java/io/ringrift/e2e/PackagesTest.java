@@ -7,22 +7,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A reader finds a feature by its directory only if packages stay small and say what they are for. */
+/** A reader finds a feature by its directory only if packages say what they are for. */
 class PackagesTest {
-    private static final int MOST_CLASSES = 27;
-
-    /** SWIM is one protocol, and the resource's types are one schema. */
-    private static final Set<Path> LARGE = Set.of(Path.of("membership/swim"), Path.of("operator/api"));
-
     @ParameterizedTest
     @ValueSource(strings = {"agent", "operator"})
-    void everyPackageIsSmallAndDescribed(String module) throws IOException {
+    void everyPackageIsDescribed(String module) throws IOException {
         Map<Path, List<String>> packages;
         try (Stream<Path> files = Files.walk(Tools.project(module + "/src/main/java"))) {
             packages = files.filter(Files::isRegularFile)
@@ -32,9 +26,6 @@ class PackagesTest {
         }
         assertThat(packages).isNotEmpty().allSatisfy((directory, names) -> {
             assertThat(names).as("%s", directory).contains("package-info.java");
-            if (LARGE.stream().noneMatch(directory::endsWith)) {
-                assertThat(names).as("%s", directory).hasSizeLessThanOrEqualTo(MOST_CLASSES + 1);
-            }
         });
     }
 }

@@ -24,7 +24,7 @@ class OutOfMemoryExitTest {
                         "-Xmx16m",
                         "-XX:+UseSerialGC",
                         "-cp",
-                        "target/classes:target/test-classes",
+                        System.getProperty("java.class.path"),
                         Leak.class.getName(),
                         how)
                 .redirectErrorStream(true)
