@@ -4136,6 +4136,33 @@ spec:
                         type: "array"
                     type: "object"
                 type: "object"
+              updateStrategy:
+                description: "How quickly pods are replaced after a change of the\
+                  \ template. A change restarts nothing, and applies to a roll that\
+                  \ is under way. Not allowed with workloadRef."
+                properties:
+                  maxUnavailable:
+                    anyOf:
+                    - type: "integer"
+                    - type: "string"
+                    description: "How many members may be unavailable once the first\
+                      \ new pod has stayed ready: a number from 1 to 9999, or 1% to\
+                      \ 100% of replicas, rounded up. Majorities, jobs and disruption\
+                      \ budgets still hold pods. If unset, pods are replaced one at\
+                      \ a time."
+                    maxLength: 5
+                    maximum: 9999.0
+                    minLength: 1
+                    minimum: 1.0
+                    pattern: "^([1-9][0-9]{0,3}|[1-9][0-9]?%|100%)$"
+                    x-kubernetes-int-or-string: true
+                  minReadySeconds:
+                    description: "How long a new pod must be ready before it counts\
+                      \ as available. 10 if unset."
+                    maximum: 86400.0
+                    minimum: 0.0
+                    type: "integer"
+                type: "object"
               volumeClaimTemplates:
                 description: "Persistent volumes for the workload, as in a StatefulSet:\
                   \ each pod gets its own claims. Templates can be added, removed\
@@ -4534,6 +4561,9 @@ spec:
             - message: "set work.finishWithin or workloadRef, not both: the owner\
                 \ of that workload replaces and removes its pods"
               rule: "!(has(self.workloadRef) && has(self.work) && has(self.work.finishWithin))"
+            - message: "set updateStrategy or workloadRef, not both: that StatefulSet\
+                \ replaces its pods by its own updateStrategy"
+              rule: "!(has(self.workloadRef) && has(self.updateStrategy))"
           status:
             default:
               observedGeneration: -1

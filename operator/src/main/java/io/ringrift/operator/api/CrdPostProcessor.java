@@ -52,6 +52,7 @@ public final class CrdPostProcessor implements CRDPostProcessor {
         property(spec, "consensus", "voterNames").setXKubernetesListType("set");
         property(spec, "rollout", "steps").setXKubernetesListType("atomic");
         boundStep(property(spec, "rollout", "steps").getItems().getSchema());
+        boundStep(property(spec, "updateStrategy", "maxUnavailable"));
         takeWholeNumbers(property(spec, "storage", "size"));
         takeWholeNumbers(property(spec.get("work").getProperties(), "output", "size"));
         // A template that is copied from a StatefulSet may have this null.

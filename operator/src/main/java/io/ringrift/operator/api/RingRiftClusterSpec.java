@@ -41,6 +41,7 @@ import java.util.Optional;
  * @param commonMetadata null: none
  * @param service null: the defaults
  * @param outside null: no outside port
+ * @param updateStrategy null: the defaults
  */
 @RecordBuilder
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -50,6 +51,7 @@ import java.util.Optional;
 @ValidationRule(value = Rules.TEMPLATE_OR_REFERENCE, message = Rules.TEMPLATE_OR_REFERENCE_MESSAGE)
 @ValidationRule(value = Rules.REFERENCE_WITHOUT_STORAGE, message = Rules.REFERENCE_WITHOUT_STORAGE_MESSAGE)
 @ValidationRule(value = Rules.REFERENCE_WITHOUT_FINISH, message = Rules.REFERENCE_WITHOUT_FINISH_MESSAGE)
+@ValidationRule(value = Rules.REFERENCE_WITHOUT_STRATEGY, message = Rules.REFERENCE_WITHOUT_STRATEGY_MESSAGE)
 public record RingRiftClusterSpec(
         @JsonPropertyDescription(
                 "The desired stage. 0: HTTP polling and Bully. 1: SWIM with HTTP polling as fallback. 2:"
@@ -153,7 +155,12 @@ public record RingRiftClusterSpec(
                 + " TLS, and accepts only limited tokens. Off unless set; {} gives the defaults. A change"
                 + " restarts nothing.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
-        OutsideSpec outside)
+        OutsideSpec outside,
+
+        @JsonPropertyDescription("How quickly pods are replaced after a change of the template. A change restarts"
+                + " nothing, and applies to a roll that is under way. Not allowed with workloadRef.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        UpdateStrategySpec updateStrategy)
         implements RingRiftClusterSpecBuilder.With {
     public RingRiftClusterSpec {
         stage = stage == null ? 0 : stage;
@@ -191,6 +198,10 @@ public record RingRiftClusterSpec(
     /** The settings for work items, with defaults if the resource has none. */
     public WorkSpec knownWork() {
         return work == null ? WorkSpec.UNSET : work;
+    }
+
+    public UpdateStrategySpec knownUpdateStrategy() {
+        return updateStrategy == null ? UpdateStrategySpec.UNSET : updateStrategy;
     }
 
     /**

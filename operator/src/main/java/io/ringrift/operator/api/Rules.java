@@ -109,6 +109,10 @@ final class Rules {
     static final String REFERENCE_WITHOUT_FINISH_MESSAGE =
             "set work.finishWithin or workloadRef, not both: the owner of that workload replaces and removes its pods";
 
+    static final String REFERENCE_WITHOUT_STRATEGY = "!(has(self.workloadRef) && has(self.updateStrategy))";
+    static final String REFERENCE_WITHOUT_STRATEGY_MESSAGE =
+            "set updateStrategy or workloadRef, not both: that StatefulSet replaces its pods by its own updateStrategy";
+
     /** Follows a field's path in quotes. Only the operator knows whether anything rests on that field yet. */
     private static final String IS_CORRECTABLE =
             " in (has(oldSelf.status) && has(oldSelf.status.correctable) ? oldSelf.status.correctable : [])";

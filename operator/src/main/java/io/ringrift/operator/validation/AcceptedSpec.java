@@ -104,6 +104,7 @@ public record AcceptedSpec(Optional<RingRiftClusterSpec> spec, List<String> prob
                         .orElse(status.stage()))
                 .withReplicas(Math.max(1, workload.getSpec().getReplicas()))
                 .withMembership(edited.membership().withMode(membership))
+                .withUpdateStrategy(null)
                 .withConsensus(edited.consensus()
                         .withMode(consensus)
                         .withVoterNames(status.rollout().voters())

@@ -15,6 +15,7 @@ import io.ringrift.operator.api.PortsSpec;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.api.RolloutSpec;
+import io.ringrift.operator.api.UpdateStrategySpec;
 import io.ringrift.operator.api.WorkloadRef;
 import io.ringrift.operator.workload.AgentMemory;
 import java.time.Duration;
@@ -81,6 +82,7 @@ public final class SpecValidator {
         storage(spec);
         rollout(spec.rollout());
         work(spec);
+        updateStrategy(spec);
         backup(spec.backup());
         ports(spec.ports());
         outside(spec);
@@ -254,6 +256,24 @@ public final class SpecValidator {
                     "spec.work.finishWithin and spec.workloadRef are both set: remove finishWithin, because the owner of"
                             + " that workload replaces and removes its pods");
         }
+    }
+
+    private void updateStrategy(RingRiftClusterSpec spec) {
+        require(
+                spec.updateStrategy() == null || spec.workloadRef() == null,
+                "spec.updateStrategy and spec.workloadRef are both set: remove updateStrategy, because that"
+                        + " StatefulSet replaces its pods by its own");
+        UpdateStrategySpec strategy = spec.knownUpdateStrategy();
+        String limit = strategy.maxUnavailable();
+        require(
+                limit == null || STEP.matcher(limit).matches(),
+                "spec.updateStrategy.maxUnavailable is " + limit
+                        + ": it must be a number of pods from 1 to 9999, or a percentage from 1% to 100%");
+        range(
+                "spec.updateStrategy.minReadySeconds",
+                strategy.minReadySeconds(),
+                0,
+                UpdateStrategySpec.MAX_MIN_READY_SECONDS);
     }
 
     private void backup(BackupSpec spec) {

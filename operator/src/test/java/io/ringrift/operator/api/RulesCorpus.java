@@ -89,6 +89,8 @@ public final class RulesCorpus {
                 new Good(
                         "metadata and a Service's type",
                         "{stage: 0, commonMetadata: {labels: {team: ml}}, service: {type: NodePort}}"),
+                new Good("a quick roll", "{stage: 0, updateStrategy: {maxUnavailable: 25%, minReadySeconds: 0}}"),
+                new Good("more unavailable pods than replicas", "{stage: 0, updateStrategy: {maxUnavailable: 7}}"),
                 new Good("drains that wait", "{stage: 3, work: {finishWithin: 12h, holdDrains: true}}"),
                 new Good("work that is waited for", "{stage: 3, work: {finishWithin: 1h30m, protect: true}}"),
                 new Good(
@@ -368,6 +370,14 @@ public final class RulesCorpus {
                 new Bad("a step of none", "{stage: 0, rollout: {steps: [\"0\"]}}", steps),
                 new Bad("a step of more than all", "{stage: 0, rollout: {steps: [\"101%\"]}}", steps),
                 new Bad("a step in words", "{stage: 0, rollout: {steps: [half]}}", steps),
+                new Bad("no unavailable pod", "{stage: 0, updateStrategy: {maxUnavailable: 0}}", "maxUnavailable"),
+                new Bad("no unavailable share", "{stage: 0, updateStrategy: {maxUnavailable: 0%}}", "maxUnavailable"),
+                new Bad("more than all pods", "{stage: 0, updateStrategy: {maxUnavailable: 101%}}", "maxUnavailable"),
+                new Bad("a negative wait", "{stage: 0, updateStrategy: {minReadySeconds: -1}}", "minReadySeconds"),
+                new Bad(
+                        "a quick roll of an adopted workload",
+                        "{stage: 0, workloadRef: {name: a}, updateStrategy: {maxUnavailable: 2}}",
+                        "set updateStrategy or workloadRef, not both"),
                 new Bad("no steps", "{stage: 0, rollout: {steps: []}}", "should have at least 1 items"),
                 new Bad(
                         "a recovery before the first",

@@ -24,6 +24,7 @@ import io.ringrift.operator.api.ServiceSettings;
 import io.ringrift.operator.api.ServiceType;
 import io.ringrift.operator.api.SwimProfile;
 import io.ringrift.operator.api.SwimSpec;
+import io.ringrift.operator.api.UpdateStrategySpec;
 import io.ringrift.operator.api.WorkSpec;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Clusters;
@@ -103,7 +104,8 @@ class StageNeverRestartsPropertyTest {
                         null,
                         null,
                         new ServiceSettings(stage % 2 == 0 ? ServiceType.NODE_PORT : null, null),
-                        stage % 2 == 0 ? new OutsideSpec(9000 + stage, null, null, null) : null));
+                        stage % 2 == 0 ? new OutsideSpec(9000 + stage, null, null, null) : null,
+                        stage > 1 ? new UpdateStrategySpec(stage + "0%", stage) : null));
     }
 
     private static Arbitrary<MembershipSpec> membership() {
