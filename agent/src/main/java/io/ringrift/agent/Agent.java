@@ -31,6 +31,7 @@ import io.ringrift.agent.output.io.OutputGateway;
 import io.ringrift.agent.peers.KnownPeers;
 import io.ringrift.agent.peers.MessageDropped;
 import io.ringrift.agent.peers.PeerTransport;
+import io.ringrift.agent.presence.io.PeerService;
 import io.ringrift.agent.ratis.RaftHost;
 import io.ringrift.agent.ratis.RaftSetup;
 import io.ringrift.agent.ratis.storage.DataDirectory;
@@ -94,6 +95,7 @@ final class Agent {
     private PeerTransport relays;
     private LeavingVoter leavingVoter;
     private SuccessionService succession;
+    private PeerService peers;
     private Optional<TlsWatch> tls = Optional.empty();
 
     /** @param configState valid; this agent owns it from now on */
@@ -162,6 +164,7 @@ final class Agent {
         log.log(Level.INFO, "[Agent] Leaving");
         boolean endsWithPod =
                 EmptyDirDetector.endsWithPod(configuration.config().dataDir());
+        peers.stop();
         server.drain();
         succession.observe();
         return configuration
@@ -248,9 +251,13 @@ final class Agent {
                 this::viewWithDisks,
                 new NoticeSender(loops.cores(), transport, loop::view),
                 raft::unfencedClientHeard);
+        String run = Long.toUnsignedString(instance, Character.MAX_RADIX);
+        peers = new PeerService(
+                loops.rest(), loop::now, run, isPeer -> swim.announce(isPeer).compose(loop::announce));
         loop.onView(new StartupValidation(log, delay -> vertx.setTimer(delay.toMillis() + 1, fired -> loop.wake()))
                 .andThen(now -> raft.queueConfigured(Course.isOff(now)))
                 .andThen(incidents::observe)
+                .andThen(now -> peers.observe(loop.peers()))
                 .andThen(now -> succession.observe()));
         swim.onCameBack(member -> incidents.cameBack(member, loop.now()));
         raft.localLog().onHandOver(() -> incidents.handingOver(loop.now()));
@@ -260,7 +267,6 @@ final class Agent {
         raft.localLog().observe(metrics);
         swim.observe(metrics);
         Supplier<AgentView> view = loop::view;
-        String run = Long.toUnsignedString(instance, Character.MAX_RADIX);
         StateGateway state = new StateGateway(vertx, view, loop::now, raft.localLog(), forwards, run);
         OutputGateway output = new OutputGateway(loops.rest(), view, loop::now, raft.localLog(), state, outputs);
         FaultMonitor faults = new FaultMonitor(fault -> incidents.faultBegan(fault, loop.view()));
@@ -285,6 +291,7 @@ final class Agent {
                         this::drain,
                         this::transfer,
                         succession,
+                        peers,
                         new EpochRaiser(state, loop::now, new EpochRangeQuery(vertx, view, forwards)::reaching),
                         output,
                         new RaftOperations(vertx, view, raft.localLog(), state, forwards),

@@ -39,6 +39,7 @@ class ArchitectureTest {
                     "io.ringrift.agent.config..",
                     "io.ringrift.agent.cpu..",
                     "io.ringrift.agent.membership..",
+                    "io.ringrift.agent.presence..",
                     "io.ringrift.agent.election..",
                     "io.ringrift.agent.raft..",
                     "io.ringrift.agent.coordinator..",

@@ -13,11 +13,18 @@ final class ApiRoutes {
     static RouteTable of(
             AgentRoutes agent,
             LeaderRoutes leader,
+            PeerRoutes peers,
             SwimRoutes swim,
             StateRoutes state,
             OutputRoutes output,
             RaftRoutes raft) {
-        return RouteTable.of(
-                List.of(state.table(), output.table(), agent.table(), leader.table(), swim.table(), raft.table()));
+        return RouteTable.of(List.of(
+                state.table(),
+                output.table(),
+                agent.table(),
+                leader.table(),
+                peers.table(),
+                swim.table(),
+                raft.table()));
     }
 }

@@ -10,6 +10,7 @@ import io.ringrift.agent.http.connections.ListenException;
 import io.ringrift.agent.http.connections.ShutdownGrace;
 import io.ringrift.agent.incidents.Incidents;
 import io.ringrift.agent.output.io.OutputGateway;
+import io.ringrift.agent.presence.io.PeerService;
 import io.ringrift.agent.relay.io.RelayRoute;
 import io.ringrift.agent.security.Credential;
 import io.ringrift.agent.security.TlsWatch;
@@ -61,6 +62,7 @@ public final class RestServer {
             Supplier<Future<Void>> drain,
             Function<String, Future<Boolean>> bullyTransfer,
             SuccessionService succession,
+            PeerService peers,
             StateApi state,
             OutputGateway output,
             RaftApi raft,

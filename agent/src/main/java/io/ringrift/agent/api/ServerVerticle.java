@@ -134,6 +134,7 @@ final class ServerVerticle extends VerticleBase {
         RouteTable routes = ApiRoutes.of(
                 new AgentRoutes(dependencies, documents, events),
                 new LeaderRoutes(dependencies, documents),
+                new PeerRoutes(dependencies.view(), dependencies.peers()),
                 new SwimRoutes(dependencies.view(), dependencies.swim(), new WallClock(dependencies.startedAt())),
                 new StateRoutes(dependencies.state()),
                 new OutputRoutes(dependencies.output()),

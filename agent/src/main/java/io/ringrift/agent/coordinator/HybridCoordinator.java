@@ -18,11 +18,14 @@ import io.ringrift.agent.membership.Identity;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.membership.MembershipTable;
+import io.ringrift.agent.membership.Presence;
 import io.ringrift.agent.membership.Verdict;
 import io.ringrift.agent.membership.pacing.ConnectionPacer;
 import io.ringrift.agent.membership.polling.HttpMembership;
 import io.ringrift.agent.membership.polling.PollEffect;
 import io.ringrift.agent.membership.polling.PollMessage;
+import io.ringrift.agent.presence.PeerTracker;
+import io.ringrift.agent.presence.PeerView;
 import io.ringrift.agent.raft.RaftReport;
 import java.time.Duration;
 import java.util.Collection;
@@ -53,6 +56,8 @@ public final class HybridCoordinator {
     private final Outbox outbox;
     private final Conversation conversation;
     private final LeaderSearch search = new LeaderSearch();
+    private final PeerTracker peers;
+    private Presence presence = Presence.NONE;
     private AgentConfig config;
     private ConfigStatus configStatus;
     private SwimBasis swimBasis;
@@ -79,6 +84,7 @@ public final class HybridCoordinator {
         http = new HttpMembership(config.nodeId(), directory, pacer, config.http(), now);
         membership = new MembershipRouter(http, swim, config.pool().isPresent());
         seeds = new SwimSeeds(config.nodeId(), directory, http, swim);
+        peers = new PeerTracker(config.nodeId(), directory, swim);
         Bully bully = new Bully(own.identity(), boot.remembered(), random, now);
         outbox = new Outbox(own, directory, queue, this::letterhead);
         raft = new RaftSide(config, boot, bully, directory, outbox);
@@ -220,6 +226,20 @@ public final class HybridCoordinator {
         return settle(now);
     }
 
+    /** This node has become a peer, or has ceased to be one. Members that gossip may not reach are polled at once. */
+    public List<Effect> announce(Presence changed, Duration now) {
+        presence = changed;
+        membership.table().members().stream()
+                .filter(member -> member.source() == Member.Source.HTTP && PeerTracker.mayBePeer(member))
+                .forEach(member -> http.ask(member.nodeId(), now));
+        return settle(now);
+    }
+
+    /** The peers, as a program in this pod is to see them. */
+    public PeerView peers() {
+        return own.takesPart() ? peers.view() : PeerView.NONE;
+    }
+
     /** Does what is due. */
     public List<Effect> tick(Duration now) {
         return settle(now);
@@ -314,6 +334,7 @@ public final class HybridCoordinator {
         membership
                 .refresh(config.membershipMode(), self(membership.source(config.membershipMode())), now)
                 .forEach(change -> outbox.emit(event(change, now)));
+        peers.update(membership.table(), http.joined(), now);
         if (leadership.observe(config.consensusMode(), now)) {
             outbox.emit(new AgentEvent.FallbackChanged(AgentEvent.Protocol.CONSENSUS, leadership.fallback(), now));
         }
@@ -382,7 +403,7 @@ public final class HybridCoordinator {
                         .advertiseHost()
                         .map(host -> new Address(host, config.network().httpPort())),
                 own.identity().incarnation(),
-                Optional.of(Member.Modes.of(config)),
+                Optional.of(Member.Modes.of(config, presence)),
                 List.of(),
                 false);
     }
@@ -406,6 +427,6 @@ public final class HybridCoordinator {
     }
 
     private Outbox.Letterhead letterhead() {
-        return new Outbox.Letterhead(config, leadership.bully().status(), raft.status());
+        return new Outbox.Letterhead(config, presence, leadership.bully().status(), raft.status());
     }
 }

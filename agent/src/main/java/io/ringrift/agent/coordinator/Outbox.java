@@ -10,6 +10,7 @@ import io.ringrift.agent.membership.Directory;
 import io.ringrift.agent.membership.Identity;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.Ports;
+import io.ringrift.agent.membership.Presence;
 import io.ringrift.agent.raft.RaftOrder;
 import io.ringrift.agent.raft.VoterStatus;
 import java.time.Duration;
@@ -34,7 +35,7 @@ final class Outbox {
     private List<Effect> effects = new ArrayList<>();
 
     /** What a message says of its sender beside the identity. */
-    record Letterhead(AgentConfig config, BullyStatus election, VoterStatus raft) {}
+    record Letterhead(AgentConfig config, Presence presence, BullyStatus election, VoterStatus raft) {}
 
     Outbox(OwnRun own, Directory directory, SendQueue queue, Supplier<Letterhead> letterhead) {
         this.queue = queue;
@@ -138,7 +139,12 @@ final class Outbox {
         AgentConfig.Network network = says.config.network();
         Ports ports = new Ports(network.httpPort(), network.swimPort(), network.raftPort());
         Message.Sender from = new Message.Sender(
-                own.identity(), network.advertiseHost(), ports, Member.Modes.of(says.config), says.election, says.raft);
+                own.identity(),
+                network.advertiseHost(),
+                ports,
+                Member.Modes.of(says.config, says.presence),
+                says.election,
+                says.raft);
         return new Message(says.config.clusterName(), from, to, body);
     }
 

@@ -39,7 +39,12 @@ public record AccessRules(Credential credential, Predicate<String> knownPeer, Bo
     }
 
     private boolean mayReadFreely(String remoteHost) {
-        return !protectReads.getAsBoolean() || (isLoopback(remoteHost) && !remoteHost.endsWith(MESH_PROXY));
+        return !protectReads.getAsBoolean() || isOwnPod(remoteHost);
+    }
+
+    /** Whether a request from this address comes from the agent's own pod. */
+    public static boolean isOwnPod(String remoteHost) {
+        return isLoopback(remoteHost) && !remoteHost.endsWith(MESH_PROXY);
     }
 
     private Optional<String> withCredential(Route.Access needed, MultiMap headers, String remoteHost, Duration now) {

@@ -219,6 +219,7 @@ public final class Dispatcher {
                                     content,
                                     host(request),
                                     exchange::client,
+                                    () -> guard.disconnected(exchange.connection()),
                                     exchange.token()))));
         } catch (RuntimeException e) {
             return Future.failedFuture(e);

@@ -11,6 +11,11 @@ public interface FailureDetector {
     /** Why it cannot serve now, in a sentence; empty while it can. */
     Optional<String> unavailable();
 
+    /** Whether it has found that no member at all answers this node. */
+    default boolean isolated() {
+        return false;
+    }
+
     /** Rises whenever {@link #verdicts()} may have changed. */
     long version();
 

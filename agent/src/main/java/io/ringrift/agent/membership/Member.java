@@ -41,15 +41,29 @@ public record Member(
 
     /** What a node runs, as it tells everybody, so that a half-finished roll-out is visible from any node. */
     public record Modes(
-            MembershipMode membership, ConsensusMode consensus, OptionalLong configGeneration, Optional<String> pool) {
+            MembershipMode membership,
+            ConsensusMode consensus,
+            OptionalLong configGeneration,
+            Optional<String> pool,
+            Presence presence) {
+        /** The modes of a member that is not a peer. */
+        public Modes(
+                MembershipMode membership,
+                ConsensusMode consensus,
+                OptionalLong configGeneration,
+                Optional<String> pool) {
+            this(membership, consensus, configGeneration, pool, Presence.NONE);
+        }
+
         /** The modes of a member outside any pool. */
         public Modes(MembershipMode membership, ConsensusMode consensus, OptionalLong configGeneration) {
             this(membership, consensus, configGeneration, Optional.empty());
         }
 
         /** What a node with this configuration runs. */
-        public static Modes of(AgentConfig config) {
-            return new Modes(config.membershipMode(), config.consensusMode(), config.generation(), config.pool());
+        public static Modes of(AgentConfig config, Presence presence) {
+            return new Modes(
+                    config.membershipMode(), config.consensusMode(), config.generation(), config.pool(), presence);
         }
     }
 }

@@ -11,6 +11,7 @@ import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.membership.Identity;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.Ports;
+import io.ringrift.agent.membership.Presence;
 import io.ringrift.agent.membership.polling.PollMessage;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -77,6 +78,10 @@ public final class MessageCodec {
                 .put("consensus", sender.modes().consensus().token());
         sender.modes().configGeneration().ifPresent(generation -> modes.put("generation", generation));
         sender.modes().pool().ifPresent(pool -> modes.put("pool", pool));
+        Presence presence = sender.modes().presence();
+        if (!presence.equals(Presence.NONE)) {
+            modes.put("peer", presence.peer()).put("peer_since", presence.since());
+        }
         JsonObject json = new JsonObject()
                 .put("version", VERSION)
                 .put("node", sender.identity().nodeId())
@@ -114,7 +119,10 @@ public final class MessageCodec {
                         modes.token("membership", MembershipMode.HYBRID),
                         modes.token("consensus", ConsensusMode.HYBRID),
                         modes.optionalNumber("generation", 0),
-                        modes.optionalNodeId("pool")),
+                        modes.optionalNodeId("pool"),
+                        new Presence(
+                                modes.optionalFlag("peer"),
+                                modes.optionalNumber("peer_since", 0).orElse(0))),
                 bully,
                 VoterCodec.read(from.object("raft"), bully.leads() > 0 && bully.source() == Leadership.Source.RAFT));
     }

@@ -13,11 +13,13 @@ import io.ringrift.agent.coordinator.io.RaftPort;
 import io.ringrift.agent.election.bully.Remembered;
 import io.ringrift.agent.election.io.EpochStore;
 import io.ringrift.agent.logging.LoggerNames;
+import io.ringrift.agent.membership.Presence;
 import io.ringrift.agent.network.NameLookup;
 import io.ringrift.agent.peers.MessageCodec;
 import io.ringrift.agent.peers.MessageDropped;
 import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.peers.PeerTroubles;
+import io.ringrift.agent.presence.PeerView;
 import io.ringrift.agent.raft.DiskStall;
 import io.ringrift.agent.raft.RaftOrder;
 import io.ringrift.agent.runtime.disk.DiskProblems;
@@ -79,7 +81,7 @@ public final class CoreLoop {
     private boolean storeFailed;
     private boolean stopped;
 
-    private record Snapshot(AgentView view, Optional<Duration> leaseEnd) {}
+    private record Snapshot(AgentView view, Optional<Duration> leaseEnd, PeerView peers) {}
 
     /**
      * @param coordinator makes the core; called once, with the time that it starts at
@@ -222,6 +224,15 @@ public final class CoreLoop {
     /** Applies a valid configuration; done when {@link #view()} shows it. */
     public Future<Void> configure(AgentConfig config, ConfigStatus status) {
         return run(now -> core.configure(config, status, now));
+    }
+
+    /** Tells the members whether this node is a peer. */
+    public Future<Void> announce(Presence presence) {
+        return run(now -> core.announce(presence, now));
+    }
+
+    public PeerView peers() {
+        return snapshot.peers;
     }
 
     /** Notes a refused change; done when {@link #view()} shows it. */
@@ -460,7 +471,7 @@ public final class CoreLoop {
 
     private Snapshot snapshot() {
         Duration now = now();
-        return new Snapshot(core.view(now), core.leaseEnd(now));
+        return new Snapshot(core.view(now), core.leaseEnd(now), core.peers());
     }
 
     /** Time since this loop was made; what every time in views and events counts from. */

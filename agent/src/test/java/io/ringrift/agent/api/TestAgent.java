@@ -28,6 +28,7 @@ import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.MemberState;
 import io.ringrift.agent.output.io.OutputGateway;
 import io.ringrift.agent.peers.PeerTransport;
+import io.ringrift.agent.presence.io.PeerService;
 import io.ringrift.agent.ratis.RaftHost;
 import io.ringrift.agent.ratis.RaftSetup;
 import io.ringrift.agent.relay.io.HealthChecks;
@@ -55,6 +56,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -68,6 +70,7 @@ final class TestAgent implements AutoCloseable {
     final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2).setWorkerPoolSize(2));
     final AtomicReference<AgentView> view;
     final AtomicReference<Duration> now = new AtomicReference<>(Duration.ofSeconds(100));
+    final List<Boolean> announcements = new CopyOnWriteArrayList<>();
     final Metrics metrics;
     final ViewMetrics viewMetrics;
     final Credential credential;
@@ -143,6 +146,7 @@ final class TestAgent implements AutoCloseable {
                 Future::succeededFuture,
                 successor -> Future.succeededFuture(false),
                 new SuccessionService(loop, view::get, new NoticeSender(loop, peers(), view::get), () -> {}),
+                new PeerService(loop, now::get, "boot1", announcements::add),
                 state,
                 new OutputGateway(loop, view::get, now::get, raft.localLog(), state, peers()),
                 new RaftOperations(vertx, view::get, raft.localLog(), state, peers()),
@@ -196,6 +200,7 @@ final class TestAgent implements AutoCloseable {
         return ApiRoutes.of(
                 new AgentRoutes(agent.dependencies, new Documents(new WallClock(STARTED), "0.1.0"), events),
                 new LeaderRoutes(agent.dependencies, new Documents(new WallClock(STARTED), "0.1.0")),
+                new PeerRoutes(agent.view::get, agent.dependencies.peers()),
                 new SwimRoutes(agent.view::get, SwimApi.off(), new WallClock(STARTED)),
                 new StateRoutes(agent.dependencies.state()),
                 new OutputRoutes(agent.dependencies.output()),

@@ -11,6 +11,7 @@ import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.membership.Identity;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.Ports;
+import io.ringrift.agent.membership.Presence;
 import io.ringrift.agent.membership.polling.PollMessage;
 import io.ringrift.agent.raft.DiskUse;
 import io.ringrift.agent.raft.PeerId;
@@ -53,7 +54,12 @@ public final class Messages {
                         new Identity("demo-0", -2, 1_790_000_000_000L),
                         Optional.of("10.0.0.1"),
                         new Ports(8770, 7947, 4321),
-                        new Member.Modes(MembershipMode.HTTP, ConsensusMode.BULLY, OptionalLong.of(12)),
+                        new Member.Modes(
+                                MembershipMode.HTTP,
+                                ConsensusMode.BULLY,
+                                OptionalLong.of(12),
+                                Optional.empty(),
+                                new Presence(true, 1_790_000_000_001L)),
                         new BullyStatus(-5, 31, false, true, 30, Source.RAFT, true),
                         new VoterStatus(
                                 Optional.of(PEER),

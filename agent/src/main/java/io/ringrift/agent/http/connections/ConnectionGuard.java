@@ -3,10 +3,14 @@ package io.ringrift.agent.http.connections;
 import io.netty.channel.Channel;
 import io.ringrift.agent.http.connections.ConnectionTable.Phase;
 import io.ringrift.agent.telemetry.OutOfMemoryExit;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
@@ -22,6 +26,7 @@ public final class ConnectionGuard {
     private final UnsentAnswers<HttpConnection> unsent = new UnsentAnswers<>(MAX_UNSENT_BYTES);
     private final ConnectionTable<HttpConnection> table = new ConnectionTable<>();
     private final UnreadAnswers<HttpConnection> answers = new UnreadAnswers<>();
+    private final Map<HttpConnection, Promise<Void>> disconnects = new HashMap<>();
     private final Supplier<Duration> clock;
     private final IntSupplier limit;
     private volatile Duration lastOpened = Duration.ZERO;
@@ -38,6 +43,7 @@ public final class ConnectionGuard {
         connection.closeHandler(closed -> {
             table.closed(connection);
             answers.closed(connection);
+            Optional.ofNullable(disconnects.remove(connection)).ifPresent(Promise::complete);
             open = table.size();
         });
         // What a stranger sends may be broken in any way; the connection ends, and that is all there is to say about
@@ -59,6 +65,15 @@ public final class ConnectionGuard {
 
     public Optional<Phase> phase(HttpConnection connection) {
         return table.phase(connection);
+    }
+
+    /** Completes when this connection closes. */
+    public Future<Void> disconnected(HttpConnection connection) {
+        return channel(connection).isActive()
+                ? disconnects
+                        .computeIfAbsent(connection, active -> Promise.promise())
+                        .future()
+                : Future.succeededFuture();
     }
 
     /** A request came. */

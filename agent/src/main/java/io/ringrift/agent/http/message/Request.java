@@ -16,6 +16,7 @@ import java.util.function.Supplier;
  * @param body what {@link Body} of the route made of it: a JSON value, bytes, or null where the route takes none
  * @param remoteHost the literal address of the other end
  * @param client tells, where it is asked, when whoever sent this has gone without the answer; a few seconds later where that shows only then
+ * @param disconnected completes when the connection closes; all of its requests get the same future
  * @param token the limited token that came with it; empty for every other request
  */
 public record Request(
@@ -25,4 +26,5 @@ public record Request(
         Object body,
         String remoteHost,
         Supplier<Future<Void>> client,
+        Supplier<Future<Void>> disconnected,
         Optional<LimitedToken> token) {}

@@ -118,7 +118,8 @@ final class Membership {
         long suspectedFor = suspicions.cancel(said.instance());
         switch (state) {
             case ALIVE -> {
-                boolean same = before.withIncarnation(said.incarnation()).equals(said);
+                // A skipped incarnation may have had other content, which polling may have delivered.
+                boolean same = before.withIncarnation(before.incarnation() + 1).equals(said);
                 long since = table.since(at);
                 table.put(said, MemberState.ALIVE, since);
                 if (!same) {

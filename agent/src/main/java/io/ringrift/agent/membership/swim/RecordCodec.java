@@ -3,6 +3,7 @@ package io.ringrift.agent.membership.swim;
 import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.config.MembershipMode;
 import io.ringrift.agent.membership.Member.Modes;
+import io.ringrift.agent.membership.Presence;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -14,6 +15,9 @@ final class RecordCodec {
     /** Marks the optional field that names the member's pool. */
     private static final int POOL = 0x50;
 
+    /** A bit in the version's byte. Older agents pass that byte on unchanged, whereas they would drop a new field. */
+    private static final int PEER = 0x80;
+
     private RecordCodec() {}
 
     static void write(WireWriter out, MemberRecord member) {
@@ -23,7 +27,8 @@ final class RecordCodec {
         write(out, member.endpoint());
         out.u16(member.httpPort());
         out.u16(member.raftPort());
-        out.u8(member.wireVersion());
+        boolean peer = member.modes().map(modes -> modes.presence().peer()).orElse(false);
+        out.u8(member.wireVersion() | (peer ? PEER : 0));
         out.u8(member.modes().map(RecordCodec::modeBits).orElse(0));
         OptionalLong generation = member.modes().map(Modes::configGeneration).orElse(OptionalLong.empty());
         out.varint(generation.isPresent() ? generation.getAsLong() + 1 : 0);
@@ -59,7 +64,8 @@ final class RecordCodec {
         Optional<Endpoint> endpoint = readEndpoint(in);
         int httpPort = in.u16();
         int raftPort = in.u16();
-        int wireVersion = in.u8();
+        int versionByte = in.u8();
+        int wireVersion = versionByte & ~PEER;
         int bits = in.u8();
         long generation = in.varint(Long.MAX_VALUE >> 1);
         if (in.bad()
@@ -79,7 +85,7 @@ final class RecordCodec {
                 endpoint.get(),
                 httpPort,
                 raftPort,
-                modes(bits, configGeneration, readPool(in)),
+                modes(bits, configGeneration, readPool(in), Presence.of((versionByte & PEER) != 0)),
                 wireVersion));
     }
 
@@ -122,7 +128,7 @@ final class RecordCodec {
     }
 
     /** Bits that a later version gave a meaning read as "unknown", not as an error. */
-    private static Optional<Modes> modes(int bits, OptionalLong generation, Optional<String> pool) {
+    private static Optional<Modes> modes(int bits, OptionalLong generation, Optional<String> pool, Presence presence) {
         Optional<MembershipMode> membership = switch (bits >>> 4) {
             case 1 -> Optional.of(MembershipMode.HTTP);
             case 2 -> Optional.of(MembershipMode.SWIM);
@@ -135,6 +141,6 @@ final class RecordCodec {
             case 3 -> Optional.of(ConsensusMode.HYBRID);
             default -> Optional.empty();
         };
-        return membership.flatMap(m -> consensus.map(c -> new Modes(m, c, generation, pool)));
+        return membership.flatMap(m -> consensus.map(c -> new Modes(m, c, generation, pool, presence)));
     }
 }

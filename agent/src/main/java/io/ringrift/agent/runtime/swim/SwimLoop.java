@@ -10,6 +10,7 @@ import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.membership.FailureDetector;
 import io.ringrift.agent.membership.Member;
 import io.ringrift.agent.membership.Member.Modes;
+import io.ringrift.agent.membership.Presence;
 import io.ringrift.agent.membership.Verdict;
 import io.ringrift.agent.membership.swim.Endpoint;
 import io.ringrift.agent.membership.swim.MemberRecord;
@@ -78,6 +79,7 @@ public final class SwimLoop implements FailureDetector {
     private long lookUp = -1;
     private Optional<String> bindFailure = Optional.empty();
     private boolean stopped;
+    private boolean peer;
 
     private record Published(Optional<String> trouble, long version, List<Verdict> verdicts, OptionalLong instance) {}
 
@@ -134,6 +136,18 @@ public final class SwimLoop implements FailureDetector {
         }));
     }
 
+    /** Gossips whether this node is a peer. The change takes an incarnation even while SWIM is off. */
+    public Future<Presence> announce(boolean isPeer) {
+        Promise<Presence> announced = Promise.promise();
+        context.runOnContext(here -> enqueue(() -> {
+            peer = isPeer;
+            run.ifPresent(this::reconfigure);
+            announced.complete(new Presence(peer, run.map(SwimRun::incarnation).orElseGet(() -> ++nextIncarnation)));
+            return Future.succeededFuture();
+        }));
+        return announced.future();
+    }
+
     /** Takes other gossip keys at once. Ignored where packets are not sealed. */
     public Future<Void> rekey(Secret keys) {
         return onLoop(() -> {
@@ -161,6 +175,11 @@ public final class SwimLoop implements FailureDetector {
     @Override
     public Optional<String> unavailable() {
         return published.trouble;
+    }
+
+    @Override
+    public boolean isolated() {
+        return published.trouble.equals(SwimRun.ISOLATED);
     }
 
     @Override
@@ -216,7 +235,7 @@ public final class SwimLoop implements FailureDetector {
     }
 
     private Future<Void> reconfigure(SwimRun running) {
-        running.configure(SwimSettings.of(config.swim()), Modes.of(config));
+        running.configure(SwimSettings.of(config.swim()), Modes.of(config, Presence.of(peer)));
         return Future.succeededFuture();
     }
 
@@ -279,7 +298,7 @@ public final class SwimLoop implements FailureDetector {
                 endpoint,
                 network.httpPort(),
                 network.raftPort(),
-                Optional.of(Modes.of(config)),
+                Optional.of(Modes.of(config, Presence.of(peer))),
                 Wire.VERSION);
         Envelope envelope = sealed.isPresent() ? sealed.get() : new PlainEnvelope();
         SwimRun started = new SwimRun(new SwimRun.Parts(

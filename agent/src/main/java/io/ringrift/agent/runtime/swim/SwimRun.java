@@ -33,6 +33,9 @@ import java.util.function.Supplier;
  * wants. On one context's thread only.
  */
 final class SwimRun {
+    static final Optional<String> ISOLATED =
+            Optional.of("No member answers this node over UDP or TCP: it is probably isolated");
+
     /** A timer that fires so late means that more may have been late: the socket is emptied before anything is judged. */
     private static final Duration HICCUP = Duration.ofMillis(5);
 
@@ -348,7 +351,7 @@ final class SwimRun {
 
     private Optional<String> judge(SwimStatus status) {
         if (isolated) {
-            return Optional.of("No member answers this node over UDP or TCP: it is probably isolated");
+            return ISOLATED;
         }
         return hearing.trouble(status.alive() > 1, settings.failureTimeout(), clock.get());
     }

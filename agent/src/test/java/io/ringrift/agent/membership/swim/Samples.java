@@ -4,6 +4,7 @@ import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.config.MembershipMode;
 import io.ringrift.agent.membership.Member.Modes;
 import io.ringrift.agent.membership.MemberState;
+import io.ringrift.agent.membership.Presence;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -45,7 +46,7 @@ final class Samples {
                 1 + random.nextInt(65_535),
                 1 + random.nextInt(65_535),
                 random.nextBoolean() ? Optional.empty() : Optional.of(modes(random)),
-                1 + random.nextInt(255));
+                1 + random.nextInt(127));
     }
 
     /** Longest name, longest address, longest numbers. */
@@ -60,7 +61,7 @@ final class Samples {
                 65_535,
                 Optional.of(
                         new Modes(MembershipMode.HYBRID, ConsensusMode.HYBRID, OptionalLong.of(Long.MAX_VALUE >> 2))),
-                255);
+                127);
     }
 
     static Update update(SplittableRandom random) {
@@ -148,7 +149,9 @@ final class Samples {
                 ConsensusMode.values()[random.nextInt(3)],
                 random.nextBoolean()
                         ? OptionalLong.empty()
-                        : OptionalLong.of(random.nextLong(1L << random.nextInt(1, 61))));
+                        : OptionalLong.of(random.nextLong(1L << random.nextInt(1, 61))),
+                Optional.empty(),
+                Presence.of(random.nextBoolean()));
     }
 
     private static String text(SplittableRandom random, int length) {

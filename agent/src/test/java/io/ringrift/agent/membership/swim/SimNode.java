@@ -4,6 +4,7 @@ import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.config.MembershipMode;
 import io.ringrift.agent.membership.Member.Modes;
 import io.ringrift.agent.membership.MemberState;
+import io.ringrift.agent.membership.Presence;
 import io.ringrift.agent.security.Envelope;
 import io.ringrift.agent.security.GossipKeyring;
 import io.ringrift.agent.security.PlainEnvelope;
@@ -145,6 +146,11 @@ final class SimNode {
 
     void configure(SwimSettings settings, long generation) {
         run(core.configure(localTime(), settings, Optional.of(modes(generation))));
+    }
+
+    void announce(boolean peer) {
+        Modes modes = new Modes(MembershipMode.SWIM, ConsensusMode.BULLY, OptionalLong.of(1), pool, Presence.of(peer));
+        run(core.configure(localTime(), Profiles.DEFAULT, Optional.of(modes)));
     }
 
     private Modes modes(long generation) {
