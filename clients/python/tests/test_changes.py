@@ -5,9 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from ringrift import AsyncClient, Leader, Member
+from ringrift import AsyncClient, Forbidden, Leader, Member
 
 from .agents import TOKEN, Cluster, until
+from .test_transport import answering
 
 
 @pytest.mark.agents
@@ -39,3 +40,9 @@ def test_changes_wait_for_the_join_and_notice_who_went_during_a_restart(tmp_path
     finally:
         own.kill()
         other.kill()
+
+
+def test_the_refusal_of_the_token_is_raised_where_one_is_needed() -> None:
+    refusals = (403, {"code": "FORBIDDEN", "error": "Wrong role."}), (401, {"code": "UNAUTHORIZED", "error": "None."})
+    with answering(*refusals) as (url, _), pytest.raises(Forbidden, match="Wrong role"):
+        asyncio.run(asyncio.wait_for(anext(AsyncClient(url, token="limited").changes()), 30))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import re
 import subprocess
@@ -278,3 +279,17 @@ def test_sweeps_and_the_recipe_for_ci_need_only_limited_tokens(tokens, kubectl, 
             subprocess.run(["sh", "-ec", f"CI_COMMIT_SHA=1a2b\n{step}{step}"], cwd=tmp_path, check=True, timeout=120)
     results = [json.loads(line) for line in (tmp_path / "results.jsonl").read_text().splitlines()]
     assert [result["submitted_by"] for result in results] == ["pipeline"] * 4
+
+
+@pytest.mark.parametrize("role", ["submit", "worker", "read", "revoked"])
+def test_changes_are_open_to_every_token(cluster: Cluster, tokens: Tokens, role: str) -> None:
+    token = f"rrt_gone_{'0' * 64}" if role == "revoked" else tokens.create(f"follows-{role}", role)
+
+    async def first_two() -> list[object]:
+        async with ringrift.AsyncClient(cluster.urls, token=token) as client:
+            changes = client.changes()
+            return [await anext(changes), await anext(changes)]
+
+    member, leader = asyncio.run(asyncio.wait_for(first_two(), 30))
+    assert isinstance(member, ringrift.Member) and member.address
+    assert isinstance(leader, ringrift.Leader) and leader.is_self

@@ -15,7 +15,7 @@ from typing import Any
 
 import aiohttp
 
-from .errors import NotReady, RingRiftError
+from .errors import ApiError, ConfigurationError, NotReady, PermissionDenied, RingRiftError
 from .model import Leader, Member, read
 from .transport import ANSWER_SECONDS, Transport
 
@@ -74,9 +74,10 @@ class ClusterFollower:
         self._missing: set[str] = set()
         self._agent: str | None = None
         self._failures = 0
+        self._token_refusal: Exception | None = None
 
     async def changes(self) -> AsyncIterator[Leader | Member]:
-        """The present members and leader, and then every change. It outlasts outages."""
+        """The present members and leader, and then every change. It outlasts outages, and raises a refusal."""
         while True:
             headers = {"Last-Event-ID": self._reader.last_id} if self._reader.last_id else {}
             try:
@@ -87,10 +88,22 @@ class ClusterFollower:
                     async for change in changes:
                         yield change
             except (RingRiftError, aiohttp.ClientError, asyncio.TimeoutError, OSError, ValueError) as error:
+                if self._is_refusal(error):
+                    if self._token_refusal is not None:
+                        raise self._token_refusal from None
+                    # Inside the cluster, these routes need no token, but refuse one whose role does not include them.
+                    self._token_refusal, self._transport = error, self._transport.anonymous()
+                    continue
                 self._failures += 1
                 if self._failures == _FAILURES_BEFORE_WARNING:
                     log.warning("Cannot read the event stream: %s. Retrying.", str(error).rstrip("."))
             await asyncio.sleep(_RECONNECT)
+
+    def _is_refusal(self, error: Exception) -> bool:
+        if isinstance(error, ApiError):
+            return error.status in (401, 403, 407) and not self._transport.is_outage(error)
+        # Through Kubernetes, a cluster may only not exist yet.
+        return isinstance(error, PermissionDenied if self._transport.settings.kube else ConfigurationError)
 
     async def _read(self, content: aiohttp.StreamReader) -> AsyncGenerator[Leader | Member, None]:
         self._agent = None

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import copy
 from urllib.parse import urlsplit
 
 from .errors import AgentUnreachable, NoQuorum, NotReady, RingRiftError
 from .kube.tunnel import Tunnel
-from .settings import Settings, without_login
+from .settings import Credential, Settings, without_login
 
 
 class Endpoints:
@@ -20,6 +21,12 @@ class Endpoints:
         self._tunnel = None if settings.kube is None else Tunnel(settings.kube)
         # A token that the user has given wins over the cluster's Secret.
         self._secret = None if settings.credential.is_given else self._tunnel
+
+    def anonymous(self) -> Endpoints:
+        """The same agents, through the same tunnel, without a token."""
+        view = copy.copy(self)
+        view._credential, view._secret = Credential(), None
+        return view
 
     async def url(self) -> str:
         if self._tunnel is None:

@@ -15,8 +15,9 @@ from types import TracebackType
 from typing import Any
 
 from .durations import to_seconds
-from .errors import Locked, LockLost, NotFound, NotOwner, RingRiftError
+from .errors import InvalidRequest, Locked, LockLost, NotFound, NotOwner, RingRiftError
 from .lock_block import Block
+from .older_agents import is_unknown
 from .settings import host_name
 from .stop_rule import ASK_SECONDS
 from .transport import Transport, segment
@@ -132,11 +133,12 @@ class AsyncLock:
             while True:
                 left = _LONGEST_WAIT if self._wait is None else self._wait - (clock() - began)
                 self._since = clock()
-                # An agent waits for whole seconds only, so the last fraction is polled.
-                whole = int(max(0, min(_LONGEST_WAIT, left + _MOMENT_SECONDS)))
-                if not await self._try(whole, last=left <= 0):
-                    await asyncio.sleep(0 if whole else min(left, _MOMENT_SECONDS))
-                    continue
+                try:
+                    self.token = (await self._wait_in_queue(max(0, min(_LONGEST_WAIT, left))))["token"]
+                except Locked:
+                    if self._wait is not None and clock() - began >= self._wait:
+                        raise
+                    continue  # An owner that asks again at once keeps its place.
                 if clock() - self._since <= self._ttl / 10:
                     break
                 # It was granted at some time since then; only what is asked for now says until when it is held.
@@ -219,18 +221,18 @@ class AsyncLock:
         """The exception that says that this lock is lost."""
         return LockLost(f"The lock {self.name} (token {self.token}) was lost while in use.")
 
-    async def _try(self, wait: int, last: bool) -> bool:
-        body: dict[str, Any] = {"owner": self._owner, "ttl_seconds": self._ttl}
-        if wait:
-            body["wait_seconds"] = wait
-        try:
-            held = await self._ask("acquire", body, timeout=None if self._wait is None else wait + self._retry_for)
-        except Locked:
-            if last:
-                raise
-            return False
-        self.token = held["token"]
-        return True
+    async def _wait_in_queue(self, seconds: float) -> Any:
+        async def ask(held: float, **wait: int) -> Any:
+            body = {"owner": self._owner, "ttl_seconds": self._ttl, **(wait if held else {})}
+            return await self._ask("acquire", body, timeout=None if self._wait is None else held + self._retry_for)
+
+        if (millis := math.ceil(seconds * 1000)) % 1000:
+            try:
+                return await ask(seconds, wait_ms=millis)
+            except InvalidRequest as refused:
+                if not is_unknown(refused):  # Agents before 0.9.0 wait for whole seconds only.
+                    raise
+        return await ask(math.ceil(seconds), wait_seconds=math.ceil(seconds))
 
     async def _give_up(self, owner: str) -> None:
         """The lock may have been granted to a request whose answer nobody waits for."""

@@ -120,6 +120,12 @@ class Transport:
     def __reduce__(self) -> tuple[Any, ...]:
         return Transport, (self.settings, self.tls)
 
+    def anonymous(self) -> Transport:
+        """A view that sends no token. It shares this transport's connections, so it needs no `close`."""
+        view = Transport(self.settings, self.tls, self.outlasts_proxies)
+        view._sessions, view.endpoints = self._sessions, self.endpoints.anonymous()
+        return view
+
     async def close(self) -> None:
         self._close_wanted = self.workers > 0
         if not self._close_wanted:
@@ -169,7 +175,8 @@ class Transport:
         if epoch is not None:
             headers["Ringrift-Epoch"] = str(epoch)
         data = body if isinstance(body, bytes) or body is None else encode(body)
-        wait = float(body.get("wait_seconds", 0)) if isinstance(body, dict) else 0.0
+        fields = body if isinstance(body, dict) else {}
+        wait = float(fields.get("wait_ms", 0)) / 1000 or float(fields.get("wait_seconds", 0))
         wait = wait or float((query or {}).get("wait_seconds", 0))
         parameters = query and urlencode({name: value for name, value in query.items() if value is not None})
         target = f"{path}?{parameters}" if parameters else path

@@ -30,8 +30,8 @@ final class Waiters {
     /** Four workers of each of 4,096 agents. */
     static final int MOST = 16_384;
 
-    /** The shortest pause between two sweeps while requests are refused. */
-    private static final Duration SWEEP_IF_FULL = Duration.ofMillis(10);
+    /** The shortest pause between two sweeps while requests are refused, or waits for locks end. */
+    private static final Duration SHORTEST_SWEEP = Duration.ofMillis(10);
 
     /** The shortest pause between two entries that only advance the time. */
     private static final Duration TICK = Duration.ofMillis(50);
@@ -48,6 +48,9 @@ final class Waiters {
     private final WaitList<Waiter> waiting = new WaitList<>(2 * MOST);
     private final WakeUps wakeUps;
     private Duration swept = Duration.ZERO;
+    /** The time from the last sweep to the next, apart from the allowance for the number of requests. */
+    private Duration untilSweep = SWEEP;
+
     private int sizeAfterSweep;
     private Duration nextTick = Duration.ZERO;
     private volatile int size;
@@ -104,7 +107,7 @@ final class Waiters {
 
     private Future<LongPollResult> join(Wanted wanted, Future<Void> gone) {
         // Another message of the same agent may have taken the place of many. Not looked at for each that is refused.
-        if (waiting.size() >= MOST && isSweepDue(SWEEP_IF_FULL)) {
+        if (waiting.size() >= MOST && isSweepDue(SHORTEST_SWEEP)) {
             sweep();
         }
         if (waiting.size() >= MOST) {
@@ -112,7 +115,8 @@ final class Waiters {
                     StateLogException.Kind.OVERLOADED, "More than " + MOST + " requests are already waiting."));
         }
         Waiter waiter = new Waiter(wanted, Promise.promise(), gone);
-        waiting.add(wanted.request().command(), waiter);
+        waiting.add(wanted.request().command(), waiter, clock.get());
+        sweepAtEndOf(wanted);
         wakeUps.soon();
         return waiter.told.future();
     }
@@ -240,7 +244,15 @@ final class Waiters {
     }
 
     private Duration sweepPause() {
-        return SWEEP.plusMillis(waiting.size() / SWEPT_A_MILLISECOND);
+        return untilSweep.plusMillis(waiting.size() / SWEPT_A_MILLISECOND);
+    }
+
+    /** A wait for a lock can be much shorter than the usual pause between two sweeps. */
+    private void sweepAtEndOf(Wanted wanted) {
+        if (wanted.request().command() instanceof Command.AcquireLock) {
+            untilSweep = Durations.min(
+                    untilSweep, Durations.max(SHORTEST_SWEEP, wanted.until().minus(swept)));
+        }
     }
 
     /** Whether the last sweep was so long ago. */
@@ -252,8 +264,17 @@ final class Waiters {
     private void sweep() {
         Duration now = clock.get();
         swept = now;
+        untilSweep = SWEEP;
         List<Waiter> over = waiting.remove(
-                waiter -> waiter.gone.isComplete() || waiter.wanted.until().compareTo(now) <= 0, now);
+                waiter -> {
+                    boolean isOver =
+                            waiter.gone.isComplete() || waiter.wanted.until().compareTo(now) <= 0;
+                    if (!isOver) {
+                        sweepAtEndOf(waiter.wanted);
+                    }
+                    return isOver;
+                },
+                now);
         sizeAfterSweep = waiting.size();
         List<Waiter> late =
                 over.stream().filter(waiter -> !waiter.gone.isComplete()).toList();

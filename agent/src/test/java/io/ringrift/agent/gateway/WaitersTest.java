@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -79,6 +80,24 @@ class WaitersTest {
                 waitFor(new Command.AcquireLock("l", "next", 300), 1).getFirst();
         assertThat(told.await(30, TimeUnit.SECONDS)).isInstanceOf(LongPollResult.Ask.class);
         assertThat(log.readLocal(ReplicatedState::entries)).isLessThanOrEqualTo(2);
+    }
+
+    @Test
+    void shortWaitsForALockEndOnTime() throws Exception {
+        apply(new Command.AcquireLock("l", "holder", 600_000));
+        AtomicReference<Duration> now = new AtomicReference<>(Duration.ZERO);
+        Waiters onGivenClock = new Waiters(vertx, log, now::get);
+        StateRequest acquire = StateRequest.of(new Command.AcquireLock("l", "next", 300));
+        List<Waiters.Wanted> waits = List.of(
+                new Waiters.Wanted(acquire, Duration.ofMillis(20)), new Waiters.Wanted(acquire, Duration.ofMillis(50)));
+        List<Future<LongPollResult>> told =
+                onLoop(() -> onGivenClock.await(waits, Promise.<Void>promise().future()));
+
+        for (int i = 0; i < waits.size(); i++) {
+            assertThat(onLoop(told.get(i)::isComplete)).isFalse();
+            now.set(waits.get(i).until());
+            assertThat(told.get(i).await(30, TimeUnit.SECONDS)).isInstanceOf(LongPollResult.Answered.class);
+        }
     }
 
     private void add(String id, int bytes) {

@@ -207,13 +207,14 @@ class JavaClientIT {
     void aLockIsRenewedAsLongAsItIsHeldAndTellsWhenItIsLost() throws Exception {
         RingRift holder = client("n-0");
         RingRift other = client("n-1");
-        Duration ttl = Duration.ofSeconds(2);
+        // A renewal has over half of this time, which must outlast a stall of a busy machine.
+        Duration ttl = Duration.ofSeconds(6);
         CompletableFuture<Lock> won = new CompletableFuture<>();
         CountDownLatch lost = new CountDownLatch(1);
 
         Lock lock = holder.lock("shard", ttl);
         lock.onLost(lost::countDown);
-        assertThat(other.tryLock("shard", ttl, Duration.ofSeconds(3))).isEmpty();
+        assertThat(other.tryLock("shard", ttl, ttl.plusMillis(500))).isEmpty();
         Thread waiting = Thread.ofVirtual().start(() -> won.complete(other.lock("shard", ttl)));
         assertThat(lock.isLost()).isFalse();
 

@@ -5,6 +5,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Follows the leader and the members, for one thread. It polls, because a stream that its reader abandons could not
@@ -21,8 +22,9 @@ final class ClusterFollower {
 
     private static final int FAILURES_BEFORE_WARNING = 20;
 
-    private final Api api;
     private final ReportedView reported = new ReportedView();
+    private Api api;
+    private Optional<ApiException> tokenRefusal = Optional.empty();
     private Duration pause = Duration.ZERO;
     private long failures;
 
@@ -42,10 +44,16 @@ final class ClusterFollower {
             failures = 0;
             pause = AFTER_JOIN;
         } catch (ApiException refused) {
-            if (refused.status() < 500 && !refused.is("TOO_MANY_REQUESTS", "UNKNOWN")) {
-                throw refused;
+            if (refused.status() >= 500 || refused.is("TOO_MANY_REQUESTS", "UNKNOWN")) {
+                failed(refused);
+            } else if (tokenRefusal.isEmpty() && refused.is("UNAUTHORIZED", "FORBIDDEN")) {
+                // Inside the cluster, these routes need no token, but refuse one whose role does not include them.
+                tokenRefusal = Optional.of(refused);
+                api = new Api(api.transport().anonymous(), api.epoch(), PATIENCE);
+                pause = Duration.ZERO;
+            } else {
+                throw tokenRefusal.orElse(refused);
             }
-            failed(refused);
         } catch (UnreachableException silent) {
             failed(silent);
         }

@@ -18,7 +18,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * refuse a {@link #token} lower than the highest it has seen.
  */
 public final class Lock implements AutoCloseable {
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
     private static final Duration LAST_WORDS = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final Duration SELF_WAIT = Duration.ofSeconds(5);
@@ -56,10 +55,9 @@ public final class Lock implements AutoCloseable {
         long began = System.nanoTime();
         while (true) {
             long asked = System.nanoTime();
-            Duration left = wait.map(all -> all.minusNanos(asked - began)).orElse(LONGEST_WAIT);
+            Duration left = wait.map(all -> all.minusNanos(asked - began)).orElse(Locks.LONGEST_WAIT);
             try {
-                Lease lease = locks.acquire(
-                        name, owner, ttl, Patience.shorter(LONGEST_WAIT, Patience.longer(Duration.ZERO, left)));
+                Lease lease = locks.acquire(name, owner, ttl, left);
                 Lock lock = new Lock(api, lease, ttl, asked);
                 // It was granted at some time since then; only what is asked for now says until when it is held.
                 if (lock.age().compareTo(ttl.dividedBy(10)) <= 0 || lock.confirm(wait.isEmpty())) {
@@ -71,7 +69,7 @@ public final class Lock implements AutoCloseable {
                 if (!refused.is("LOCKED")) {
                     throw refused;
                 }
-                if (wait.isPresent() && left.compareTo(Duration.ofNanos(System.nanoTime() - asked)) <= 0) {
+                if (wait.isPresent()) {
                     return Optional.empty();
                 }
             } catch (CancellationException interrupted) {

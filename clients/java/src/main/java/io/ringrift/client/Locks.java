@@ -11,7 +11,8 @@ import java.util.Optional;
  * whole seconds, rounded up.
  */
 public final class Locks {
-    private static final Duration POLL = Duration.ofMillis(50);
+    /** The longest wait of one request. An owner that asks again at once keeps its place in the queue. */
+    static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
 
     private final Api api;
 
@@ -25,32 +26,40 @@ public final class Locks {
      * @param name of the lock, 1 to 128 characters
      * @param owner 1 to 128 characters, which nobody else uses
      * @param ttl how long it is held unless it is renewed, 1 second to a day
-     * @param wait how long to wait for it, up to 30 seconds
+     * @param wait how long to wait for it; an agent before 0.9.0 rounds this up to whole seconds
      * @throws ApiException {@code LOCKED}: somebody else holds it; the details name the owner
      */
     public Lease acquire(String name, String owner, Duration ttl, Duration wait) {
         long began = System.nanoTime();
-        // An agent waits for whole seconds only, so the last fraction is polled.
-        Duration whole = Duration.ofSeconds(wait.plus(POLL).toMillis() / 1000);
-        for (Duration held = whole; ; held = Duration.ZERO) {
+        Duration left = Patience.longer(Duration.ZERO, wait);
+        while (true) {
             try {
-                return request(name, owner, ttl, held);
+                return request(name, owner, ttl, Patience.shorter(LONGEST_WAIT, left));
             } catch (ApiException refused) {
-                Duration left = wait.minusNanos(System.nanoTime() - began);
-                if (!refused.is("LOCKED") || wait.equals(whole) || left.isNegative()) {
+                Duration spent = Duration.ofNanos(System.nanoTime() - began);
+                if (!refused.is("LOCKED") || spent.compareTo(wait) >= 0) {
                     throw refused;
                 }
-                Transport.sleep(Patience.shorter(POLL, left), "the wait for the lock " + name);
+                left = wait.minus(spent);
             }
         }
     }
 
     private Lease request(String name, String owner, Duration ttl, Duration wait) {
-        ObjectNode body = Json.object()
-                .put("owner", owner)
-                .put("ttl_seconds", Json.seconds(ttl))
-                .put("wait_seconds", Json.seconds(wait));
-        return Lease.of(api.repeat(path(name) + "/acquire", body, wait));
+        String target = path(name) + "/acquire";
+        ObjectNode body = Json.object().put("owner", owner).put("ttl_seconds", Json.seconds(ttl));
+        long millis = wait.plusNanos(999_999).toMillis();
+        if (millis % 1000 != 0) {
+            try {
+                return Lease.of(api.repeat(target, body.deepCopy().put("wait_ms", millis), wait));
+            } catch (ApiException refused) {
+                if (!refused.isUnknownField()) {
+                    throw refused;
+                }
+            }
+        }
+        long seconds = Json.seconds(wait);
+        return Lease.of(api.repeat(target, body.put("wait_seconds", seconds), Duration.ofSeconds(seconds)));
     }
 
     /**

@@ -78,10 +78,17 @@ final class Transport {
         http = builder.build();
     }
 
-    private Transport(Settings settings, Transport shared) {
+    private Transport(Settings settings, TokenReader token, HttpClient http) {
         this.settings = settings;
-        this.token = shared.token;
-        this.http = shared.http;
+        this.token = token;
+        this.http = http;
+    }
+
+    /** A transport to the same agents that sends no token. */
+    Transport anonymous() {
+        Settings without = new Settings(
+                settings.urls(), Optional.empty(), Optional.empty(), settings.nodeId(), settings.epoch(), settings.proxy());
+        return new Transport(without, new TokenReader(without), http);
     }
 
     /** A transport that asks only the first agent, which is that of this node. */
@@ -102,7 +109,7 @@ final class Transport {
                         settings.nodeId(),
                         settings.epoch(),
                         settings.proxy()),
-                this);
+                token, http);
     }
 
     /** From now on, any answer that is not an agent's counts as an outage. */

@@ -15,6 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LockTest {
     private static final long PATIENCE_SECONDS = 30;
@@ -121,17 +123,37 @@ class LockTest {
         }
     }
 
-    @Test
-    void aFractionOfASecondIsNotRoundedUp() throws IOException {
-        Duration wait = Duration.ofMillis(300);
-        try (StubAgent agent = StubAgent.inTurn(Answer.refused(409, "LOCKED"))) {
-            RingRift client = client(agent);
-            long began = System.nanoTime();
+    @ParameterizedTest
+    @CsvSource({
+        "PT0S,      false, wait_seconds, 0",
+        "PT-1S,     false, wait_seconds, 0",
+        "PT0.0001S, false, wait_ms,      1",
+        "PT0.9S,    false, wait_ms,      900",
+        "PT2.5S,    false, wait_ms,      2500",
+        "PT2S,      false, wait_seconds, 2",
+        "P9999D,    false, wait_seconds, 20",
+        "PT0.0001S, true,  wait_seconds, 1",
+        "PT2.5S,    true,  wait_seconds, 3"
+    })
+    void theAgentDoesTheWaiting(Duration wait, boolean isOlder, String field, String value) throws IOException {
+        Answer unknown = new Answer(
+                400, "{\"error\": \"No.\", \"code\": \"INVALID_REQUEST\", \"details\": {\"unknown\": [\"wait_ms\"]}}");
+        try (StubAgent agent = new StubAgent(asked -> isOlder && asked.body().has("wait_ms") ? unknown : heldBy("a"))) {
+            client(agent).locks().acquire("shard", "a", Duration.ofSeconds(30), wait);
 
-            assertThat(client.tryLock("shard", Duration.ofSeconds(30), wait)).isEmpty();
-            assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(wait);
             assertThat(agent.asked())
-                    .allMatch(asked -> asked.body().path("wait_seconds").asInt() == 0);
+                    .hasSize(isOlder ? 2 : 1)
+                    .last()
+                    .returns(value, asked -> asked.body().path(field).asText());
+        }
+    }
+
+    @Test
+    void aLongWaitAsksAgainAsTheSameOwner() throws IOException {
+        try (StubAgent agent = StubAgent.inTurn(Answer.refused(409, "LOCKED"), heldBy("n-0"))) {
+            client(agent).tryLock("shard", Duration.ofHours(1), Duration.ofHours(1)).orElseThrow().close();
+
+            assertThat(agent.asked().get(1)).isEqualTo(agent.asked().get(0));
         }
     }
 

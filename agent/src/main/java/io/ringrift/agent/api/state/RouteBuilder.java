@@ -177,6 +177,9 @@ final class RouteBuilder {
         if (asked != null) {
             return Duration.ofSeconds(Long.parseLong(asked));
         }
+        if (request.body() instanceof JsonObject body && body.getValue("wait_ms") instanceof Integer millis) {
+            return Duration.ofMillis(millis);
+        }
         return request.body() instanceof JsonObject body && body.getValue("wait_seconds") instanceof Integer seconds
                 ? Duration.ofSeconds(seconds)
                 : Duration.ZERO;

@@ -25,6 +25,12 @@ final class LockQueue<T> {
     /** How long a free lock is kept for those whose wait has just ended, since they may ask again. */
     static final Duration TO_RETURN = Duration.ofMillis(250);
 
+    /**
+     * A free lock is not kept for an owner that has waited for less, or short waits that give up would leave it idle
+     * after every release. This is a second, less the time that a request may take to reach the leader.
+     */
+    static final Duration SHORT_WAIT = Duration.ofMillis(950);
+
     /** How long a place is remembered without a request. */
     static final Duration REMEMBERED = Duration.ofSeconds(10);
 
@@ -44,8 +50,13 @@ final class LockQueue<T> {
 
     private final class Place {
         private final List<T> requests = new ArrayList<>();
+        private final Duration since;
         private Duration emptySince = Duration.ZERO;
         private boolean called;
+
+        Place(Duration since) {
+            this.since = since;
+        }
     }
 
     private final class Line {
@@ -65,7 +76,9 @@ final class LockQueue<T> {
             // The bound on the free time stops a stream of short waits from keeping the lock free for ever.
             return place.called
                     ? isWithin(TO_ASK, place.emptySince, now)
-                    : isWithin(TO_RETURN, place.emptySince, now) && isWithin(TO_RETURN, freeSince.orElse(now), now);
+                    : !isWithin(SHORT_WAIT, place.since, place.emptySince)
+                            && isWithin(TO_RETURN, place.emptySince, now)
+                            && isWithin(TO_RETURN, freeSince.orElse(now), now);
         }
     }
 
@@ -74,10 +87,10 @@ final class LockQueue<T> {
         this.maxPlaces = maxPlaces;
     }
 
-    void add(Command.AcquireLock request, T who) {
+    void add(Command.AcquireLock request, T who, Duration now) {
         Line line = lines.computeIfAbsent(request.name(), name -> new Line());
         line.places
-                .computeIfAbsent(Owner.of(request), owner -> new Place())
+                .computeIfAbsent(Owner.of(request), owner -> new Place(now))
                 .requests
                 .add(who);
         active.add(request.name());

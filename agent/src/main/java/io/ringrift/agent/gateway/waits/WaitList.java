@@ -29,10 +29,10 @@ public final class WaitList<T> {
         locks = new LockQueue<>(maxLockPlaces);
     }
 
-    public void add(Command command, T who) {
+    public void add(Command command, T who, Duration now) {
         switch (command) {
             case Command.ClaimWork claim -> claims.add(claim, who);
-            case Command.AcquireLock acquire -> locks.add(acquire, who);
+            case Command.AcquireLock acquire -> locks.add(acquire, who, now);
             case Command.GetWork get -> results.add(get.id(), who);
             default -> feedOf(command).orElseThrow().add(command, who);
         }

@@ -17,7 +17,7 @@ class LockQueueTest {
     }
 
     private void waits(String... owners) {
-        Stream.of(owners).forEach(owner -> queue.add(by(owner), owner));
+        Stream.of(owners).forEach(owner -> queue.add(by(owner), owner, now));
     }
 
     private List<String> callForFreeLock() {
@@ -44,6 +44,7 @@ class LockQueueTest {
     @Test
     void aPlaceLastsFromOneLongPollToTheNextAndThenIsForgotten() {
         waits("a", "b");
+        now = now.plusSeconds(1);
         queue.remove("a"::equals, now);
         assertThat(callForFreeLock()).isEmpty();
         waits("a");
@@ -65,10 +66,23 @@ class LockQueueTest {
     @Test
     void waitsThatKeepEndingDoNotKeepTheLockFree() {
         waits("a", "b", "c");
+        now = now.plusSeconds(1);
         queue.remove("a"::equals, now);
         assertThat(callForFreeLock()).isEmpty();
         now = now.plus(LockQueue.TO_RETURN);
         queue.remove("b"::equals, now);
         assertThat(callForFreeLock()).containsExactly("c");
+    }
+
+    @Test
+    void aShortWaitThatHasEndedDelaysNobodyAndKeepsItsPlace() {
+        waits("a", "b", "c");
+        now = now.plusMillis(900);
+        queue.remove("a"::equals, now);
+        assertThat(callForFreeLock()).containsExactly("b");
+
+        queue.granted(by("b"));
+        waits("a");
+        assertThat(callForFreeLock()).containsExactly("a");
     }
 }

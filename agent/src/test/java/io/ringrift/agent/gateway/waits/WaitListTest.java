@@ -33,7 +33,7 @@ class WaitListTest {
                 if (state.longPolls()
                         .inVain(StateRequest.of(wait), state.nowMillis())
                         .isPresent()) {
-                    list.add(wait, step);
+                    list.add(wait, step, now);
                     waiting.put(step, wait);
                 }
                 // Some entries change more than the ring buffers hold.

@@ -1,0 +1,79 @@
+"""A wait of any length has a place in a lock's queue."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from pathlib import Path
+from unittest import mock
+
+import pytest
+
+from ringrift import AsyncClient, locks
+
+from .agents import RELEASED_JARS, TOKEN, Cluster
+
+
+@asynccontextmanager
+async def busy(client: AsyncClient, name: str, turn: float) -> AsyncIterator[list[int]]:
+    """Two others take turns, so the lock is never free. The list has the tokens of their turns."""
+    tokens: list[int] = []
+    held, over = asyncio.Event(), asyncio.Event()
+
+    async def take_turns() -> None:
+        while not over.is_set():
+            async with client.lock(name) as lock:
+                tokens.append(lock.token)
+                held.set()
+                await asyncio.sleep(turn)
+
+    others = asyncio.gather(take_turns(), take_turns())
+    try:
+        await asyncio.wait_for(held.wait(), 60)
+        yield tokens
+    finally:
+        over.set()
+        await others
+
+
+async def get_busy_lock(url: str, wait: float, turn: float, times: int) -> None:
+    async with AsyncClient(url, token=TOKEN) as client, busy(client, "busy", turn) as turns:
+        for _ in range(times):
+            before = len(turns)
+            async with client.lock("busy", wait=wait):
+                assert len(turns) - before <= 4
+
+
+def test_a_wait_that_consists_of_fractions_keeps_its_place(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(locks, "_LONGEST_WAIT", 0.35)
+    sent = mock.create_autospec(locks.AsyncLock._ask, side_effect=locks.AsyncLock._ask)
+    monkeypatch.setattr(locks.AsyncLock, "_ask", sent)
+    began = time.monotonic()
+
+    asyncio.run(get_busy_lock(cluster.urls, wait=30, turn=0.5, times=1))
+
+    assert sent.call_count < 20 * (time.monotonic() - began), "the agent must hold each request"
+    assert {call.args[2].get("wait_ms") for call in sent.call_args_list if call.args[1] == "acquire"} == {350}
+
+
+@pytest.mark.long
+@pytest.mark.alone
+@pytest.mark.agents
+def test_a_short_wait_gets_a_busy_lock_at_old_and_new_leaders_and_followers(tmp_path: Path) -> None:
+    if (jar := RELEASED_JARS["4e3b1a3"]) is None:
+        pytest.skip("no released jar is named; hack/python does that")
+
+    async def move_leader(url: str, to: str) -> None:
+        await AsyncClient(url, token=TOKEN).request("POST", "/leader/transfer", body={"to": to})
+
+    with Cluster(tmp_path, 3, [Path(jar)], profile="steady").running() as mixed:
+        for agent in mixed.agents:
+            asyncio.run(get_busy_lock(agent.url, wait=30, turn=0.5, times=1))
+        for leader in mixed.agents[1:]:
+            if (present := mixed.leader()) is not leader:
+                asyncio.run(move_leader(present.url, leader.node))
+            assert mixed.leader() is leader
+            for agent in mixed.agents:
+                asyncio.run(get_busy_lock(agent.url, wait=0.8, turn=0.05, times=10))
