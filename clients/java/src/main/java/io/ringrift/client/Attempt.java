@@ -19,10 +19,7 @@ import java.util.stream.Collectors;
  * time. The thread that calls {@link #run} sends the heartbeats and reports the outcome.
  */
 final class Attempt {
-    private static final int HEARTBEATS_PER_LEASE = 4;
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
     private static final Duration PROGRESS_DELAY = Duration.ofSeconds(2);
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(200);
     private static final Duration HANG_REMINDER = Duration.ofMinutes(5);
     private static final int MAX_RESULT_BYTES = 1_000_000;
     private static final String CANCELLED = "cancelled";
@@ -211,20 +208,15 @@ final class Attempt {
 
     /** Waits for the function's end, with a heartbeat whenever one is due. */
     private Outcome awaitOutcome() throws InterruptedException {
-        Duration interval = interval(Json.seconds(item.json(), "heartbeat_seconds"));
-        long dueNanos = System.nanoTime() + interval.toNanos();
+        HeartbeatSchedule schedule =
+                new HeartbeatSchedule(Json.seconds(item.json(), "heartbeat_seconds"), System.nanoTime());
         while (work.over().isEmpty()) {
-            Optional<Outcome> how =
-                    within(Patience.shorter(PROGRESS_DELAY, Duration.ofNanos(dueNanos - System.nanoTime())));
+            Optional<Outcome> how = within(Patience.shorter(PROGRESS_DELAY, schedule.untilDue(System.nanoTime())));
             if (how.isPresent()) {
                 return how.get();
             }
-            if (dueNanos - System.nanoTime() <= 0 || hasNewProgress()) {
-                Optional<Duration> lease = heartbeat(interval);
-                interval = lease.map(Attempt::interval).orElse(interval);
-                // The lease runs out while the agent restarts, so the next try must not wait for a whole interval.
-                Duration pause = lease.isPresent() ? interval : Patience.shorter(interval, Duration.ofSeconds(1));
-                dueNanos = System.nanoTime() + pause.toNanos();
+            if (schedule.untilDue(System.nanoTime()).isZero() || hasNewProgress()) {
+                schedule.sent(heartbeat(schedule.interval()), System.nanoTime());
             }
         }
         return awaitInterruptedFunction();
@@ -251,7 +243,7 @@ final class Attempt {
 
     /** Cancelled work stays ours for as long as its function runs, and counts towards the limit of its type. */
     private Optional<Outcome> whileStopping(Duration time) throws InterruptedException {
-        Duration interval = interval(Json.seconds(item.json(), "heartbeat_seconds"));
+        Duration interval = HeartbeatSchedule.intervalFor(Json.seconds(item.json(), "heartbeat_seconds"));
         long endNanos = System.nanoTime() + time.toNanos();
         while (true) {
             Optional<Outcome> how = within(Patience.shorter(interval, Duration.ofNanos(endNanos - System.nanoTime())));
@@ -287,13 +279,6 @@ final class Attempt {
         } catch (ExecutionException impossible) {
             throw new IllegalStateException(impossible);
         }
-    }
-
-    private static Duration interval(Duration lease) {
-        return lease.isZero()
-                ? LONGEST_PAUSE
-                : Patience.longer(
-                        SHORTEST_PAUSE, Patience.shorter(LONGEST_PAUSE, lease.dividedBy(HEARTBEATS_PER_LEASE)));
     }
 
     /** Returns how long the claim lasts from now on; empty if that is not known. */

@@ -9,6 +9,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 
 /**
  * A lock that this process holds until it is closed, made for {@code try}. A thread of its own renews it. Safe for use by several threads.
@@ -28,6 +29,7 @@ public final class Lock implements AutoCloseable {
     private final Api api;
     private final Lease lease;
     private final Duration ttl;
+    private final LongSupplier clock;
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final Thread keeper;
@@ -35,16 +37,20 @@ public final class Lock implements AutoCloseable {
     /** When the last successful acquisition or renewal was sent: the time to live began no earlier. */
     private volatile long since;
 
-    private Lock(Api api, Lease lease, Duration ttl, long since) {
+    private Lock(Api api, Lease lease, Duration ttl, LongSupplier clock, long since) {
         this.api = api;
         this.lease = lease;
         this.ttl = ttl;
+        this.clock = clock;
         this.since = since;
         this.keeper = Threads.daemon("ringrift-lock-" + lease.name(), this::keep);
     }
 
-    /** @param wait how long to wait for it; empty: as long as it takes */
-    static Optional<Lock> acquire(Api api, String name, Duration ttl, Optional<Duration> wait) {
+    /**
+     * @param wait how long to wait for it; empty: as long as it takes
+     * @param clock in nanoseconds
+     */
+    static Optional<Lock> acquire(Api api, String name, Duration ttl, Optional<Duration> wait, LongSupplier clock) {
         if (wait.isEmpty() && HELD.stream().anyMatch(held -> held.blocks(api, name))) {
             throw new IllegalStateException("The lock " + name + " is already held by this thread, and locks are not"
                     + " reentrant. Take it once, or use tryLock if another thread closes it.");
@@ -52,13 +58,13 @@ public final class Lock implements AutoCloseable {
         // Another owner for every lock that is taken: nobody shares it, not even within this process.
         String owner = api.nodeId() + "/" + UUID.randomUUID();
         Locks locks = new Locks(wait.isEmpty() ? api.with(Patience.FOREVER) : api);
-        long began = System.nanoTime();
+        long began = clock.getAsLong();
         while (true) {
-            long asked = System.nanoTime();
+            long asked = clock.getAsLong();
             Duration left = wait.map(all -> all.minusNanos(asked - began)).orElse(Locks.LONGEST_WAIT);
             try {
                 Lease lease = locks.acquire(name, owner, ttl, left);
-                Lock lock = new Lock(api, lease, ttl, asked);
+                Lock lock = new Lock(api, lease, ttl, clock, asked);
                 // It was granted at some time since then; only what is asked for now says until when it is held.
                 if (lock.age().compareTo(ttl.dividedBy(10)) <= 0 || lock.confirm(wait.isEmpty())) {
                     HELD.add(lock);
@@ -189,9 +195,7 @@ public final class Lock implements AutoCloseable {
     private void keep() {
         try {
             while (!isOver()) {
-                Thread.sleep(Math.max(
-                        0,
-                        Patience.shorter(ttl.dividedBy(3).minus(age()), left()).toMillis()));
+                Thread.sleep(untilRenewal().toMillis());
                 try {
                     if (!isOver() && !renew(left())) {
                         break;
@@ -215,7 +219,7 @@ public final class Lock implements AutoCloseable {
     }
 
     private boolean renew(Patience patience) {
-        long asked = System.nanoTime();
+        long asked = clock.getAsLong();
         try {
             new Locks(api.with(patience)).renew(lease);
             since = asked;
@@ -228,12 +232,16 @@ public final class Lock implements AutoCloseable {
         }
     }
 
+    Duration untilRenewal() {
+        return Patience.longer(Duration.ZERO, ttl.dividedBy(3).minus(age()));
+    }
+
     private boolean isOver() {
         return left().compareTo(Duration.ZERO) <= 0;
     }
 
     private Duration age() {
-        return Duration.ofNanos(System.nanoTime() - since);
+        return Duration.ofNanos(clock.getAsLong() - since);
     }
 
     /** Until it may be over at the earliest, less a tenth for whoever has to end. */

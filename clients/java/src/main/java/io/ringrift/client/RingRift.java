@@ -183,7 +183,7 @@ public final class RingRift {
      * @param ttl how long the lock lasts should this process die, 1 second to a day; it is renewed every third of that
      */
     public Lock lock(String name, Duration ttl) {
-        return Lock.acquire(api, name, ttl, Optional.empty()).orElseThrow();
+        return Lock.acquire(api, name, ttl, Optional.empty(), System::nanoTime).orElseThrow();
     }
 
     /**
@@ -194,7 +194,7 @@ public final class RingRift {
      * @return empty: somebody else held it all the time
      */
     public Optional<Lock> tryLock(String name, Duration ttl, Duration wait) {
-        return Lock.acquire(api, name, ttl, Optional.of(wait));
+        return Lock.acquire(api, name, ttl, Optional.of(wait), System::nanoTime);
     }
 
     /**

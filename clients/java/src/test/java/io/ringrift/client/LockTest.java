@@ -2,18 +2,22 @@ package io.ringrift.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ringrift.client.StubAgent.Answer;
 import io.ringrift.client.StubAgent.Asked;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,8 +38,58 @@ class LockTest {
                 "{\"name\": \"shard\", \"owner\": \"%s\", \"token\": 7, \"expires_in_seconds\": 1}".formatted(owner));
     }
 
+    /** The lock lasts for 300 s. A grant that took over 30 s is confirmed by a renewal, which takes 2 s. */
+    @ParameterizedTest
+    @CsvSource({
+        // granted after, now, until the renewal, lost
+        "0,  0,   100, false",
+        "0,  99,  1,   false",
+        "0,  269, 0,   false",
+        "0,  270, 0,   true",
+        "30, 30,  70,  false",
+        "30, 270, 0,   true",
+        "31, 33,  98,  false",
+        "31, 300, 0,   false",
+        "31, 301, 0,   true"
+    })
+    void itIsRenewedAfterAThirdAndLostATenthBeforeItCanExpire(long grant, long now, long renewal, boolean lost)
+            throws IOException {
+        AtomicLong seconds = new AtomicLong();
+        try (StubAgent agent = new StubAgent(question -> {
+            seconds.addAndGet(question.target().endsWith("/acquire") ? grant : 2);
+            return heldBy("n-0");
+        })) {
+            Settings settings = Settings.of(Map.of(Settings.URL, agent.url(), Settings.NODE_ID, "n-0"));
+            Api api = new Api(new Transport(settings, Optional.empty()), Optional.empty(), Patience.FOREVER);
+            // No time passes for the thread that renews, as if it were stalled.
+            Thread holder = Thread.currentThread();
+            LongSupplier clock =
+                    () -> holder.equals(Thread.currentThread()) ? TimeUnit.SECONDS.toNanos(seconds.get()) : 0;
+            Lock lock = Lock.acquire(api, "shard", Duration.ofMinutes(5), Optional.empty(), clock)
+                    .orElseThrow();
+            seconds.set(now);
+
+            assertThat(lock.untilRenewal()).hasSeconds(renewal);
+            assertThat(lock.isLost()).isEqualTo(lost);
+            assertThat(catchThrowable(lock::close) instanceof LockLostException).isEqualTo(lost);
+        }
+    }
+
     @Test
-    void itIsLostBeforeItsTimeIsOverWhereItCannotBeRenewed() throws Exception {
+    void everyRequestOfALockHasTheClientsEpoch() throws IOException {
+        try (StubAgent agent = new StubAgent(question -> heldBy("n-0"))) {
+            RingRift fenced = client(agent).withEpoch(5);
+            fenced.lock("shard").close();
+            fenced.tryLock("shard", Duration.ofSeconds(30), Duration.ZERO)
+                    .orElseThrow()
+                    .close();
+
+            assertThat(agent.asked()).extracting(Asked::epoch).containsOnly(Optional.of("5"));
+        }
+    }
+
+    @Test
+    void itsHolderIsToldIfItCannotBeRenewed() throws Exception {
         // A slow grant is confirmed by a renewal, so the outage must begin after the lock is returned.
         AtomicReference<Answer> answer = new AtomicReference<>(heldBy("n-0"));
         try (StubAgent agent = new StubAgent(question -> answer.get())) {
@@ -151,7 +205,10 @@ class LockTest {
     @Test
     void aLongWaitAsksAgainAsTheSameOwner() throws IOException {
         try (StubAgent agent = StubAgent.inTurn(Answer.refused(409, "LOCKED"), heldBy("n-0"))) {
-            client(agent).tryLock("shard", Duration.ofHours(1), Duration.ofHours(1)).orElseThrow().close();
+            client(agent)
+                    .tryLock("shard", Duration.ofHours(1), Duration.ofHours(1))
+                    .orElseThrow()
+                    .close();
 
             assertThat(agent.asked().get(1)).isEqualTo(agent.asked().get(0));
         }

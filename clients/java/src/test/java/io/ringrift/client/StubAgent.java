@@ -24,7 +24,13 @@ final class StubAgent implements AutoCloseable {
     private final Function<Asked, Answer> answers;
 
     /** @param target path and query, as they were sent */
-    record Asked(String method, String target, Optional<String> key, Optional<String> credential, JsonNode body) {
+    record Asked(
+            String method,
+            String target,
+            Optional<String> key,
+            Optional<String> credential,
+            Optional<String> epoch,
+            JsonNode body) {
         boolean is(String wantedMethod, String wantedTarget) {
             return method.equals(wantedMethod) && target.equals(wantedTarget);
         }
@@ -80,6 +86,7 @@ final class StubAgent implements AutoCloseable {
                     exchange.getRequestURI().toString(),
                     Optional.ofNullable(exchange.getRequestHeaders().getFirst("Idempotency-Key")),
                     Optional.ofNullable(exchange.getRequestHeaders().getFirst("Authorization")),
+                    Optional.ofNullable(exchange.getRequestHeaders().getFirst("Ringrift-Epoch")),
                     Json.read(exchange.getRequestBody().readAllBytes()));
             asked.add(question);
             Answer answer = answers.apply(question);

@@ -6,12 +6,33 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TenureTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
     private final Tenure tenure = new Tenure(Duration.ofSeconds(5), false);
+
+    @ParameterizedTest
+    @CsvSource({
+        // fenced, may start, answers until, starts, ends (all in milliseconds)
+        "false, false, 9000, 8100, 11000",
+        "false, true,  9000, 100,  11000",
+        "true,  false, 0,    100,  2000"
+    })
+    void theWaitCountsFromTheFirstAnswerAndTheLeaseFromTheLastQuestion(
+            boolean fenced, boolean mayStart, long lastAsked, long starts, long ends) {
+        long milli = SECOND / 1000;
+        Tenure lease = new Tenure(Duration.ofSeconds(5), fenced);
+        for (long now = 0; now < 12_000; now++) {
+            long asked = now - 100;
+            if (asked % 500 == 0 && asked <= lastAsked) {
+                lease.heard(leader(4, true), 4, mayStart, asked * milli, now * milli);
+            }
+            assertThat(lease.epoch(now * milli).isPresent()).as("at %d ms", now).isEqualTo(now >= starts && now < ends);
+        }
+    }
 
     @Test
     void withoutTheAgentsWordATaskWaitsForTheGraceAndThreeSeconds() {

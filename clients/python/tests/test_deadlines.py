@@ -1,0 +1,146 @@
+"""The deadlines of leases, locks and claims, on a clock that moves only while everything sleeps."""
+
+from __future__ import annotations
+
+import asyncio
+import selectors
+from collections.abc import Coroutine
+from contextlib import closing
+from types import SimpleNamespace
+from typing import Any
+from unittest import mock
+
+import pytest
+
+from ringrift import AgentUnreachable, AsyncClient, InvalidRequest, Leader, Locked, NotOwner, Work, WorkItem
+from ringrift.leadership import Tenure
+from ringrift.transport import Transport
+from ringrift.worker import monitor
+from ringrift.worker.claim import Claim
+
+
+class Clock(selectors.SelectSelector):
+    now = 0.0
+
+    def select(self, timeout: float | None = None) -> list[Any]:
+        assert timeout is not None and self.now < 1000, "it would never end"
+        self.now += timeout
+        return []
+
+    def run(self, main: Coroutine[Any, Any, None], request: Any) -> None:
+        with (
+            closing(asyncio.SelectorEventLoop(self)) as loop,
+            mock.patch.object(loop, "time", lambda: self.now),
+            mock.patch.object(monitor, "time", SimpleNamespace(monotonic=loop.time)),
+            mock.patch.object(Transport, "request", staticmethod(request)),
+        ):
+            loop.run_until_complete(main)
+
+
+@pytest.mark.parametrize(
+    ("fenced", "may_start", "last_asked", "starts", "ends"),
+    [(False, False, 9, 8.125, 11), (False, True, 9, 0.125, 11), (True, False, 0, 0.125, 2)],
+)
+def test_the_wait_counts_from_the_first_answer_and_the_lease_from_the_last_question(
+    fenced: bool, may_start: bool, last_asked: float, starts: float, ends: float
+) -> None:
+    tenure = Tenure(5, fenced)
+    for now in (tick / 64 for tick in range(12 * 64)):
+        if (asked := now - 0.125) % 0.5 == 0 and asked <= last_asked:
+            tenure.heard(Leader("a", 4, is_self=True), asked, now, may_start)
+        assert tenure.epoch(now) == (4 if starts <= now < ends else None), now
+
+
+@pytest.mark.parametrize(
+    ("margin", "grant_takes", "then", "renewals", "lost_at"),
+    [
+        (None, 0, AgentUnreachable, [10], 27),
+        (None, 3, AgentUnreachable, [10], 27),
+        (None, 4, AgentUnreachable, [4, 14], 31),
+        (None, 0, AgentUnreachable, [10, 20, 30], 47),
+        (None, 0, NotOwner, [10, 20], 20),
+        (20, 0, AgentUnreachable, [5], 10),
+    ],
+)
+def test_a_lock_of_30_seconds_is_renewed_in_time_and_lost_before_it_can_expire(
+    margin: float | None, grant_takes: float, then: type[Exception], renewals: list[float], lost_at: float
+) -> None:
+    """Each renewal takes a second, and the last one fails."""
+    clock, sent = Clock(), []
+
+    async def agent(method: str, path: str, timeout: float, **_: Any) -> Any:
+        if path.endswith("/renew"):
+            sent.append(clock.now)
+        if len(sent) >= len(renewals):
+            await asyncio.sleep(timeout if then is AgentUnreachable else 0)
+            raise then("No.")
+        await asyncio.sleep(1 if sent else grant_takes)
+        return {"token": 7}
+
+    async def hold() -> None:
+        lock, lost = AsyncClient().lock("a", ttl=30, margin=margin), asyncio.Event()
+        lock.on_lost = lost.set
+        await lock.acquire()
+        await lost.wait()
+
+    clock.run(hold(), agent)
+    assert (sent, clock.now) == (renewals, lost_at)
+
+
+@pytest.mark.parametrize(
+    ("wait", "is_older", "held"),
+    [
+        (0, False, [0]),
+        (0.0001, False, [0.001]),
+        (0.9, False, [0.9]),
+        (42.5, False, [20, 20, 2.5]),
+        (0.9, True, [1]),
+        (42.5, True, [20, 20, 3]),
+    ],
+)
+def test_the_whole_wait_for_a_lock_is_spent_in_its_queue(wait: float, is_older: bool, held: list[float]) -> None:
+    clock, waits, owners = Clock(), [], set()
+
+    async def agent(method: str, path: str, body: dict[str, Any], **_: Any) -> None:
+        if is_older and "wait_ms" in body:
+            raise InvalidRequest("No.", details={"unknown": ["wait_ms"]})
+        owners.add(body["owner"])
+        waits.append(body.get("wait_seconds", body.get("wait_ms", 0) / 1000))
+        await asyncio.sleep(waits[-1])
+        raise Locked("No.")
+
+    with pytest.raises(Locked):
+        clock.run(AsyncClient().lock("a", wait=wait).acquire(), agent)
+    assert (waits, clock.now, len(owners)) == (held, sum(held), 1)
+
+
+@pytest.mark.parametrize(
+    ("lease", "answered", "progress", "heartbeats"),
+    [
+        (8, 8, None, [2, 4]),
+        (8, 4, None, [2, 3]),
+        (8, 0.1, None, [2, 2.2]),
+        (600, 600, None, [5, 10]),
+        (600, 600, "new", [2, 7]),
+        (None, None, None, [5, 10]),
+    ],
+)
+def test_a_claim_is_renewed_four_times_in_its_lease(
+    lease: float | None, answered: float | None, progress: str | None, heartbeats: list[float]
+) -> None:
+    clock, sent = Clock(), []
+    item = WorkItem("w", "t", {}, "running", attempt=1, heartbeat_seconds=lease)
+    work = mock.Mock(Work, over=None, _progress=progress, _latest_progress=lambda: progress)
+
+    async def agent(method: str, path: str, **_: Any) -> Any:
+        sent.append(clock.now)
+        work.over = "enough" if len(sent) == len(heartbeats) else None
+        return {"expires_in_seconds": answered}
+
+    async def beat() -> None:
+        claim = Claim(agent, "n", item)
+        attempt = mock.Mock(item=item, work=work, claim=claim, claimed_at=0, sent_progress=None, ended=False)
+        await monitor.Monitor(AsyncClient().transport, "n", list, float)._beat(attempt)
+
+    clock.run(beat(), agent)
+    assert sent == pytest.approx(heartbeats)
