@@ -4,8 +4,10 @@ kind: RingRiftCluster
 metadata:
   name: shop-ring  # the operator creates a Service and Secrets with this name, so leave "shop" to the application
 spec:
-  stage: 4  # The leader and the members work at any stage. Locks and keys need 3 or 4.
+  stage: 4  # The leader and the peers work at any stage. Locks and keys need 3 or 4.
   replicas: 3
+  consensus:
+    leaderNeeds: RunningWorkload  # another pod leads if the leader's JVM stays down
   security:
     protectReads: true  # other pods need the credential to read keys, work and backups
   # Leave this out in production, where each stage should prove itself for a day.

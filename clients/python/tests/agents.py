@@ -105,6 +105,10 @@ class Agent:
             self._process.wait()
             self._process = None
 
+    def send_signal(self, number: int) -> None:
+        assert self._process is not None
+        self._process.send_signal(number)
+
     def get(self, path: str) -> Any:
         """The JSON there; None while the agent does not answer."""
         try:

@@ -86,11 +86,17 @@ def test_the_readmes_programs_run_as_written(start, programs: Programs, tmp_path
     url = local.printed(r"RINGRIFT_URL=(\S+)")
     readme = (ROOT / "README.md").read_text()
     blocks = re.findall(r"(?ms)^```python\n(.*?)^```$", readme)
-    for name, call in {"leader.py": ".lead(", "worker.py": "client.run(", "sweep.py": ".work.map("}.items():
+    for name, call in {
+        "leader.py": ".lead(",
+        "peers.py": ".peers(",
+        "worker.py": "client.run(",
+        "sweep.py": ".work.map(",
+    }.items():
         (tmp_path / name).write_text(next(block for block in blocks if call in block))
 
     programs.start(sys.executable, "worker.py", RINGRIFT_URL=url)
     leader = programs.start(sys.executable, "leader.py", RINGRIFT_URL=url)
+    peer = programs.start(sys.executable, "peers.py", RINGRIFT_URL=url)
     sweep = programs.start(sys.executable, "-u", "sweep.py", RINGRIFT_URL=url)
 
     def results() -> list[int]:
@@ -100,6 +106,7 @@ def test_the_readmes_programs_run_as_written(start, programs: Programs, tmp_path
     assert not sweep.poll()
     assert results()[:count] == [(n - 1) * n * (2 * n - 1) // 6 for n in range(count)]
     until("the leader", lambda: "leading in epoch" in leader.output())
+    peer.logged("-0']")
     [(route, shown)] = re.findall(r"\$ curl -s localhost:8770(\S+).*\n(.*)", readme)
     with urllib.request.urlopen(url + route) as answer:
         assert json.loads(shown).keys() <= json.load(answer).keys()

@@ -52,7 +52,7 @@ from .errors import (
 from .handles import Handle
 from .keys import AsyncKeys, Keys
 from .locks import AsyncLock
-from .model import BulkResult, KeyValue, Leader, Member, PastAttempt, SweepRecord, WorkItem, WorkStatus, WorkType
+from .model import BulkResult, KeyValue, Leader, Member, PastAttempt, Peer, SweepRecord, WorkItem, WorkStatus, WorkType
 from .work import AsyncWork, new_work
 from .work_queue import WorkQueue
 from .worker import Work
@@ -98,6 +98,7 @@ __all__ = [
     "OutcomeUnknown",
     "Overloaded",
     "PastAttempt",
+    "Peer",
     "PermissionDenied",
     "Postpone",
     "RaftDisabled",

@@ -6,7 +6,7 @@ import asyncio
 import inspect
 import math
 import ssl
-from collections.abc import AsyncIterator, Callable, Mapping
+from collections.abc import AsyncGenerator, AsyncIterator, Callable, Mapping
 from datetime import timedelta
 from typing import Any, TypeVar
 
@@ -17,9 +17,10 @@ from .keys import AsyncKeys
 from .lead_call import CallState
 from .leadership import Lead
 from .locks import AsyncLock
-from .model import Leader, Member, read
+from .model import Leader, Member, Peer, read
 from .names import check_node
 from .older_agents import newer_route
+from .peers import PeerFollower
 from .process.tree import refuse_on_windows
 from .settings import Settings, host_name
 from .signals import delaying_sigterm, on_signals
@@ -79,7 +80,7 @@ class AsyncClient:
         await self.close()
 
     async def close(self) -> None:
-        """Closes this client's handles and connections. `lead` and `run` go on, and so does work that calls this."""
+        """Closes this client's handles, `peers` and connections. `lead` and `run` go on, and so does work that calls this."""
         for handle in handles.stop_for_close(self):
             await handle.aclose()
         await self.transport.close()
@@ -144,6 +145,10 @@ class AsyncClient:
     def changes(self) -> AsyncIterator[Leader | Member]:
         """Every member, the leader, and then each change, without end. It waits until the agent has joined."""
         return changes.ClusterFollower(self.transport).changes()
+
+    def peers(self) -> AsyncGenerator[list[Peer], None]:
+        """Like `Client.peers`, for an `async for`. The pod stays a peer while the event loop is blocked."""
+        return PeerFollower(self, self.transport).async_lists()
 
     def lock(
         self,

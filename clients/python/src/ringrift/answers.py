@@ -24,6 +24,7 @@ _FIELDS = [
         (r"/locks/.+", "owner"),
         (r"/status|/swim/instance|/members/[^/]+/cordon", "node_id"),
         (r"/members", "members"),
+        (r"/peers", "peers"),
         (r"/leader|/leader/tasks/[^/]+/renew", "epoch"),
     )
 ]

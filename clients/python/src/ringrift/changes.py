@@ -152,7 +152,8 @@ class ClusterFollower:
             await self._list()
         before = self._reported.get(member.node_id)
         listed = self._listed.get(member.node_id, before or member)
-        member = self._reported[member.node_id] = replace(member, address=listed.address, source=listed.source)
+        member = replace(member, address=listed.address, source=listed.source, pool=listed.pool)
+        self._reported[member.node_id] = member
         return None if before and (before.state, before.address) == (member.state, member.address) else member
 
     async def _leader_change(self, leader: Leader) -> Leader | None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import inspect
 import ssl
 import time
-from collections.abc import Awaitable, Callable, Iterator, Mapping
+from collections.abc import Awaitable, Callable, Generator, Iterator, Mapping
 from datetime import timedelta
 from functools import partial
 from types import TracebackType
@@ -20,7 +20,8 @@ from .keys import Keys
 from .lead_call import CallState
 from .leadership import Lead
 from .lock_block import Block
-from .model import Leader, Member
+from .model import Leader, Member, Peer
+from .peers import PeerFollower
 from .portal import Blocking, Portal
 from .settings import Settings
 from .signals import on_signals
@@ -92,7 +93,7 @@ class Client:
         self.close()
 
     def close(self) -> None:
-        """Closes this client's handles and connections. `lead` and `run` go on, and so does work that calls this."""
+        """Closes this client's handles, `peers` and connections. `lead` and `run` go on, and so does work that calls this."""
         for handle in handles.stop_for_close(self):
             handle.close()
         if self._portal.is_running and not handles.any_on(self._portal.loop):
@@ -149,6 +150,18 @@ class Client:
     def changes(self) -> Iterator[Leader | Member]:
         """Every member, the leader, and then each change, without end. It waits until the agent has joined."""
         return Blocking(self._portal, _itself).each(lambda it: it.changes())
+
+    def peers(self) -> Generator[list[Peer], None, None]:
+        """Makes this pod a peer, and gives all peers, sorted by name, at first and after each change.
+
+        The pod is a peer from the first read until the generator is dropped or closed, or the client is closed. A slow
+        reader gets only the newest list. The list is empty while the pod's agent is down or isolated.
+
+        :raises UpgradePending: the agent is older than 0.9.0
+        :raises ApiError: the agent refuses, as it does outside the pod, in a pool's pod and with a limited token
+        :raises ConfigurationError: the address begins with kube://
+        """
+        return PeerFollower(self, self._portal.inside.transport).lists()
 
     def lock(
         self, name: str, *, ttl: int | timedelta = 30, wait: Seconds | None = None, retry_for: Seconds = 30.0

@@ -19,6 +19,7 @@ from .cleanups import stack_of
 from .durations import to_seconds
 from .errors import CleanupCutShort
 from .exiting import awaited_threads, before_exit
+from .peers import close_followers
 from .process import hooks
 from .work import Seconds
 
@@ -190,6 +191,7 @@ def stop_for_close(client: object) -> list[Handle]:
     own = [handle for handle in _open.copy() if handle._client is client]
     if any(handle in _enclosing() for handle in own):
         return []
+    close_followers(client)
     ending = [handle for handle in own if handle._caller is None]
     for handle in ending:
         handle._stop()

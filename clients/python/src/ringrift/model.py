@@ -27,6 +27,7 @@ class Member:
     :ivar state: ALIVE, SUSPECTED, FAILED or LEFT
     :ivar source: who says so: swim or http
     :ivar since: RFC 3339
+    :ivar pool: the pool to which its pod belongs; None for the cluster's own pods. It is ignored in comparisons
     """
 
     node_id: str
@@ -34,6 +35,21 @@ class Member:
     address: str | None = None
     source: str | None = None
     since: str | None = None
+    pool: str | None = field(default=None, compare=False)
+
+
+@dataclass(frozen=True)
+class Peer:
+    """A pod in which a program follows `peers()`.
+
+    :ivar node_id: the pod's name
+    :ivar host: the name or IP address at which other pods reach it, without a port
+    :ivar is_self: it is this program's pod
+    """
+
+    node_id: str
+    host: str
+    is_self: bool = False
 
 
 @dataclass(frozen=True)

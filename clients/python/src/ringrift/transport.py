@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import functools
+import http.client
 import json
 import logging
 import math
@@ -42,6 +43,7 @@ from .tokens import is_revoked
 from .values import encode
 
 Request = Callable[..., Awaitable[Any]]
+Response = aiohttp.ClientResponse | http.client.HTTPResponse
 
 log = logging.getLogger("ringrift")
 
@@ -86,7 +88,7 @@ def is_from_proxy(error: BaseException) -> bool:
     )
 
 
-def _with_token(headers: Mapping[str, str], token: str | None) -> Mapping[str, str]:
+def with_token(headers: Mapping[str, str], token: str | None) -> Mapping[str, str]:
     return {**headers, "Authorization": f"Bearer {token}"} if token else headers
 
 
@@ -255,7 +257,7 @@ class Transport:
         limits = aiohttp.ClientTimeout(total=None, sock_connect=_CONNECT_SECONDS, sock_read=silence)
         url = await self.endpoints.url()
         token = await self.endpoints.token()
-        headers = _with_token(headers, token)
+        headers = with_token(headers, token)
         try:
             response = await (await self._open()).get(url + path, headers=headers, timeout=limits, **self._route())
             if response.status == 200 and response.content_type not in ("text/html", "application/json"):
@@ -311,7 +313,7 @@ class Transport:
     ) -> Any:
         url = await self.endpoints.url()
         token = await self.endpoints.token()
-        sent = _with_token(headers, token)
+        sent = with_token(headers, token)
         limits = aiohttp.ClientTimeout(total=within, sock_connect=_CONNECT_SECONDS)
         try:
             async with (await self._open()).request(
@@ -327,6 +329,10 @@ class Transport:
             raise self._failed(url, _unreachable(self.endpoints.shown(url), error)) from error
         if response.status == 401 and await self.endpoints.has_newer_token(token):
             return await self._attempt(method, target, headers, data, within)
+        return self.read_answer(url, target, token, response, content)
+
+    def read_answer(self, url: str, target: str, token: str | None, response: Response, content: bytes) -> Any:
+        """Returns the JSON of an agent's successful answer, and raises the error for any other."""
         document = self._document(content)
         if response.status >= 300 or not is_agents(target, document):
             raise self._failed(url, self._refusal(response, content, url, token))
@@ -346,7 +352,7 @@ class Transport:
             return self.endpoints.token_may_change and not is_revoked(error)
         return isinstance(error, RaftDisabled)
 
-    def _refusal(self, response: aiohttp.ClientResponse, content: bytes, url: str, token: str | None) -> ApiError:
+    def _refusal(self, response: Response, content: bytes, url: str, token: str | None) -> ApiError:
         """The error for an answer, which also says what to do about it here."""
         # An agent never sends an error with the status of a success.
         error = ApiError.of(response.status, self._document(content) if response.status >= 400 else None)

@@ -5,7 +5,7 @@
         assert job.result == {"loss": 0.25}
 
 While the function runs, all clients of this process use a stand-in for the cluster, which has keys, grants every lock,
-and records submitted work without running it.
+and records submitted work without running it. `peers()` gives one list, with only this process, and ends.
 """
 
 from __future__ import annotations
@@ -21,12 +21,13 @@ from unittest import mock
 
 from ..errors import GiveUp, Interrupted, Postpone, Retry
 from ..model import WorkItem
+from ..peers import PeerFollower
 from ..process import hooks
 from ..transport import Transport
 from ..values import as_config, encode
 from ..worker.handle import Work
 from ..worker.outcome import Outcome
-from .stand_in import StandIn
+from .stand_in import StandIn, only_peer
 
 __all__ = ["Job", "run", "run_async"]
 
@@ -136,7 +137,11 @@ class _Call:
     def recording(self) -> Iterator[_Call]:
         try:
             # No lock is lost here, and wrappers would change what the test's own mocks receive.
-            with mock.patch.object(Transport, "request", self._cluster.request), mock.patch.object(hooks, "install"):
+            with (
+                mock.patch.object(Transport, "request", self._cluster.request),
+                mock.patch.object(PeerFollower, "_take", only_peer),
+                mock.patch.object(hooks, "install"),
+            ):
                 yield self
         except (Retry, Postpone, GiveUp, Interrupted, SystemExit) as raised:
             if isinstance(raised, SystemExit) and raised.code:

@@ -8,8 +8,15 @@ from typing import Any
 from urllib.parse import unquote
 
 from ..errors import AlreadyExists, NotFound, VersionConflict
-from ..model import WorkItem, read
+from ..model import Peer, WorkItem, read
+from ..peers import PeerFollower
 from ..values import encode
+
+
+def only_peer(follower: PeerFollower) -> list[Peer]:
+    """The list can never change, so the loop ends after it."""
+    follower.close()
+    return [Peer("test", "127.0.0.1", is_self=True)]
 
 
 class StandIn:

@@ -72,6 +72,7 @@ class SpringBootIT {
             cluster.walkTo(4);
             for (String pod : PODS) {
                 assertThat(send(pod, "GET", "/members", PATIENCE).body()).contains(PODS);
+                assertThat(send(pod, "GET", "/peers", PATIENCE).body()).contains(PODS);
                 await().atMost(PATIENCE)
                         .untilAsserted(() -> assertThat(
                                         send(pod, "POST", "/stock", PATIENCE).body())

@@ -22,6 +22,7 @@ final class Answers {
             new Field("/locks/.+", "owner"),
             new Field("/status|/swim/instance|/members/[^/]+/cordon", "node_id"),
             new Field("/members", "members"),
+            new Field("/peers", "peers"),
             new Field("/leader|/leader/tasks/[^/]+/renew", "epoch"));
 
     private static final Pattern MARKUP = Pattern.compile("<(style|script)\\b.*?</\\1>|<[^>]*>", Pattern.DOTALL);

@@ -64,6 +64,11 @@ record Api(Transport transport, Optional<Long> epoch, Patience patience) {
         return send("POST", target, Optional.empty(), Optional.empty(), wait);
     }
 
+    /** A deletion that may be made twice without harm. */
+    void repeatDelete(String target) {
+        send("DELETE", target, Optional.empty(), Optional.empty(), Duration.ZERO);
+    }
+
     /** Repeats like {@link #repeat}. If it is large, it first asks at {@code roomTarget} whether the body has room. */
     JsonNode repeatIfRoom(String target, JsonNode body, String roomTarget) {
         Transport.Room room =

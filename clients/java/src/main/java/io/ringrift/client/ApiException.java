@@ -44,6 +44,11 @@ public final class ApiException extends RingRiftException {
         return new ApiException(getMessage() + " " + hint, code, status, details);
     }
 
+    /** The same refusal, where it only means that the agent has to be upgraded. */
+    ApiException asTooOld(String message) {
+        return new ApiException(message, "UPGRADE_PENDING", status, details);
+    }
+
     /** The constant that stands for the reason, such as {@code VERSION_CONFLICT}; {@code UNKNOWN} where none came. */
     public String code() {
         return code;

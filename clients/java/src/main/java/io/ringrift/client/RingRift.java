@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
@@ -218,12 +219,34 @@ public final class RingRift {
         return Member.allOf(api.get("/members"));
     }
 
+    /** The members that are pods of a pool: the name of each one's pool, by {@link Member#nodeId}. */
+    public Map<String, String> poolMembers() {
+        return Json.elements(api.get("/members").path("members"))
+                .filter(member -> member.hasNonNull("pool"))
+                .collect(Collectors.toUnmodifiableMap(
+                        member -> member.path("node_id").asText(),
+                        member -> member.path("pool").asText()));
+    }
+
+    /**
+     * Makes this pod a peer, and gives all peers, sorted by name, at first and after each change. A slow reader gets only
+     * the newest list. The list is empty while the pod's agent is down or isolated.
+     *
+     * <p>The pod is a peer from the first read until the stream is closed, which any thread may do, or until reading it
+     * throws. That is a {@link CancellationException} if the thread is interrupted, and an {@link ApiException} outside the
+     * pod, in a pool's pod, with a limited token, or at an agent before 0.9.0 ({@code UPGRADE_PENDING}).
+     */
+    public Stream<List<Peer>> peers() {
+        return PeerStream.of(new PeerFollower(api.transport()));
+    }
+
     /**
      * Every member, then the leader, and then each change of them. Unlike {@link #members}, it waits until the agent has
      * joined its cluster. The stream has no end: it blocks, outlasts outages, and throws {@link CancellationException} if
      * its thread is interrupted. The agent is asked twice a second, so a shorter state may be missed.
      *
-     * <p>The stream is silent while the agent is down. So act as the leader with {@link #lead}, not on {@link Leader#isSelf}.
+     * <p>The stream is silent while the agent is down. So act as the leader with {@link #lead}, not on {@link Leader#isSelf},
+     * and divide work with {@link #peers}.
      */
     public Stream<ClusterChange> changes() {
         return Stream.generate(new ClusterFollower(api)::next).flatMap(List::stream);

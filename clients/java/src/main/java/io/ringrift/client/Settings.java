@@ -99,6 +99,11 @@ record Settings(
         }
     }
 
+    /** The settings for only the first agent, through this proxy. */
+    Settings firstAgent(Optional<HttpProxy> through) {
+        return new Settings(urls.subList(0, 1), token, tokenFile, nodeId, epoch, through);
+    }
+
     /** The credential as it is at this moment. */
     Optional<String> credential() {
         return tokenFile.isEmpty() ? token : tokenFile.map(Settings::read).filter(content -> !content.isEmpty());

@@ -87,7 +87,12 @@ final class Transport {
     /** A transport to the same agents that sends no token. */
     Transport anonymous() {
         Settings without = new Settings(
-                settings.urls(), Optional.empty(), Optional.empty(), settings.nodeId(), settings.epoch(), settings.proxy());
+                settings.urls(),
+                Optional.empty(),
+                Optional.empty(),
+                settings.nodeId(),
+                settings.epoch(),
+                settings.proxy());
         return new Transport(without, new TokenReader(without), http);
     }
 
@@ -101,15 +106,12 @@ final class Transport {
                             + settings.urls().get(0)
                             + " leads. For failover, start one program for each agent, with only that agent's address in RINGRIFT_URL.");
         }
-        return new Transport(
-                new Settings(
-                        settings.urls().subList(0, 1),
-                        settings.token(),
-                        settings.tokenFile(),
-                        settings.nodeId(),
-                        settings.epoch(),
-                        settings.proxy()),
-                token, http);
+        return new Transport(settings.firstAgent(settings.proxy()), token, http);
+    }
+
+    /** A transport to the first agent that shares no connection, and uses no proxy. */
+    Transport dedicatedToFirstAgent() {
+        return new Transport(settings.firstAgent(Optional.empty()), Optional.of(http.sslContext()));
     }
 
     /** From now on, any answer that is not an agent's counts as an outage. */
@@ -412,7 +414,7 @@ final class Transport {
                 cause);
     }
 
-    private static CancellationException interrupted(String during) {
+    static CancellationException interrupted(String during) {
         Thread.currentThread().interrupt();
         return new CancellationException("interrupted during " + during);
     }

@@ -6,9 +6,11 @@ import static org.awaitility.Awaitility.await;
 import io.ringrift.client.StubAgent.Answer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,6 +43,15 @@ class BlockedCommonPoolTest {
             RingRift client = new RingRift.Builder(Map.of()).url(agent.url()).build();
 
             assertThat(client.keys().put("a", 1)).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void thePeersAreFollowed() throws IOException {
+        try (StubAgent agent = StubAgent.inTurn(PeersTest.listing(4, "a"), PeersTest.listing(4, "a", "b"));
+                Stream<List<Peer>> lists =
+                        new RingRift.Builder(Map.of()).url(agent.url()).build().peers()) {
+            assertThat(lists.anyMatch(peers -> peers.size() == 2)).isTrue();
         }
     }
 

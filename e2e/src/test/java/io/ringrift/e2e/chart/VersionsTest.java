@@ -23,6 +23,7 @@ class VersionsTest {
         "samples/adopt/scheduler.yaml, '/worker:(\\S+)'",
         "samples/leader.yaml, '/worker:(\\S+)'",
         "samples/pools.yaml, '/worker:(\\S+)'",
+        "samples/shards.yaml, '/worker:(\\S+)'",
         "samples/spring-boot/pom.xml, '<ringrift.version>(.*)</'",
         "samples/spring-boot/shop.yaml, '/shop:(\\S+)'",
         "docs/use/java.md, '<version>(.*)</'",

@@ -16,7 +16,7 @@ class JavaPageTest {
     @CsvSource({
         "@Override, ReportTask",
         "@Bean, ShopApplication",
-        "@GetMapping, ShopController",
+        "@EventListener, RunningPeers",
         "@PostMapping, ShopController"
     })
     void theExamplesAreThoseOfTheSample(String beginning, String className) throws IOException {
