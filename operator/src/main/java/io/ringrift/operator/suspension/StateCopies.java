@@ -89,10 +89,9 @@ public final class StateCopies {
     /** The members whose pod must stay, because the state would lose a copy with it. */
     public static Map<String, PodHold> kept(
             RingRiftCluster cluster, RingRiftClusterStatus status, ClusterObservation seen) {
-        // Reports may still show a Raft that has just been told to stop, so they count only with the shadow.
-        boolean passedOn = cluster.getSpec().consensus().shadow() && areReplicated(status, seen);
         List<String> names = atRisk(cluster, status);
-        if (names.isEmpty() || passedOn) {
+        // Reports may still show a Raft that has just been told to stop, so they count only with the shadow.
+        if (names.isEmpty() || (cluster.getSpec().consensus().shadow() && areReplicated(status, seen))) {
             return Map.of();
         }
         PodHold hold = PodHold.Kind.STATE_COPY.because(SuspensionMessages.kept(cluster, status.suspension(), names));
