@@ -7,6 +7,8 @@ metadata:
 spec:
   stage: 4
   replicas: 9
+  updateStrategy:
+    maxUnavailable: 25%  # once the first new pod has stayed ready; voters still go one by one
   security:
     protectReads: true  # other pods need the credential to read keys, work and backups
   agent:

@@ -79,6 +79,58 @@ class PodRollIT {
     }
 
     @Test
+    void aQuickRollTakesOnePodAndThenSeveralAndHandsOverOnce() {
+        try (var cluster = new TestCluster(client, namespace, "quick")
+                .create("{stage: 0, replicas: 5, updateStrategy: {maxUnavailable: 2}}")) {
+            cluster.nodes.newPodsRunApart();
+            cluster.run(5);
+            cluster.nodes.newPodsAreReady(false);
+            cluster.nodes.control(cluster.port);
+            cluster.awaitCondition("Ready", "True");
+
+            cluster.edit(MORE_MEMORY);
+            awaitMessage(cluster, "quick-4 is not ready with the new template");
+            assertThat(cluster.nodes.replaced()).containsExactly("quick-4");
+
+            awaitStatusOf("quick-4");
+            cluster.nodes.ready(4, true);
+            awaitMessage(cluster, "3 of 5 run the new template; quick-2 is not ready");
+            assertThat(cluster.nodes.replaced()).containsExactlyInAnyOrder("quick-4", "quick-3", "quick-2");
+
+            awaitStatusOf("quick-2");
+            awaitStatusOf("quick-3");
+            cluster.nodes.newPodsAreReady(true);
+            cluster.nodes.ready(2, true);
+            cluster.nodes.ready(3, true);
+            awaitRolled(cluster);
+            assertThat(cluster.nodes.replaced()).hasSize(5);
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(cluster.events("LeadershipHandOver"))
+                            .singleElement()
+                            .satisfies(event ->
+                                    assertThat(event.getMessage()).contains("quick-0 to hand leadership over to")));
+        }
+    }
+
+    @Test
+    void inHybridModeTheMembersMajorityStaysToo() {
+        try (var cluster = new TestCluster(client, namespace, "both")
+                .create("{stage: 0, replicas: 5, consensus: {mode: hybrid}}")
+                .run(5)) {
+            cluster.awaitCondition("Ready", "True");
+            List<String> members = List.of("both-0", "both-1", "both-2", "both-3", "both-4");
+            await().atMost(PATIENCE)
+                    .until(() -> allowed("both") == 1 && members.stream().allMatch(cluster::mayEvict));
+
+            cluster.nodes.delete(4);
+            cluster.nodes.delete(3);
+
+            await().atMost(PATIENCE).until(() -> allowed("both") == 0);
+            assertThat(members.subList(0, 3)).noneMatch(cluster::mayEvict);
+        }
+    }
+
+    @Test
     void withMoreReplicasThanVotersOneVoterAtATimeMayGo() {
         try (var cluster = new TestCluster(client, namespace, "drained")
                 .create("{stage: 0, replicas: 5, consensus: {mode: raft, voters: 3}}")
@@ -282,6 +334,18 @@ class PodRollIT {
 
     private static void awaitMessage(TestCluster cluster, String words) {
         cluster.awaitMessage("PodsUpdated", words);
+    }
+
+    /** The fake kubelet writes a new pod's status a moment after the pod exists. */
+    private static void awaitStatusOf(String pod) {
+        await().atMost(PATIENCE)
+                .until(() -> client.pods()
+                                .inNamespace(namespace)
+                                .withName(pod)
+                                .require()
+                                .getStatus()
+                                .getPodIP()
+                        != null);
     }
 
     private static void awaitRolled(TestCluster cluster) {

@@ -19,7 +19,8 @@ import java.util.Set;
  * else: neither pods that never worked, nor the workload's own readiness.
  *
  * <p>Whose majority depends on who elects. Bully counts all members; Raft counts the voters: with three voters among a thousand
- * workers, the other 997 may be drained at any pace. One budget at a time: the API server refuses to evict a pod that two
+ * workers, the other 997 may be drained at any pace. Stage 3 needs both: see {@link JointMajority}.
+ * One budget at a time: the API server refuses to evict a pod that two
  * budgets select.
  *
  * <p>The number is one of pods that stay ({@code minAvailable}). One of pods that may go ({@code maxUnavailable}) is counted from the
@@ -56,9 +57,7 @@ public final class DesiredPodDisruptionBudget {
      *     it is gone already and nothing is kept by the pods that are left. A budget would only block drains then
      */
     public static Optional<PodDisruptionBudgetSpec> spec(Map<String, String> labels, Electorate electorate) {
-        boolean noMajority = electorate.running().size() < electorate.majority() || !electorate.worked();
-        boolean nothingToKeep = electorate.present().isEmpty() || noMajority && !electorate.onlyCopy();
-        if (electorate.electors().size() < 3 || nothingToKeep) {
+        if (!electorate.needsBudget()) {
             return Optional.empty();
         }
         return Optional.of(

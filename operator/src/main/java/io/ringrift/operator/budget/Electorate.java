@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param everybody the electors are all members
  * @param onlyCopy what they agreed on lies in volumes that go with their pods
  * @param cutOff the absent ones that Kubernetes takes for healthy, because only Raft's port or disk fails
+ * @param majority how many have to stay: more than half, or what a {@link JointMajority} needs
  */
 public record Electorate(
         List<String> electors,
@@ -25,7 +26,8 @@ public record Electorate(
         boolean worked,
         boolean everybody,
         boolean onlyCopy,
-        Set<String> cutOff) {
+        Set<String> cutOff,
+        int majority) {
     public Electorate {
         electors = List.copyOf(electors);
         absent = Set.copyOf(absent);
@@ -43,7 +45,7 @@ public record Electorate(
             boolean worked,
             boolean everybody,
             boolean onlyCopy) {
-        this(electors, absent, unready, byNode, worked, everybody, onlyCopy, Set.of());
+        this(electors, absent, unready, byNode, worked, everybody, onlyCopy, Set.of(), majorityOf(electors));
     }
 
     /** The same once that member's pod is on its way out. */
@@ -63,12 +65,18 @@ public record Electorate(
                 worked,
                 everybody,
                 onlyCopy,
-                cutOff.stream().filter(other -> !other.equals(member)).collect(Collectors.toSet()));
+                cutOff.stream().filter(other -> !other.equals(member)).collect(Collectors.toSet()),
+                majority);
     }
 
-    /** So many have to be there for a leader. */
-    int majority() {
+    static int majorityOf(List<String> electors) {
         return electors.size() / 2 + 1;
+    }
+
+    /** Whether evictions could take a majority, or the last copies of the state. */
+    boolean needsBudget() {
+        boolean canElect = running().size() >= majority && worked;
+        return electors.size() >= 3 && !present().isEmpty() && (canElect || onlyCopy);
     }
 
     /** Those that take part now, in the order of the electors. */

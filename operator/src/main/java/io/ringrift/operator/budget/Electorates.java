@@ -4,7 +4,6 @@ import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.observation.AgentReport;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.PodObservation;
-import io.ringrift.operator.podupdate.RollPlanner;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -17,9 +16,9 @@ public final class Electorates {
 
     /**
      * @param raft whether the budget is for Raft's voters
-     * @param outdated members whose pod a roll is going to replace
+     * @param order in which members should go
      */
-    public static Electorate of(ClusterModel model, boolean raft, ClusterObservation seen, Set<String> outdated) {
+    public static Electorate of(ClusterModel model, boolean raft, ClusterObservation seen, Comparator<String> order) {
         List<String> electors = raft ? voters(model, seen) : model.members();
         Set<String> blocked = seen.brokenLinks().cutOff(seen.leader());
         Set<String> cutOff = electors.stream()
@@ -42,19 +41,15 @@ public final class Electorates {
                 electors,
                 absent,
                 unready,
-                byNode(present, seen, outdated),
+                byNode(present, order),
                 worked,
                 !raft,
                 raft && !seen.isDurable(model.spec()),
-                cutOff);
+                cutOff,
+                Electorate.majorityOf(electors));
     }
 
-    /** In the order of a roll, so that the budget does not keep the very pod that is to make way next. */
-    private static List<List<String>> byNode(
-            List<PodObservation> electors, ClusterObservation seen, Set<String> outdated) {
-        Comparator<String> order = Comparator.<String, Boolean>comparing(member -> !outdated.contains(member))
-                .thenComparing(RollPlanner.order(
-                        seen.members(), member -> seen.pods().get(member).ready(), member -> true, seen.leader()));
+    private static List<List<String>> byNode(List<PodObservation> electors, Comparator<String> order) {
         return electors.stream().collect(Collectors.groupingBy(PodObservation::node)).values().stream()
                 .map(node ->
                         node.stream().map(PodObservation::name).sorted(order).toList())
@@ -62,7 +57,7 @@ public final class Electorates {
     }
 
     /** While voters are exchanged both the old and the new ones count: Raft itself knows who does. */
-    private static List<String> voters(ClusterModel model, ClusterObservation seen) {
+    public static List<String> voters(ClusterModel model, ClusterObservation seen) {
         if (seen.isDurable(model.spec()) && !seen.voters().isEmpty()) {
             return seen.voters();
         }

@@ -3,6 +3,7 @@ package io.ringrift.operator.disruption;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.PodAgent;
 import io.ringrift.operator.model.TemplateDigest;
@@ -14,10 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Tells which agent image a pod was asked to have. Its spec does not, because a webhook may rewrite image names. */
-final class AgentImage {
+public final class AgentImage {
     /** When the image was last changed in place. */
     static final String UPDATED_AT = RecentIncidents.AGENT_UPDATED + "-at";
-    /** The image that the pod's template had, a space, and the name that a webhook gave it. */
+    /** The image that the pod's template had, a space, and its name in the new pod, which a webhook may have rewritten. */
     private static final String REWRITTEN = Labels.PREFIX + "agent-image";
 
     private AgentImage() {}
@@ -29,6 +30,22 @@ final class AgentImage {
             return note.substring(note.indexOf(' ') + 1);
         }
         return rewritten.isEmpty() ? inSpec(pod) : rewritten.split(" ", 2)[0];
+    }
+
+    /** The annotation that keeps the template's image through the first update in place. */
+    static Map<String, String> origin(Pod pod) {
+        return note(pod).isEmpty() ? Map.of(REWRITTEN, askedOf(pod) + " " + inSpec(pod)) : Map.of();
+    }
+
+    /** Whether an update in place gives the pod all that the spec asks for. Operators before 0.9.0 noted no origin. */
+    public static boolean isOnlyChange(ClusterModel model, Pod pod) {
+        String original = note(pod).isEmpty()
+                ? askedOf(pod)
+                : annotation(pod.getMetadata(), REWRITTEN).split(" ", 2)[0];
+        return original.isEmpty()
+                || (!original.equals(model.agentImage())
+                        && TemplateDigest.of(model.withAgentImage(original))
+                                .equals(annotation(pod.getMetadata(), Labels.TEMPLATE)));
     }
 
     /** An undone edit restores the rewritten name, because the original may not be reachable. */

@@ -19,6 +19,7 @@ import io.ringrift.operator.suspension.SuspensionPlanner;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -87,18 +88,23 @@ public record AgentUpdate(RollPod pod, PodHold hold, Optional<Action> action, bo
     private AgentUpdate unlessMajorityNeedsIt(RollView roll) {
         return new PodHolds(roll)
                 .majority(pod)
-                .filter(any -> action.isPresent() && roll.raft() && pod.answers())
+                .filter(any -> action.isPresent() && mayCostMajority(roll, pod))
                 .map(majority -> new AgentUpdate(pod, majority, Optional.empty(), false))
                 .orElse(this);
     }
 
-    /** A voter whose image has been set may stop at any moment, so no other working voter may be evicted. */
+    /** Under Bully, only a quick roll takes all members that can be spared. */
+    private static boolean mayCostMajority(RollView roll, RollPod member) {
+        return member.answers() && (roll.raft() || roll.pace().isQuick());
+    }
+
+    /** An agent whose image has been set may stop at any moment, so no other of the same majority may be evicted. */
     boolean delaysEviction(RollPod other, RollView roll) {
         return stopsAgent
                 && action.filter(SetImage.class::isInstance).isEmpty()
                 && !other.equals(pod)
                 && !other.down()
-                && roll.electors().containsAll(List.of(pod.name(), other.name()));
+                && (roll.needsMembers() || roll.electors().containsAll(List.of(pod.name(), other.name())));
     }
 
     private static boolean isTemplateRefused(DisruptionView view) {
@@ -128,19 +134,18 @@ public record AgentUpdate(RollPod pod, PodHold hold, Optional<Action> action, bo
 
     private static AgentUpdate setImage(RollView roll, RollPod member, Pod pod, String image, Instant now) {
         ContainerStatus agent = agent(pod).orElseThrow();
+        Map<String, String> annotations = new HashMap<>(AgentImage.origin(pod));
+        annotations.put(RecentIncidents.AGENT_UPDATED, restarts(agent) + " " + image);
+        annotations.put(AgentImage.UPDATED_AT, "" + now.getEpochSecond());
         var action = new SetImage(
                 pod.getStatus().getInitContainerStatuses().contains(agent),
                 AgentImage.nameFor(pod, image),
-                Map.of(
-                        RecentIncidents.AGENT_UPDATED,
-                        restarts(agent) + " " + image,
-                        AgentImage.UPDATED_AT,
-                        "" + now.getEpochSecond()));
+                annotations);
         return new AgentUpdate(
                 member,
                 Kind.TURN.because("the agent of " + member.name() + " restarts in place with " + image),
                 Optional.of(action),
-                roll.raft() && member.answers());
+                mayCostMajority(roll, member));
     }
 
     /** @param awaited whether anything waits for the agent to stay up */

@@ -1,15 +1,19 @@
 package io.ringrift.operator.disruption;
 
 import io.ringrift.operator.api.DrainingPod;
+import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.budget.DrainHold;
 import io.ringrift.operator.budget.Electorate;
 import io.ringrift.operator.budget.Electorates;
+import io.ringrift.operator.budget.JointMajority;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.observation.QueueObservation;
+import io.ringrift.operator.podupdate.RollPlanner;
 import io.ringrift.operator.podupdate.RollPod;
 import io.ringrift.operator.podupdate.RollView;
 import io.ringrift.operator.suspension.StateCopies;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -27,14 +32,10 @@ import java.util.stream.Stream;
 public record BudgetPlan(RollView roll, Electorate electorate, Optional<DrainHold> hold) {
     static BudgetPlan of(DisruptionView view) {
         RollView roll = view.roll();
-        // In the shadow the budget guards the state's copies, which matter more than Bully's majority.
-        boolean guardsVoters = roll.raft()
-                || (view.model().spec().consensus().shadow()
-                        && !StateCopies.atRisk(view.cluster(), view.status()).isEmpty());
-        Electorate electorate = Electorates.of(view.model(), guardsVoters, view.seen(), roll.outdatedMembers());
-        // Pods of another cluster's name can only go together.
-        for (String member : roll.foreign()) {
-            electorate = electorate.without(member);
+        Comparator<String> order = evictionOrder(view, roll);
+        Electorate electorate = electorate(view, roll, guardsVoters(view, roll), order);
+        if (!electorate.everybody() && roll.needsMembers()) {
+            electorate = JointMajority.of(electorate, electorate(view, roll, false, order), order);
         }
         if (!view.model().spec().knownWork().holdsDrains()) {
             return new BudgetPlan(
@@ -46,6 +47,36 @@ public record BudgetPlan(RollView roll, Electorate electorate, Optional<DrainHol
             PodObservation pod = view.seen().pods().get(member);
             return view.nodes().mayHold(pod.node(), pod.created());
         }));
+    }
+
+    /** In the shadow the voters matter if Raft is about to decide, or if they have the only copies of the state. */
+    private static boolean guardsVoters(DisruptionView view, RollView roll) {
+        RingRiftClusterSpec spec = view.model().spec();
+        return roll.raft()
+                || spec.modesAt(view.decision().assignment().next().stage()).raftDecides()
+                || (spec.consensus().shadow()
+                        && !StateCopies.atRisk(view.cluster(), view.status()).isEmpty());
+    }
+
+    private static Electorate electorate(DisruptionView view, RollView roll, boolean voters, Comparator<String> order) {
+        Electorate electorate = Electorates.of(view.model(), voters, view.seen(), order);
+        // Pods of another cluster's name can only go together.
+        for (String member : roll.foreign()) {
+            electorate = electorate.without(member);
+        }
+        return electorate;
+    }
+
+    /** The order in which the operator evicts, so that the budget does not keep the very pod that goes next. */
+    private static Comparator<String> evictionOrder(DisruptionView view, RollView roll) {
+        Set<String> outdated = roll.outdatedMembers();
+        Set<String> cordoned = Stream.ofNullable(view.status().work())
+                .flatMap(work -> work.draining().stream())
+                .map(DrainingPod::pod)
+                .collect(Collectors.toSet());
+        return Comparator.comparing((String member) -> !cordoned.contains(member))
+                .thenComparing(member -> !outdated.contains(member))
+                .thenComparing(RollPlanner.memberOrder(roll));
     }
 
     /** @param mayHold whether an eviction of that member may wait for its work */
@@ -74,7 +105,8 @@ public record BudgetPlan(RollView roll, Electorate electorate, Optional<DrainHol
             }
         }
         // The budget must not keep the very pod that is evicted next.
-        due.sort(view.order());
+        due.sort(Comparator.comparing((RollPod pod) -> view.roll().goesLast(pod.name()))
+                .thenComparing(view.order()));
         return Optional.of(new DrainHold(busy, due.stream().map(RollPod::name).toList()));
     }
 

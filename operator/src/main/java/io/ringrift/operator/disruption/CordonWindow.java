@@ -3,11 +3,13 @@ package io.ringrift.operator.disruption;
 import io.ringrift.operator.observation.QueueObservation;
 import io.ringrift.operator.podupdate.RollPlanner;
 import io.ringrift.operator.podupdate.RollPod;
+import io.ringrift.operator.podupdate.RollView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Chooses which of the pods that a roll is going to replace are cordoned now. Cordoning one at a time would make 100
@@ -20,7 +22,11 @@ final class CordonWindow {
     private final DrainView view;
     private final Comparator<RollPod> order;
     private final boolean settled;
+    private final boolean quick;
     private final List<RollPod> chosen = new ArrayList<>();
+
+    /** How many ready pods a quick roll takes once the new pods that are ready have stayed so. */
+    private final long room;
 
     /** How many pods still take new work. */
     private long claiming;
@@ -28,6 +34,12 @@ final class CordonWindow {
     private CordonWindow(DrainView view) {
         this.view = view;
         this.order = view.order();
+        RollView roll = view.roll();
+        this.quick = roll.isPastFirstPod();
+        this.room = roll.pace().maxUnavailable()
+                - roll.members().stream()
+                        .filter(member -> !roll.isReady(member))
+                        .count();
         this.settled = RollPlanner.isSettled(view.roll(), view.now());
         this.claiming = view.staying().stream().filter(view::canClaim).count();
     }
@@ -66,7 +78,7 @@ final class CordonWindow {
                 .sorted(order)
                 .toList();
         for (RollPod pod : others) {
-            if (leavesClaimer(pod) && (isNext(pod) || isWorthCordoningAhead(pod))) {
+            if (leavesClaimer(pod) && (isNext(pod) || (quick && goesBesideOthers(pod)) || isWorthCordoningAhead(pod))) {
                 add(pod);
             }
         }
@@ -84,6 +96,22 @@ final class CordonWindow {
 
     private boolean isNext(RollPod pod) {
         return chosen.stream().allMatch(other -> order.compare(pod, other) < 0);
+    }
+
+    /** A pod that waits for its job, for another voter or for the roll's end must not take the room of one that could go. */
+    private boolean goesBesideOthers(RollPod pod) {
+        RollView roll = view.roll();
+        if (pod.readySince().isEmpty()) {
+            return true;
+        }
+        Stream<RollPod> ahead = chosen.stream().filter(other -> !roll.leads(other.name()));
+        if (roll.votes(pod.name()) && !roll.leads(pod.name())) {
+            return ahead.noneMatch(other -> roll.votes(other.name()));
+        }
+        return ahead.filter(other -> other.readySince().isPresent() && !roll.votes(other.name()))
+                        .filter(other -> view.mayBeBusy(pod) || !view.mayBeBusy(other))
+                        .count()
+                < room;
     }
 
     /**

@@ -118,7 +118,9 @@ public final class DisruptionPlanner {
                                 verdict.hold().kind().word,
                                 verdict.hold().reason()))
                         .toList(),
-                soon ? Optional.of(RECHECK) : drains.recheck());
+                Stream.of(soon ? Optional.of(RECHECK) : drains.recheck(), RollPlanner.recheck(roll, view.now()))
+                        .flatMap(Optional::stream)
+                        .min(Comparator.naturalOrder()));
     }
 
     private Optional<PodHold> pendingRestart(RollPod toEvict) {
@@ -163,7 +165,11 @@ public final class DisruptionPlanner {
                 .filter(known -> !known.equals(PodHolds.VOTERS_NOT_ASKED))
                 .or(() -> PodHolds.job(roll, pod))
                 .filter(known -> known.kind() != Kind.TURN)
-                .orElse(Kind.TURN.because("pods are replaced one at a time"));
+                .orElse(Kind.TURN.because(
+                        roll.pace().isQuick()
+                                ? "after the first pod, up to " + roll.pace().maxUnavailable()
+                                        + " may be unavailable, and voters go one at a time"
+                                : "pods are replaced one at a time"));
         return Optional.of(new Verdict(pod.name(), pod.outdated() ? PodDemand.TEMPLATE : PodDemand.PLACEMENT, hold));
     }
 

@@ -13,6 +13,7 @@ import io.ringrift.operator.node.NodeView;
 import io.ringrift.operator.observation.ClusterObservation;
 import io.ringrift.operator.observation.PodObservation;
 import io.ringrift.operator.observation.QueueObservation;
+import io.ringrift.operator.podupdate.Majorities;
 import io.ringrift.operator.podupdate.MisplacedVoter;
 import io.ringrift.operator.podupdate.RollMemory;
 import io.ringrift.operator.podupdate.RollView;
@@ -77,6 +78,7 @@ public record DisruptionView(
                 .with()
                 .paused(estimated || decision.isPaused())
                 .kept(StateCopies.kept(cluster, status, seen))
+                .majorities(Majorities.of(model, decision, seen, pods, now))
                 .misplaced(misplaced)
                 .standings(standings)
                 .build());

@@ -8,6 +8,7 @@ import io.ringrift.operator.podupdate.RollPod;
 import io.ringrift.operator.podupdate.RollView;
 import io.ringrift.operator.podupdate.WorkGate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -96,9 +97,16 @@ final class DrainPlanner {
                 .filter(pod -> holds.ofEviction(pod).isEmpty())
                 .sorted(view.order())
                 .collect(Collectors.partitioningBy(pod -> roll.electors().contains(pod.name()) && !pod.down()));
-        return Stream.concat(
-                        byVote.get(false).stream(), byVote.get(true).stream().limit(1))
-                .toList();
+        List<RollPod> candidates = new ArrayList<>(byVote.get(false));
+        byVote.get(true).stream().findFirst().ifPresent(candidates::add);
+        List<RollPod> chosen = new ArrayList<>();
+        for (RollPod pod : candidates) {
+            if (holds.ofEviction(pod).isEmpty()) {
+                chosen.add(pod);
+                holds.countAsGone(pod);
+            }
+        }
+        return chosen;
     }
 
     private List<Drain> replacements() {

@@ -1,6 +1,8 @@
 package io.ringrift.operator.observation;
 
 import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStateRunning;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -161,6 +163,17 @@ public record PodObservation(
                 .or(() -> Optional.ofNullable(pod.getSpec())
                         .map(PodSpec::getNodeName)
                         .map(node -> "node " + node + silence));
+    }
+
+    /** When the agent's container began to run, by its node's clock; empty unless it runs. */
+    public static Optional<Instant> agentStart(Pod pod) {
+        return PodTrouble.containers(pod)
+                .filter(container -> PodAgent.CONTAINER.equals(container.getName()))
+                .findFirst()
+                .map(ContainerStatus::getState)
+                .map(ContainerState::getRunning)
+                .map(ContainerStateRunning::getStartedAt)
+                .map(Instant::parse);
     }
 
     /** A pod of which the kubelet has told nothing yet has run nothing. */

@@ -1,6 +1,7 @@
 package io.ringrift.operator.podupdate;
 
 import io.ringrift.operator.podupdate.PodHold.Kind;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,11 +17,22 @@ public final class PodHolds {
     private final RollView view;
 
     /** Found once, because Bully may have a thousand electors, and a roll asks about each of them. */
-    private final List<String> notWorking;
+    private final Set<String> notWorking = new LinkedHashSet<>();
+
+    private final Set<String> absentMembers = new LinkedHashSet<>();
 
     public PodHolds(RollView view) {
         this.view = view;
-        notWorking = electors(view).filter(elector -> !works(view, elector)).toList();
+        electors(view).filter(elector -> !works(view, elector)).forEach(notWorking::add);
+        view.members().stream().filter(member -> !answers(view, member)).forEach(absentMembers::add);
+    }
+
+    /** Makes later answers allow for a pod that has been chosen for eviction. */
+    public void countAsGone(RollPod pod) {
+        absentMembers.add(pod.name());
+        if (view.electors().contains(pod.name())) {
+            notWorking.add(pod.name());
+        }
     }
 
     /** A pod that is down is of no use to the majority, and must not keep its node. */
@@ -67,16 +79,21 @@ public final class PodHolds {
     }
 
     public Optional<PodHold> majority(RollPod pod) {
-        if (!view.electors().contains(pod.name())) {
-            return Optional.empty();
+        Optional<String> danger = Optional.empty();
+        if (view.raft() && view.electors().contains(pod.name())) {
+            if (view.standings().isEmpty()) {
+                return Optional.of(VOTERS_NOT_ASKED);
+            }
+            danger = dangerToRaft(pod, others(notWorking.stream(), pod));
         }
-        if (view.raft() && view.standings().isEmpty()) {
-            return Optional.of(VOTERS_NOT_ASKED);
+        if (danger.isEmpty() && view.needsMembers()) {
+            danger = dangerToMembers(pod);
         }
-        List<String> lacking = notWorking.stream()
-                .filter(elector -> !elector.equals(pod.name()))
-                .toList();
-        return (view.raft() ? dangerToRaft(pod, lacking) : dangerToBully(pod, lacking)).map(Kind.MAJORITY::because);
+        return danger.map(Kind.MAJORITY::because);
+    }
+
+    private static List<String> others(Stream<String> members, RollPod pod) {
+        return members.filter(member -> !member.equals(pod.name())).toList();
     }
 
     private Optional<String> dangerToRaft(RollPod pod, List<String> lacking) {
@@ -99,12 +116,27 @@ public final class PodHolds {
                 : Optional.of(endangered(pod, lacking, "keep up with Raft's leader"));
     }
 
-    private Optional<String> dangerToBully(RollPod pod, List<String> lacking) {
-        int electors = view.electors().size();
-        // Two have no majority without either: the best that can be had is that the other one is well.
-        int needed = electors < 3 ? electors - 1 : electors / 2 + 1;
-        boolean enough = electors - 1 - lacking.size() >= needed;
-        return pod.down() || enough ? Optional.empty() : Optional.of(endangered(pod, lacking, "answer"));
+    Optional<String> dangerToMembers(RollPod pod) {
+        List<String> absent = others(absentMembers.stream(), pod);
+        int members = view.members().size();
+        // Two have no majority without either. An agent that starts alone hears every member, and does not abstain.
+        if (pod.down() || (absent.isEmpty() && (members < 3 || !view.pace().isQuick()))) {
+            return Optional.empty();
+        }
+        int spare = members - 1 - absent.size() - (members / 2 + 1);
+        if (spare < 0) {
+            return Optional.of(endangered(pod, absent, "answer"));
+        }
+        List<String> abstaining =
+                others(view.majorities().justStarted().stream().filter(member -> !absentMembers.contains(member)), pod);
+        return abstaining.size() > spare
+                ? Optional.of(endangered(pod, abstaining.stream().sorted().toList(), "take part in elections yet"))
+                : Optional.empty();
+    }
+
+    private static boolean answers(RollView view, String member) {
+        RollPod pod = view.pods().get(member);
+        return pod != null && !pod.leaving() && pod.answers();
     }
 
     private static String endangered(RollPod pod, List<String> lacking, String whatTheyFailTo) {
@@ -120,10 +152,7 @@ public final class PodHolds {
 
     /** Counts in an election, whether or not the workload beside it is ready. */
     static boolean works(RollView view, String elector) {
-        RollPod pod = view.pods().get(elector);
-        return pod != null
-                && !pod.leaving()
-                && pod.answers()
+        return answers(view, elector)
                 && !view.isCutOff(elector)
                 && (!view.raft()
                         || view.standings()

@@ -2,10 +2,12 @@ package io.ringrift.operator.podupdate;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Decides which pod makes way for the new template next.
@@ -15,19 +17,21 @@ import java.util.function.Predicate;
  * where the others alone could not elect: with Raft a majority without it has to have caught up, for a pod takes an emptyDir
  * with it, and what was acknowledged has to lie on a majority.
  *
+ * <p>With {@code maxUnavailable}, {@link QuickRoll} takes over once one new pod is available.
+ *
  * <p>If there is a work queue, its {@link WorkGate} comes before that order: idle pods go before busy ones.
  *
  * <p>Pods that never worked protect nothing and wait for nobody: they all go at once. They may need each other to become ready, so that one
  * by one none ever would.
  */
 public final class RollPlanner {
-    /** A pod that is ready for a shorter time may still turn out to be broken. */
-    static final Duration MIN_READY = Duration.ofSeconds(10);
+    /** No event tells that a voter has caught up. */
+    private static final Duration MAJORITY_RECHECK = Duration.ofSeconds(10);
 
     /** After that the leader is evicted all the same: it hands over when it is told to end, too. */
     static final Duration HAND_OVER = Duration.ofSeconds(15);
 
-    private static final String OUTDATED = "its template is outdated";
+    static final String OUTDATED = "its template is outdated";
 
     private RollPlanner() {}
 
@@ -54,18 +58,31 @@ public final class RollPlanner {
         if (!worthless.isEmpty() && !view.paused()) {
             return new RollStep.Evict(worthless, OUTDATED);
         }
-        Optional<RollPod> next = view.outdated().stream()
+        if (view.held().isPresent()) {
+            return waitFor(view.held().get());
+        }
+        List<RollPod> queue = view.outdated().stream()
                 .filter(pod -> !pod.leaving())
-                .min(Comparator.comparing(view::holdsOnlyCopy)
+                .sorted(Comparator.comparing(view::holdsOnlyCopy)
                         // No other voter could go before it.
                         .thenComparing(pod -> !view.isCutOff(pod.name()))
-                        .thenComparing(pod -> view.work().of(pod.name()).rank())
-                        .thenComparing(order(view)));
-        return PodHolds.pause(view)
-                .map(pause -> waitFor(pause.reason()))
-                .or(() -> unsettled(view, now))
-                .or(() -> next.map(pod -> makeWay(view, pod, OUTDATED, now)))
-                .orElseGet(() -> waitFor("the last outdated pod is terminating"));
+                        .thenComparing(pod -> rank(view, pod))
+                        .thenComparing(order(view)))
+                .toList();
+        var availability = new Availability(view, now);
+        if (queue.isEmpty()) {
+            return availability.unsettled().orElseGet(() -> waitFor("the last outdated pod is terminating"));
+        }
+        if (view.pace().isQuick() && view.members().stream().anyMatch(availability::isUpdated)) {
+            return new QuickRoll(view, now).next(queue);
+        }
+        return availability.unsettled().orElseGet(() -> makeWay(view, queue.getFirst(), OUTDATED, now));
+    }
+
+    /** A leader never waits behind a pod that is not cordoned, because its own cordon may be what prevents that. */
+    private static WorkGate.Rank rank(RollView view, RollPod pod) {
+        WorkGate.Rank rank = view.work().of(pod.name()).rank();
+        return view.goesLast(pod.name()) ? Collections.max(List.of(rank, WorkGate.Rank.FINISHING)) : rank;
     }
 
     /** A voter that could run where no other does goes as carefully as one with an old template, and only while all else rests. */
@@ -93,92 +110,65 @@ public final class RollPlanner {
 
     /** Whether every pod that has gone has come back for good. */
     public static boolean isSettled(RollView view, Instant now) {
-        return unsettled(view, now).isEmpty();
+        return new Availability(view, now).unsettled().isEmpty();
+    }
+
+    /** When a quick roll gets room for another pod, which no event tells. */
+    public static Optional<Duration> recheck(RollView view, Instant now) {
+        return view.pace().isQuick() && !view.outdated().isEmpty()
+                ? new Availability(view, now).untilNextPod()
+                : Optional.empty();
     }
 
     /** The order in which pods go if work makes no difference. */
     public static Comparator<RollPod> order(RollView view) {
-        return Comparator.comparing(
-                RollPod::name,
-                order(
-                        view.members(),
-                        member -> view.pods().get(member).readySince().isPresent(),
-                        view.electors()::contains,
-                        view.leader()));
+        return Comparator.comparing(RollPod::name, memberOrder(view));
     }
 
-    /** Members in the order in which they are missed least. */
-    public static Comparator<String> order(
-            List<String> members, Predicate<String> ready, Predicate<String> elects, Optional<String> leader) {
-        return Comparator.<String, Boolean>comparing(ready::test)
-                .thenComparing(elects::test)
-                .thenComparing(member -> leader.filter(member::equals).isPresent())
-                .thenComparing(members::indexOf, Comparator.reverseOrder());
-    }
-
-    /** Why no other pod may go yet: one that has gone has not come back for good. */
-    private static Optional<RollStep> unsettled(RollView view, Instant now) {
-        return view.members().stream()
-                .filter(member -> !view.stranded().contains(member))
-                .flatMap(member ->
-                        unsettled(member, Optional.ofNullable(view.pods().get(member)), now).stream())
-                .findFirst();
-    }
-
-    private static Optional<RollStep> unsettled(String member, Optional<RollPod> found, Instant now) {
-        if (found.isEmpty()) {
-            return Optional.of(waitFor(member + " has no pod yet"));
-        }
-        RollPod pod = found.get();
-        if (pod.leaving()) {
-            return Optional.of(waitFor(member + " is terminating"));
-        }
-        if (pod.outdated()) {
-            return Optional.empty();
-        }
-        if (pod.readySince().isEmpty()) {
-            return Optional.of(waitFor(member + " is not ready with the new template"));
-        }
-        Duration left = MIN_READY.minus(Duration.between(pod.readySince().get(), now));
-        if (left.isPositive()) {
-            return Optional.of(
-                    new RollStep.Wait("waiting for " + member + " to stay ready", Optional.of(atMostMinReady(left))));
-        }
-        return pod.answers() ? Optional.empty() : Optional.of(waitFor("the agent of " + member + " does not answer"));
-    }
-
-    /** The node's clock may be ahead of ours. */
-    private static Duration atMostMinReady(Duration left) {
-        return left.compareTo(MIN_READY) > 0 ? MIN_READY : left;
+    /** Voters go one by one, so a quick roll starts on them early. Otherwise those that are missed least go first. */
+    public static Comparator<String> memberOrder(RollView view) {
+        Predicate<String> late = view.isPastFirstPod()
+                ? member -> view.leads(member) || view.votes(member) != view.isReady(member)
+                : view.electors()::contains;
+        return Comparator.comparing(view::isReady)
+                .thenComparing(late::test)
+                .thenComparing(view::leads)
+                .thenComparing(view.members()::indexOf, Comparator.reverseOrder());
     }
 
     private static RollStep makeWay(RollView view, RollPod pod, String why, Instant now) {
         Optional<PodHold> hold = new PodHolds(view).ofReplacement(pod);
         if (hold.isPresent()) {
-            String reason = hold.get().reason();
-            return switch (hold.get().kind()) {
-                case JOB, TURN -> new RollStep.AwaitWork(pod, reason);
-                case MAJORITY ->
-                    hold.get().equals(PodHolds.VOTERS_NOT_ASKED)
-                            ? new RollStep.AskVoters()
-                            : new RollStep.Wait(reason, Optional.of(MIN_READY));
-                default -> waitFor(reason);
-            };
+            return heldBy(hold.get(), pod);
         }
-        boolean leads = view.leader().filter(pod.name()::equals).isPresent();
-        return view.raft()
-                        && leads
-                        && view.electors().contains(pod.name())
-                        && view.electors().size() > 1
-                ? handOver(view, pod, why, now)
-                : new RollStep.Evict(List.of(pod), why);
+        return view.leads(pod.name()) ? replaceLeader(view, pod, why, now) : new RollStep.Evict(List.of(pod), why);
     }
 
-    private static RollStep handOver(RollView view, RollPod leader, String why, Instant now) {
+    static RollStep heldBy(PodHold hold, RollPod pod) {
+        return switch (hold.kind()) {
+            case JOB, TURN -> new RollStep.AwaitWork(pod, hold.reason());
+            case MAJORITY ->
+                hold.equals(PodHolds.VOTERS_NOT_ASKED)
+                        ? new RollStep.AskVoters()
+                        : new RollStep.Wait(hold.reason(), Optional.of(MAJORITY_RECHECK));
+            default -> waitFor(hold.reason());
+        };
+    }
+
+    /** Bully's leader hands over by itself when its pod is deleted. */
+    static RollStep replaceLeader(RollView view, RollPod leader, String why, Instant now) {
+        if (!view.raft() || !view.electors().contains(leader.name())) {
+            return new RollStep.Evict(List.of(leader), why);
+        }
+        return successors(view)
+                .min(Comparator.comparing(elector -> view.pods().get(elector).outdated()))
+                .map(successor -> handOver(view, leader, successor, why, now))
+                .orElseGet(() -> new RollStep.Evict(List.of(leader), why));
+    }
+
+    static RollStep handOver(RollView view, RollPod leader, String successor, String why, Instant now) {
         if (view.handOverAsked().isEmpty()) {
-            return successor(view, leader)
-                    .<RollStep>map(successor -> new RollStep.HandOver(leader, successor))
-                    .orElseGet(() -> new RollStep.Evict(List.of(leader), why));
+            return new RollStep.HandOver(leader, successor);
         }
         Duration left = HAND_OVER.minus(Duration.between(view.handOverAsked().get(), now));
         return left.isPositive()
@@ -186,15 +176,12 @@ public final class RollPlanner {
                 : new RollStep.Evict(List.of(leader), why);
     }
 
-    private static Optional<String> successor(RollView view, RollPod leader) {
-        return PodHolds.electors(view)
-                .filter(elector -> !elector.equals(leader.name()) && PodHolds.works(view, elector))
-                .min(Comparator.<String, Boolean>comparing(
-                                elector -> view.pods().get(elector).outdated())
-                        .thenComparing(view.members()::indexOf));
+    /** The other members that could lead, in the order of their ordinals. */
+    static Stream<String> successors(RollView view) {
+        return PodHolds.electors(view).filter(elector -> !view.leads(elector) && PodHolds.works(view, elector));
     }
 
-    private static RollStep waitFor(String reason) {
+    static RollStep waitFor(String reason) {
         return new RollStep.Wait(reason, Optional.empty());
     }
 }

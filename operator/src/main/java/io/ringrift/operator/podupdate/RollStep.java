@@ -28,11 +28,11 @@ public sealed interface RollStep {
     /** Ask the voters for their {@link Standings} first, then decide again. */
     record AskVoters() implements RollStep {}
 
-    /** Have the leader give up its leadership in favour of another voter. */
+    /** Have the leader give up its leadership in favour of another elector. */
     record HandOver(RollPod leader, String successor) implements RollStep {}
 
     /**
-     * Evict those very pods; their successors are made from the present template.
+     * Evict those very pods, up to the first that is refused; their successors are made from the present template.
      *
      * @param why as a clause that is true of each of them
      */

@@ -63,7 +63,9 @@ public record RollView(
         WorkGate work,
         Set<String> foreign,
         Optional<String> restoring,
-        Map<String, PodHold> kept)
+        Map<String, PodHold> kept,
+        Majorities majorities,
+        RollPace pace)
         implements RollViewBuilder.With {
     public RollView {
         members = List.copyOf(members);
@@ -128,7 +130,9 @@ public record RollView(
                         .map(pod -> pod.getMetadata().getName())
                         .filter(model.members()::contains)
                         .min(String::compareTo),
-                Map.of());
+                Map.of(),
+                Majorities.ELECTORS_ONLY,
+                RollPace.of(model.spec()));
     }
 
     /** The pod may have been read later than {@code seen}, whose reply is then that of the pod it has replaced. */
@@ -147,6 +151,37 @@ public record RollView(
     /** The pod of the member that leads. */
     public Optional<RollPod> leaderPod() {
         return leader.map(pods::get);
+    }
+
+    public boolean leads(String member) {
+        return leader.equals(Optional.of(member));
+    }
+
+    /** Whether the member has a vote in Raft, even if that only runs in the shadow. */
+    public boolean votes(String member) {
+        return majorities.voters().contains(member) || (raft && electors.contains(member));
+    }
+
+    public boolean isReady(String member) {
+        return pods.containsKey(member) && pods.get(member).readySince().isPresent();
+    }
+
+    /** Whether a leader needs a majority of all members. */
+    public boolean needsMembers() {
+        return !raft || majorities.ofMembers();
+    }
+
+    /** Whether a quick roll has a ready pod of the new template, so that several are about to follow. */
+    public boolean isPastFirstPod() {
+        return pace.isQuick() && pods.values().stream().anyMatch(pod -> !pod.outdated() && isReady(pod.name()));
+    }
+
+    /** A quick roll keeps even an idle leader to the end, so that its successor need not be replaced too. */
+    public boolean goesLast(String member) {
+        return pace.isQuick()
+                && leads(member)
+                && isReady(member)
+                && pods.get(member).outdated();
     }
 
     /** Whether the replicated state would be lost with that pod, so that it is never evicted. */

@@ -5,6 +5,7 @@ import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.PlacementStatus;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.budget.Electorates;
 import io.ringrift.operator.disruption.DisruptionPlan;
 import io.ringrift.operator.disruption.DisruptionPlanner;
 import io.ringrift.operator.disruption.DisruptionView;
@@ -77,9 +78,9 @@ record PodActor(
         Optional<Obstacle> unpatched =
                 patcher.patch(model.namespace(), due).or(() -> ours ? claims.patch(model, pods) : Optional.empty());
 
-        Optional<Placement> placement = Optional.of(plan.budget().electorate().electors())
-                .filter(any -> plan.pods().raft())
-                .map(voters -> voterMoves.locate(voters, observed.seen()));
+        Optional<Placement> placement = plan.pods().raft()
+                ? Optional.of(voterMoves.locate(Electorates.voters(model, observed.seen()), observed.seen()))
+                : Optional.empty();
         RingRiftClusterStatus recorded = observed.cluster().knownStatus();
         Optional<VoterMoves.Proposal> misplaced = placement
                 .filter(any -> ours)

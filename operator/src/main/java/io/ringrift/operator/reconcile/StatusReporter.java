@@ -102,7 +102,11 @@ final class StatusReporter {
         status = RolledOutCondition.addTo(status, facts, observed.model(), observed.pods());
         status = QueueConditions.addTo(status, recorded, outcome.pods().get().planned(), observed.now());
         var pods = new MemberPods(
-                observed.model(), observed.pods(), outcome.pods().get().planned(), observed.foreign());
+                observed.model(),
+                observed.pods(),
+                outcome.pods().get().planned(),
+                observed.foreign(),
+                plan.suspension());
         status = new ClusterHealth(recorded, status, observed.foreign(), observed.now())
                 .judge(
                         pods.at(observed.now()),

@@ -20,7 +20,7 @@ public record Step(int value, boolean percent) {
     }
 
     /** How many of {@code members}; a share is rounded up, so that it is never nobody. */
-    int of(int members) {
+    public int of(int members) {
         int wanted = percent ? (members * value + 99) / 100 : value;
         return Math.min(wanted, members);
     }

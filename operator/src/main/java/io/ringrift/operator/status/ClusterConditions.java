@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.api.Phase;
+import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.observation.AgentReport;
@@ -221,7 +222,7 @@ final class ClusterConditions {
             conditions.put(
                     PROGRESSING, true, phase.word(), sentence(facts.decision().message()));
         } else if (facts.roll().underWay()) {
-            conditions.put(PROGRESSING, true, "RollingPods", facts.roll().sentence());
+            conditions.put(PROGRESSING, true, "RollingPods", facts.roll().sentence() + adviceForLongRoll());
         } else if (facts.roll().scaleIn().isPresent()) {
             conditions.put(PROGRESSING, true, "ScalingIn", facts.roll().sentence());
         } else if (blocked || pending.isEmpty()) {
@@ -366,10 +367,23 @@ final class ClusterConditions {
         return couldBe ? " If pods are unready on purpose, such as standbys, set spec.awaitReadiness: false." : "";
     }
 
+    /** The field speeds up neither the first pod nor the voters, which go last without it. */
+    private String adviceForLongRoll() {
+        RingRiftClusterSpec spec = facts.cluster().getSpec();
+        RollProgress roll = facts.roll();
+        boolean wouldHelp = spec.workloadRef() == null
+                && spec.knownUpdateStrategy().maxUnavailable() == null
+                && roll.updated() > 1
+                && roll.total() - roll.updated() > facts.cluster().voterNames().size();
+        return wouldHelp
+                ? " To replace several pods at once, set spec.updateStrategy.maxUnavailable, such as 25%."
+                : "";
+    }
+
     private void podsUpdated() {
         RollProgress roll = facts.roll();
         if (roll.underWay()) {
-            conditions.put(PODS_UPDATED, false, "Rolling", roll.sentence() + adviceForStandbys());
+            conditions.put(PODS_UPDATED, false, "Rolling", roll.sentence() + adviceForStandbys() + adviceForLongRoll());
         } else if (roll.scaleIn().isPresent()) {
             conditions.put(PODS_UPDATED, false, "ScalingIn", roll.sentence());
         } else if (seen.podCount() == 0 && !facts.isScaledToZero()) {

@@ -3,11 +3,13 @@ package io.ringrift.operator.status;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ManagedFieldsEntry;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.ringrift.operator.api.HistoryEntry;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutStatus;
 import io.ringrift.operator.api.Summary;
+import io.ringrift.operator.api.SuspensionStatus;
 import io.ringrift.operator.kube.ObjectApplier;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.status.Health.Pods;
@@ -15,11 +17,13 @@ import io.ringrift.operator.status.Health.State;
 import io.ringrift.operator.storage.VolumeReport;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Decides which of a cluster's troubles fail the current release. A failed stage stands until a retry succeeds, and must
@@ -52,11 +56,12 @@ public record ClusterHealth(
                 : new Health(health.state(), health.reason(), health.message(), State.FAILED);
     }
 
-    /** Returns when a failed stage stops failing releases, which no event tells. */
+    /** Returns when a failed stage stops failing releases, or blocked pods begin to, which no event tells. */
     public static Optional<Duration> recheck(RingRiftClusterStatus reported, Instant now) {
-        return stalledByStage(reported)
-                .map(stalled -> Duration.between(now, since(stalled).plus(RELEASE_TIMEOUT)))
-                .filter(Duration::isPositive);
+        return Stream.concat(stalledByStage(reported).map(ClusterHealth::since).stream(), loweredAt(reported))
+                .map(time -> Duration.between(now, time.plus(RELEASE_TIMEOUT)))
+                .filter(Duration::isPositive)
+                .min(Comparator.naturalOrder());
     }
 
     /** RolledOut names the failure neither during the rollback nor during a retry. */
@@ -98,12 +103,17 @@ public record ClusterHealth(
     }
 
     private boolean lowersStage() {
-        return status.phase() == Phase.ROLLING_BACK
-                || status.history().stream()
-                        .limit(1)
-                        .anyMatch(last -> last.from() != null
-                                && last.stage() < last.from()
-                                && isRecent(Instant.parse(last.finished())));
+        return status.phase() == Phase.ROLLING_BACK || loweredAt(status).anyMatch(this::isRecent);
+    }
+
+    /** A mode that switches Raft off is a rollback too, but leaves no entry in the history. */
+    private static Stream<Instant> loweredAt(RingRiftClusterStatus status) {
+        Stream<String> lowered = status.history().stream()
+                .limit(1)
+                .filter(last -> last.from() != null && last.stage() < last.from())
+                .map(HistoryEntry::finished);
+        return Stream.concat(lowered, Stream.ofNullable(status.suspension()).map(SuspensionStatus::since))
+                .map(Instant::parse);
     }
 
     private boolean isRecent(Instant time) {

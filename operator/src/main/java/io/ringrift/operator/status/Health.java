@@ -72,7 +72,7 @@ public record Health(State state, String reason, String message, State column) {
         BUSY,
         /** The rest waits for a pause, a stage, a suspended state or the StatefulSet's owner. */
         HELD,
-        /** The only voter holds the state in an emptyDir, and only a person can replace it. */
+        /** Outdated pods hold the state in emptyDirs, and only a person can end that wait. */
         BLOCKED,
         /** One of the desired template is broken or refused, and none of it is ready. */
         BROKEN

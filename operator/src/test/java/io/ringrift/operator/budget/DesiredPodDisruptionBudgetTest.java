@@ -31,7 +31,7 @@ class DesiredPodDisruptionBudgetTest {
     @ParameterizedTest
     @CsvSource({"3,2", "5,3", "7,4"})
     void underRaftAMajorityOfTheVotersStaysAndTheOthersAreFree(int voters, int minAvailable) {
-        PodDisruptionBudgetSpec budget = budget("{stage: 3, replicas: 100, consensus: {voters: " + voters + "}}", 3);
+        PodDisruptionBudgetSpec budget = budget("{stage: 4, replicas: 100, consensus: {voters: " + voters + "}}", 4);
 
         assertThat(budget.getMinAvailable().getIntVal()).isEqualTo(minAvailable);
         assertThat(budget.getSelector().getMatchExpressions())

@@ -13,7 +13,6 @@ import io.ringrift.operator.observation.Reports;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,7 +27,7 @@ class ElectoratesTest {
 
     @Test
     void aVoterThatHasTheLogButNoVoteYetIsAbsent() {
-        var electorate = Electorates.of(Clusters.model("{stage: 4, replicas: 3}"), true, seen(), Set.of());
+        var electorate = Electorates.of(Clusters.model("{stage: 4, replicas: 3}"), true, seen(), String::compareTo);
         assertThat(electorate.absent()).containsExactly("demo-0");
     }
 
@@ -42,7 +41,7 @@ class ElectoratesTest {
     void theBudgetCountsOnlyVotersThatReachEachOther(String blocked, String selected, int stay) {
         for (String spec : List.of("{stage: 4, replicas: 3}", "{stage: 4, replicas: 3, storage: {size: 1Gi}}")) {
             var model = Clusters.model(spec);
-            var electorate = Electorates.of(model, true, Reports.blocked(blocked.split(" ")), Set.of());
+            var electorate = Electorates.of(model, true, Reports.blocked(blocked.split(" ")), String::compareTo);
             var budget = DesiredPodDisruptionBudget.spec(model.selector(), electorate)
                     .orElseThrow();
             assertThat(budget.getSelector().getMatchExpressions().getFirst().getValues())
@@ -62,7 +61,8 @@ class ElectoratesTest {
                 Reports.withRaft(healthy("demo-2", 1, "demo-1", 4), running));
         var model = Clusters.model("{stage: 4, replicas: 3, storage: {size: 1Gi}}");
 
-        var budget = DesiredPodDisruptionBudget.spec(model.selector(), Electorates.of(model, true, seen, Set.of()))
+        var budget = DesiredPodDisruptionBudget.spec(
+                        model.selector(), Electorates.of(model, true, seen, String::compareTo))
                 .orElseThrow();
 
         assertThat(budget.getSelector().getMatchExpressions().getFirst().getValues())
@@ -71,7 +71,8 @@ class ElectoratesTest {
     }
 
     private static List<String> electors(String spec) {
-        return Electorates.of(Clusters.model(spec), true, seen(), Set.of()).electors();
+        return Electorates.of(Clusters.model(spec), true, seen(), String::compareTo)
+                .electors();
     }
 
     private static ClusterObservation seen() {

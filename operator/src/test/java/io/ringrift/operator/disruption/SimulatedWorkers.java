@@ -9,6 +9,8 @@ import io.ringrift.operator.observation.BrokenLinks;
 import io.ringrift.operator.observation.Demand;
 import io.ringrift.operator.observation.HeldWork;
 import io.ringrift.operator.observation.QueueObservation;
+import io.ringrift.operator.podupdate.Majorities;
+import io.ringrift.operator.podupdate.RollPace;
 import io.ringrift.operator.podupdate.RollPlanner;
 import io.ringrift.operator.podupdate.RollPod;
 import io.ringrift.operator.podupdate.RollStep;
@@ -309,6 +311,8 @@ final class SimulatedWorkers {
         Map<String, Long> applied = voters.stream().collect(Collectors.toMap(voter -> voter, voter -> 1L));
         return RollViewBuilder.builder()
                 .kept(Map.of())
+                .majorities(Majorities.ELECTORS_ONLY)
+                .pace(RollPace.DEFAULT)
                 .members(members)
                 .pods(ofMembers)
                 .electors(voters)

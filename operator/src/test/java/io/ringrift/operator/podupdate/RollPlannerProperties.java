@@ -93,7 +93,9 @@ class RollPlannerProperties {
                     WorkGate.OPEN,
                     Set.of(),
                     Optional.empty(),
-                    Map.of());
+                    Map.of(),
+                    Majorities.ELECTORS_ONLY,
+                    RollPace.DEFAULT);
         }
 
         void misfortune() {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RollPlannerTest {
@@ -99,7 +100,7 @@ class RollPlannerTest {
                 new RollPod("demo-3", "uid", false, false, Optional.of(NOW.plusSeconds(3600)), true, true, true));
         assertThat(((RollStep.Wait) next()).recheck())
                 .as("a clock that is ahead")
-                .contains(RollPlanner.MIN_READY);
+                .contains(Duration.ofSeconds(10));
     }
 
     @Test
@@ -268,6 +269,56 @@ class RollPlannerTest {
     }
 
     @Test
+    void aQuickRollCountsAVoterAsGoneBeforeTheCacheShowsItsEviction() {
+        pods.put("demo-2", pods.get("demo-2").withUid("evicted"));
+        var memory = new RollMemory(Optional.empty(), Set.of(), Set.of("evicted"), false);
+
+        assertThat(quickly(memory.appliedTo(nineMembers(4)))).containsExactly("demo-7", "demo-6", "demo-5");
+    }
+
+    @Test
+    void aQuickRollRefillsEachSlotWhileOtherPodsStillStart() {
+        nineMembers(3);
+        pods.put("demo-7", pods.get("demo-8").withName("demo-7").withReadySince(Optional.empty()));
+        pods.put("demo-6", pods.get("demo-8").withName("demo-6").withReadySince(Optional.of(NOW.minusSeconds(4))));
+
+        assertThat(quickly(nineMembers(3))).containsExactly("demo-2");
+        assertThat(RollPlanner.recheck(nineMembers(3), NOW)).contains(Duration.ofSeconds(6));
+    }
+
+    @Test
+    void aQuickRollDoesNotCountOnAgentsThatStillAbstain() {
+        RollView view = nineMembers(9);
+
+        assertThat(quickly(view.withMajorities(new Majorities(true, voters, Set.of()))))
+                .hasSize(4);
+        assertThat(quickly(view.withMajorities(new Majorities(true, voters, Set.of("demo-8")))))
+                .hasSize(3);
+    }
+
+    @Test
+    void membersWithoutANodeUseUpTheLimitButDoNotStopTheRoll() {
+        RollView view = nineMembers(2).withStranded(Set.of("demo-6", "demo-7"));
+        pods.keySet().removeAll(view.stranded());
+
+        assertThat(quickly(view.withPods(pods))).containsExactly("demo-2");
+    }
+
+    /** The first pod, demo-8, has stayed ready. */
+    private RollView nineMembers(int maxUnavailable) {
+        members = IntStream.range(0, 9).mapToObj(ordinal -> "demo-" + ordinal).toList();
+        members.stream().filter(member -> !pods.containsKey(member)).forEach(this::old);
+        fresh("demo-8");
+        return view(Optional.of(new Standings(committed, applied, voters)))
+                .withPace(new RollPace(maxUnavailable, Duration.ofSeconds(10)));
+    }
+
+    private static List<String> quickly(RollView view) {
+        return ((RollStep.Evict) RollPlanner.next(view, NOW))
+                .pods().stream().map(RollPod::name).toList();
+    }
+
+    @Test
     void saysHowFarItIs() {
         fresh("demo-3");
         fresh("demo-2");
@@ -336,7 +387,9 @@ class RollPlannerTest {
                 WorkGate.OPEN,
                 Set.of(),
                 Optional.empty(),
-                Map.of());
+                Map.of(),
+                Majorities.ELECTORS_ONLY,
+                RollPace.DEFAULT);
     }
 
     private void old(String member) {

@@ -22,13 +22,15 @@ import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 
 /**
- * Random edits of stage, modes, template, image and replicas, also refused and undone ones and images that do not start.
+ * Random edits of stage, modes, template, image, replicas and update strategy, also refused and undone ones and images that do not start.
  * Drains, a pool, jobs, operator restarts and a silent Prometheus come on top, on our StatefulSet or an adopted one.
  * Its owner deploys releases, sets partitions and loses the annotation.
  */
 class CrossFeatureProperties {
     private static final Duration FINISH_WITHIN = Duration.ofMinutes(2);
     private static final int STEPS = 120;
+    private static final List<String> STRATEGIES =
+            List.of("", "maxUnavailable: 1", "maxUnavailable: 50%", "maxUnavailable: 100%, minReadySeconds: 0");
     private static final QueryResults SILENT = new QueryResults(
             new QueryResults.Result(QueryResults.Outcome.ERROR, "Prometheus does not answer"),
             QueryResults.Result.UNSET);
@@ -65,6 +67,7 @@ class CrossFeatureProperties {
         private boolean typo;
         private boolean wrongImage;
         private boolean paused;
+        private String strategy = "";
 
         Run(Random random) {
             this.random = random;
@@ -188,7 +191,7 @@ class CrossFeatureProperties {
 
         private void disturb() {
             List<String> alive = operator.world.alive();
-            switch (random.nextInt(23)) {
+            switch (random.nextInt(25)) {
                 case 0, 1 -> stage = random.nextInt(5);
                 case 2 -> stage = 4;
                 case 3 -> bully = !bully && random.nextBoolean();
@@ -213,6 +216,7 @@ class CrossFeatureProperties {
                 case 17 -> evictAsAStranger();
                 case 18 -> operator.stalled = true;
                 case 19, 20, 21 -> operator.world.adopted.ifPresent(this::editAsTheOwner);
+                case 22, 23 -> strategy = STRATEGIES.get(random.nextInt(STRATEGIES.size()));
                 default -> operator.restart();
             }
             // The only voter of a cluster without volumes is never replaced, so such a roll would not end.
@@ -254,8 +258,8 @@ class CrossFeatureProperties {
         private String spec() {
             String workload = adopted
                     ? "workloadRef: {name: demo}"
-                    : "work: {finishWithin: %ds, holdDrains: true}, template: {spec: {containers: [{name: w, image: w%d}]}}"
-                            .formatted(FINISH_WITHIN.toSeconds(), template);
+                    : "work: {finishWithin: %ds, holdDrains: true}, template: {spec: {containers: [{name: w, image: w%d}]}}, updateStrategy: {%s}"
+                            .formatted(FINISH_WITHIN.toSeconds(), template, strategy);
             return """
                     {stage: %d, replicas: %d, consensus: {shadow: %b%s}, agent: {image: "agent:%s"%s}%s,
                      rollout: {soak: 0s, verify: 1s, steps: ["100%%"]}, %s}

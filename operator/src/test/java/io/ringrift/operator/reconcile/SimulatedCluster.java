@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.readiness.Readiness;
 import io.ringrift.operator.api.ConsensusMode;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.model.PodAgent;
@@ -63,8 +64,19 @@ final class SimulatedCluster {
     Optional<SimulatedStatefulSet> adopted = Optional.empty();
     /** Kubelets before 1.32 do not restart a running sidecar for a new image. */
     boolean oldKubelets;
+
+    boolean oneNode;
     /** A webhook puts this before the agent's image of each new pod. */
     String mirror = "";
+
+    /** How long a workload takes to turn ready. Its agent answers before that. */
+    Duration startup = Duration.ZERO;
+
+    /** Workloads with these images fail their readiness probe. */
+    final Set<String> unreadyImages = new HashSet<>();
+
+    /** The member that leadership was last handed to. */
+    Optional<String> successor = Optional.empty();
 
     private final boolean volumes;
     final Map<String, Running> agents = new HashMap<>();
@@ -107,9 +119,7 @@ final class SimulatedCluster {
         });
         adopted.ifPresent(set -> set.control(this));
         replicate();
-        if (adopted.isPresent()) {
-            alive().forEach(member -> setReady(pods.get(member), isReady(member)));
-        }
+        alive().forEach(member -> setReady(pods.get(member), adopted.isPresent() ? isReady(member) : runs(member)));
         if (queueIsOn()) {
             jobs.values().removeIf(job -> !job.ends().isAfter(now));
             heldWhenStopped = held();
@@ -216,6 +226,7 @@ final class SimulatedCluster {
     }
 
     void assertMajorityWithout(String member) {
+        assertMembersElectWithout(member);
         List<String> voters =
                 queueIsOn() && runsRaft(member) ? agents.get(member).voters() : List.of();
         if (voters.size() >= 3 && voters.contains(member)) {
@@ -224,6 +235,40 @@ final class SimulatedCluster {
                     .filteredOn(voter -> !voter.equals(member) && runsRaft(voter) && logs.contains(voter))
                     .hasSizeGreaterThan(voters.size() / 2);
         }
+    }
+
+    /** Unless all agents run the mode raft, a leader needs the promises of most members. */
+    private void assertMembersElectWithout(String member) {
+        int members = workload.map(set -> set.getSpec().getReplicas()).orElse(0);
+        boolean needed =
+                agents.values().stream().anyMatch(agent -> agent.modes().consensus() != ConsensusMode.RAFT);
+        if (needed && members >= 3 && runs(member)) {
+            assertThat(running().size())
+                    .as("%s goes, and only %s of %d members run", member, running(), members)
+                    .isNotEqualTo(members / 2 + 1);
+        }
+    }
+
+    /** Whether Kubernetes sends requests to the pod, and counts it in a budget. */
+    boolean serves(String member) {
+        return isAlive(member) && Readiness.isPodReady(pods.get(member));
+    }
+
+    List<String> serving() {
+        return pods.keySet().stream().filter(this::serves).toList();
+    }
+
+    private boolean isWorkloadReady(Pod pod) {
+        return !now.isBefore(Instant.parse(pod.getStatus().getStartTime()).plus(startup))
+                && pod.getSpec().getContainers().stream()
+                        .map(Container::getImage)
+                        .noneMatch(unreadyImages::contains);
+    }
+
+    private Optional<String> leaderAmong(List<String> candidates) {
+        return successor
+                .filter(candidates::contains)
+                .or(() -> candidates.stream().findFirst());
     }
 
     boolean isWanted(String member) {
@@ -283,7 +328,7 @@ final class SimulatedCluster {
     private Optional<String> raftLeader() {
         List<String> running =
                 group.stream().filter(this::runsPeer).filter(logs::contains).toList();
-        return running.stream().findFirst().filter(any -> 2 * running.size() > group.size());
+        return leaderAmong(running).filter(any -> 2 * running.size() > group.size());
     }
 
     boolean queueIsOn() {
@@ -335,7 +380,7 @@ final class SimulatedCluster {
         }
         Modes modes = agent.modes();
         boolean byRaft = modes.consensus() != ConsensusMode.BULLY && queueIsOn();
-        String leader = byRaft ? raftLeader().orElseThrow() : running().getFirst();
+        String leader = (byRaft ? raftLeader() : leaderAmong(running())).orElseThrow();
         Map<String, String> view = running().stream().collect(Collectors.toMap(pod -> pod, pod -> "ALIVE"));
         return Optional.of(Reports.of(member, agent.generation(), leader, 7, view)
                 .with()
@@ -382,7 +427,7 @@ final class SimulatedCluster {
                 .addToLabels("statefulset.kubernetes.io/pod-name", name)
                 .endMetadata()
                 .withNewSpecLike(template.getSpec())
-                .withNodeName("node-" + name)
+                .withNodeName(oneNode ? "node" : "node-" + name)
                 .endSpec()
                 .withNewStatus()
                 .withPodIP("10.0.0.1")
@@ -422,7 +467,7 @@ final class SimulatedCluster {
     }
 
     private void setReady(Pod pod, boolean isReady) {
-        String ready = isReady ? "True" : "False";
+        String ready = isReady && isWorkloadReady(pod) ? "True" : "False";
         if (pod.getStatus().getConditions().stream().noneMatch(condition -> ready.equals(condition.getStatus()))) {
             pod.getStatus()
                     .setConditions(List.of(new PodConditionBuilder()

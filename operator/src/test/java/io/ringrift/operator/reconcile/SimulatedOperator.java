@@ -3,7 +3,6 @@ package io.ringrift.operator.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Condition;
-import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetStatusBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -37,11 +36,16 @@ import io.ringrift.operator.podupdate.RollPod;
 import io.ringrift.operator.podupdate.RollStep;
 import io.ringrift.operator.rollout.QueryResults;
 import io.ringrift.operator.rollout.Setting;
+import io.ringrift.operator.status.ClusterHealth;
 import io.ringrift.operator.status.Facts;
+import io.ringrift.operator.status.Health;
 import io.ringrift.operator.status.QueueConditions;
 import io.ringrift.operator.status.RefusedSpec;
+import io.ringrift.operator.status.RolledOutCondition;
 import io.ringrift.operator.status.StatusReport;
 import io.ringrift.operator.status.Transitions;
+import io.ringrift.operator.status.pods.MemberPods;
+import io.ringrift.operator.storage.VolumeReport;
 import io.ringrift.operator.validation.AcceptedSpec;
 import io.ringrift.operator.work.WorkProtection;
 import io.ringrift.operator.workload.DesiredStatefulSet;
@@ -54,6 +58,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -77,6 +82,12 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
 
     /** Raft takes another step before the agents hear what was decided. */
     boolean slow;
+
+    /** Without this, a leader is evicted as if its handover had timed out. */
+    boolean handsOver;
+
+    /** What deployment tools would be told after the last step. */
+    Supplier<Health> health;
 
     private boolean watching;
 
@@ -158,12 +169,12 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
             applyWorkload(model);
         }
         if (asked) {
-            // A handover takes no time here.
+            Optional<Instant> handOverAsked = handsOver ? Optional.empty() : Optional.of(Instant.EPOCH);
             DisruptionView view = plan.disruptions()
                     .with()
                     .model(plan.disruptions().model().with(world.workload))
                     .pods(List.copyOf(world.pods.values()))
-                    .memory(new RollMemory(Optional.of(Instant.EPOCH), Set.of(), Set.of(), stalled))
+                    .memory(new RollMemory(handOverAsked, Set.of(), Set.of(), stalled))
                     .mountsExist(true)
                     .build();
             DisruptionPlan planned = DisruptionPlanner.plan(view, roll -> world.standings());
@@ -176,19 +187,26 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
 
     /** Evicts as the API server does, and returns whether the budget has allowed it. */
     boolean evict(String member) {
-        Pod pod = world.pods.get(member);
-        boolean refused = budget.filter(known -> OtherBudgets.selects(known, pod))
-                .filter(known -> world.runs(member)
-                        || !"AlwaysAllow".equals(known.getSpec().getUnhealthyPodEvictionPolicy()))
-                .filter(known -> world.running().stream()
-                                .filter(other -> OtherBudgets.selects(known, world.pods.get(other)))
-                                .count()
-                        <= known.getSpec().getMinAvailable().getIntVal())
-                .isPresent();
-        if (!refused) {
-            remove(member);
+        if (!mayEvict(member)) {
+            return false;
         }
-        return !refused;
+        world.assertMajorityWithout(member);
+        remove(member);
+        return true;
+    }
+
+    boolean mayEvict(String member) {
+        if (budget.isEmpty() || !OtherBudgets.selects(budget.get(), world.pods.get(member))) {
+            return true;
+        }
+        long healthy = world.serving().stream()
+                .filter(other -> OtherBudgets.selects(budget.get(), world.pods.get(other)))
+                .count();
+        int needed = budget.get().getSpec().getMinAvailable().getIntVal();
+        return world.serves(member)
+                ? healthy > needed
+                : healthy >= needed
+                        || "AlwaysAllow".equals(budget.get().getSpec().getUnhealthyPodEvictionPolicy());
     }
 
     /** The budget can be turned off, so the operator must not rely on it. */
@@ -323,7 +341,13 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
     public void roll(RollStep step) {
         stalled &= step instanceof RollStep.Wait;
         if (step instanceof RollStep.Evict evict) {
-            evict.pods().forEach(pod -> evictAsPlanned(pod.name()));
+            for (RollPod pod : evict.pods()) {
+                if (!evictAsPlanned(pod.name())) {
+                    return;
+                }
+            }
+        } else if (step instanceof RollStep.HandOver handOver) {
+            world.successor = Optional.of(handOver.successor());
         }
     }
 
@@ -368,6 +392,21 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
                 Optional.empty(),
                 world.now);
         RingRiftClusterStatus reported = QueueConditions.addTo(StatusReport.of(facts), recorded, planned, world.now);
+        health = () -> new ClusterHealth(
+                        recorded,
+                        RolledOutCondition.addTo(reported, facts, observed.model(), observed.pods()),
+                        observed.foreign(),
+                        world.now)
+                .judge(
+                        new MemberPods(
+                                        observed.model(),
+                                        observed.pods(),
+                                        planned,
+                                        observed.foreign(),
+                                        plan.suspension())
+                                .at(world.now),
+                        List.of(),
+                        VolumeReport.CURRENT);
         record(RefusedSpec.addTo(reported, recorded, observed.accepted().problems(), world.now));
     }
 }

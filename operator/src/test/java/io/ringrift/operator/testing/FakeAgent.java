@@ -210,7 +210,8 @@ public final class FakeAgent implements AutoCloseable {
             case "GET /status" -> FakeAnswers.ok(request, status());
             case "GET /events" -> follow(request.response());
             case "GET /raft/status" -> FakeAnswers.ok(request, raftStatus());
-            case "POST /raft/transfer" -> request.body().onSuccess(body -> handOver(request, body));
+            case "POST /raft/transfer", "POST /leader/transfer" ->
+                request.body().onSuccess(body -> handOver(request, body));
             case "POST /drain" -> drain(request);
             case "PUT /config" -> request.body().onSuccess(body -> configure(request, body));
             default -> {
@@ -306,7 +307,10 @@ public final class FakeAgent implements AutoCloseable {
     private void handOver(HttpServerRequest request, Buffer body) {
         if (mayChange(request)) {
             successor = Optional.of(body.toJsonObject().getString("to"));
-            FakeAnswers.ok(request, JsonObject.of("leader", successor.orElseThrow()));
+            JsonObject answer = request.path().startsWith("/raft/")
+                    ? new JsonObject()
+                    : leadership().putNull("address").put("is_self", false);
+            FakeAnswers.ok(request, answer.put("leader", successor.orElseThrow()));
         }
     }
 

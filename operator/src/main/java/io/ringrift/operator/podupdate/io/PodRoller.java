@@ -157,21 +157,29 @@ public final class PodRoller {
             case RollStep.AskVoters ask -> throw new IllegalArgumentException("The planner has not asked the voters");
             case RollStep.HandOver handOver -> {
                 asked.remember(handOver.leader().uid(), clock.instant());
-                news.accept(handOver(cluster, handOver));
+                news.accept(handOver(cluster, handOver, view.raft()));
                 yield new Outcome(
                         progress.doing("waiting for " + handOver.leader().name() + " to hand over leadership"),
                         Optional.of(Duration.ofSeconds(1)));
             }
-            case RollStep.Evict evict ->
-                evict.pods().stream()
-                        .limit(MOST_AT_ONCE)
-                        .map(pod -> evict(cluster, pod, evict.why(), view, progress, news))
-                        .toList()
-                        .getLast();
+            case RollStep.Evict evict -> {
+                List<RollPod> pods = evict.pods().stream().limit(MOST_AT_ONCE).toList();
+                for (RollPod pod : pods) {
+                    // An earlier eviction may just have been answered, which the choice of these pods did not allow
+                    // for.
+                    Optional<String> whyNot = evict(cluster, pod, evict.why(), view, progress, news);
+                    if (whyNot.isPresent()) {
+                        yield blocked(cluster, progress.doing(whyNot.get()), Optional.of(TRY_AGAIN));
+                    }
+                    blocked.forget(cluster.toString());
+                }
+                yield new Outcome(progress.doing(pods.getLast().name() + " was evicted"), Optional.empty());
+            }
         };
     }
 
-    private Outcome evict(
+    /** Returns why the pod was not evicted. */
+    private Optional<String> evict(
             ResourceID cluster,
             RollPod pod,
             String why,
@@ -192,16 +200,16 @@ public final class PodRoller {
                                     ? " (" + progress.updated() + " of " + progress.total() + " pods run the new one)."
                                     : ".")));
         };
-        return evictions
-                .evict(cluster, pod.name(), pod.uid(), evicted)
-                .map(whyNot -> blocked(cluster, progress.doing(whyNot), Optional.of(TRY_AGAIN)))
-                .orElseGet(() -> unblocked(cluster, progress.doing(pod.name() + " was evicted"), Optional.empty()));
+        return evictions.evict(cluster, pod.name(), pod.uid(), evicted);
     }
 
-    private Transition handOver(ResourceID cluster, RollStep.HandOver step) {
+    private Transition handOver(ResourceID cluster, RollStep.HandOver step, boolean byRaft) {
         String leader = step.leader().name();
         try {
-            await(agents.handOver(cluster, leader, step.successor()));
+            await(
+                    byRaft
+                            ? agents.handOver(cluster, leader, step.successor())
+                            : agents.transfer(cluster, leader, step.successor()));
             return new Transition(
                     false,
                     "LeadershipHandOver",

@@ -5,6 +5,9 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringrift.operator.api.DisruptionStatus;
 import io.ringrift.operator.api.DrainingPod;
 import io.ringrift.operator.api.ReplicatedStateStatus;
+import io.ringrift.operator.api.RingRiftClusterSpec;
+import io.ringrift.operator.api.SuspensionStatus;
+import io.ringrift.operator.disruption.AgentImage;
 import io.ringrift.operator.disruption.DisruptionPlan;
 import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.injection.Injection;
@@ -27,7 +30,12 @@ import java.util.stream.Stream;
  *
  * @param adopted the StatefulSet of {@code workloadRef}
  */
-public record MemberPods(ClusterModel model, List<Pod> pods, DisruptionPlan plan, Optional<StatefulSet> adopted) {
+public record MemberPods(
+        ClusterModel model,
+        List<Pod> pods,
+        DisruptionPlan plan,
+        Optional<StatefulSet> adopted,
+        Optional<SuspensionStatus> suspension) {
     public Pods at(Instant now) {
         if (adopted.filter(ForeignWorkload::isScaledToZero).isPresent()) {
             return Pods.ENOUGH;
@@ -79,10 +87,28 @@ public record MemberPods(ClusterModel model, List<Pod> pods, DisruptionPlan plan
     }
 
     private boolean waitsForPerson(DisruptionStatus verdict) {
-        return PodHolds.isOnlyVoterWithState(plan.roll(), verdict.pod())
+        return (PodHolds.isOnlyVoterWithState(plan.roll(), verdict.pod()) || keepsSuspendedState(verdict))
                 && plan.roll().outdatedMembers().contains(verdict.pod())
                 && !plan.roll().paused()
                 && !isKeptByOwner(verdict);
+    }
+
+    /** A drill, a roll-out and the shadow release a copy by themselves, and a new agent needs no new pod. */
+    private boolean keepsSuspendedState(DisruptionStatus verdict) {
+        if (suspension.isEmpty()
+                || !plan.roll().kept().containsKey(verdict.pod())
+                || !waitsFor(verdict, Kind.STATE_COPY)
+                || !ReplicatedStateStatus.isHeld(model.state())) {
+            return false;
+        }
+        RingRiftClusterSpec spec = model.spec();
+        boolean endsByItself = spec.modesAt(spec.stage()).raftDecides()
+                || (spec.consensus().shadow()
+                        && (suspension.get().voters() > 1 || model.voters().size() > 1));
+        return !endsByItself
+                && pods.stream()
+                        .filter(pod -> pod.getMetadata().getName().equals(verdict.pod()))
+                        .noneMatch(pod -> AgentImage.isOnlyChange(model, pod));
     }
 
     private boolean isHeld(DisruptionStatus verdict) {
