@@ -48,6 +48,10 @@ public final class Command {
      * @param command the program and its arguments
      */
     public static Result run(Map<String, String> environment, String input, List<String> command) {
+        return run(environment, input, command, LIMIT);
+    }
+
+    static Result run(Map<String, String> environment, String input, List<String> command, Duration limit) {
         String said = String.join(" ", command);
         try {
             // Files, not pipes: a program that says more than a pipe holds must not wait for a reader.
@@ -61,9 +65,9 @@ public final class Command {
                         .redirectError(err.toFile());
                 builder.environment().putAll(environment);
                 Process process = builder.start();
-                if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+                if (!process.waitFor(limit.toSeconds(), TimeUnit.SECONDS)) {
                     process.destroyForcibly();
-                    throw new AssertionError(said + " did not end within " + LIMIT + ":\n" + read(out) + read(err));
+                    throw new AssertionError(said + " did not end within " + limit + ":\n" + read(out) + read(err));
                 }
                 return new Result(said, process.exitValue(), read(out), read(err));
             } finally {
