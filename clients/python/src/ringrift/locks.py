@@ -134,7 +134,7 @@ class AsyncLock:
                 left = _LONGEST_WAIT if self._wait is None else self._wait - (clock() - began)
                 self._since = clock()
                 try:
-                    self.token = (await self._wait_in_queue(max(0, min(_LONGEST_WAIT, left))))["token"]
+                    self.token = (await self._try(max(0, min(_LONGEST_WAIT, left))))["token"]
                 except Locked:
                     if self._wait is not None and clock() - began >= self._wait:
                         raise
@@ -221,7 +221,7 @@ class AsyncLock:
         """The exception that says that this lock is lost."""
         return LockLost(f"The lock {self.name} (token {self.token}) was lost while in use.")
 
-    async def _wait_in_queue(self, seconds: float) -> Any:
+    async def _try(self, seconds: float) -> Any:
         async def ask(held: float, **wait: int) -> Any:
             body = {"owner": self._owner, "ttl_seconds": self._ttl, **(wait if held else {})}
             return await self._ask("acquire", body, timeout=None if self._wait is None else held + self._retry_for)
