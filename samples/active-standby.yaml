@@ -3,7 +3,7 @@
 apiVersion: ringrift.io/v1alpha1
 kind: RingRiftCluster
 metadata:
-  name: server
+  name: web-ring
 spec:
   stage: 4  # any stage works; stage 4 replaces a lost node's leader soonest
   replicas: 3
@@ -48,7 +48,7 @@ metadata:
 spec:
   # The label routes, and does not fence: two pods have it for a moment, and open connections stay with the old leader.
   selector:
-    ringrift.io/cluster: server
+    ringrift.io/cluster: web-ring
     ringrift.io/role: leader
   ports:
     - name: web

@@ -36,10 +36,10 @@ class ActiveStandbyIT {
                 .replace("ReadyWorkload", needs)
                 .replaceFirst("command: .*", CRASHING);
         Path file = Files.writeString(directory.resolve("sample.yaml"), sample);
-        try (RingRift cluster = RingRift.fromFile(kubernetes, "active-" + stage, file, "server")) {
+        try (RingRift cluster = RingRift.fromFile(kubernetes, "active-" + stage, file, "web-ring")) {
             cluster.awaitReadyWith(3);
             String first = cluster.leader();
-            String standby = first.equals("server-0") ? "server-1" : "server-0";
+            String standby = first.equals("web-ring-0") ? "web-ring-1" : "web-ring-0";
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(served(cluster, standby)).isEqualTo(first));
 

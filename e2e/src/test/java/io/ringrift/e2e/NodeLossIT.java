@@ -54,7 +54,7 @@ class NodeLossIT {
                 .replace("  replicas: 3", "  replicas: 3\n  rollout: {verify: 1s}")
                 .replace("busybox:1.36", Release.image("helper"));
         cluster = RingRift.fromFile(
-                kubernetes, "node-loss", Files.writeString(directory.resolve("sample.yaml"), sample), "server");
+                kubernetes, "node-loss", Files.writeString(directory.resolve("sample.yaml"), sample), "web-ring");
         cluster.awaitReadyWith(3);
         client = name(memberOn(first));
         shell(client, PROBE);

@@ -68,6 +68,39 @@ class NeighboursIT {
     }
 
     @Test
+    void whoeverWritesOverOurServiceOrCertificateIsNamedInAWarning() {
+        try (var cluster = new TestCluster(client, namespace, "web").create("{stage: 0, security: {tls: true}}")) {
+            cluster.awaitCondition("ObjectsApplied", "True");
+            cluster.edit("{service: {type: NodePort}}");
+            cluster.awaitStatus("our own change", status -> status.observedGeneration() == 2);
+
+            client.resource(secret("web-tls", Map.of("tls.crt", "eA==", "tls.key", "eA==")))
+                    .fieldManager("cert-manager")
+                    .forceConflicts()
+                    .serverSideApply();
+            client.resource("""
+                    apiVersion: v1
+                    kind: Service
+                    metadata: {name: web}
+                    spec: {type: LoadBalancer, selector: {app: web}, ports: [{name: web, port: 80}]}
+                    """)
+                    .inNamespace(namespace)
+                    .fieldManager("helm")
+                    .forceConflicts()
+                    .serverSideApply();
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(cluster.events("NameCollision"))
+                            .allMatch(event -> event.getType().equals("Warning")
+                                    && event.getMessage().contains("web-ring"))
+                            .map(event -> event.getMessage().replaceFirst(",.*", ""))
+                            .containsExactlyInAnyOrder(
+                                    "cert-manager wrote tls.crt of Secret web-tls",
+                                    "helm wrote type and selector of Service web"));
+        }
+    }
+
+    @Test
     void aCertificateOfAnIngressHoldsUpThePodsAndIsNamed() {
         Secret certificate = client.resource(secret("ingress-tls", Map.of("tls.crt", "eA==", "tls.key", "eA==")))
                 .create();

@@ -16,6 +16,8 @@ import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
 import io.ringrift.operator.admission.io.PodDryRun;
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.events.EventRecorder;
+import io.ringrift.operator.kube.NameCollision;
 import io.ringrift.operator.kube.ObjectApplier;
 import io.ringrift.operator.kube.ObjectWrites;
 import io.ringrift.operator.kube.OneTry;
@@ -25,6 +27,7 @@ import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.model.Ownership;
 import io.ringrift.operator.model.TemplateDigest;
+import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.storage.io.Claims;
 import java.net.HttpURLConnection;
 import java.time.InstantSource;
@@ -51,9 +54,11 @@ public final class ClusterObjects {
     private final ReplicaPatcher replicas;
     private final OwnerCheck owner;
     private final Claims claims;
+    private final EventRecorder events;
 
     /** @param client with the rights to get, create and patch all that a cluster consists of */
-    public ClusterObjects(KubernetesClient client, InstantSource clock) {
+    public ClusterObjects(KubernetesClient client, EventRecorder events, InstantSource clock) {
+        this.events = events;
         this.client = client;
         this.oneTry = new OneTry(client, ObjectWrites.TIMEOUT);
         this.applier = new ObjectApplier(client);
@@ -171,10 +176,23 @@ public final class ClusterObjects {
                             wanted,
                             () -> {
                                 live.ifPresent(stored -> tryPods(stored, wanted));
-                                return owner.write(model, request);
+                                Optional<Transition> collision =
+                                        live.flatMap(stored -> collision(model, wanted, stored));
+                                T written = owner.write(model, request);
+                                collision.ifPresent(news -> events.publish(context.getPrimaryResource(), news));
+                                return written;
                             },
                             now -> remember(now, live, context)));
         });
+    }
+
+    /** Reads the object again, because the caches drop the managed fields that name its writers. */
+    private Optional<Transition> collision(ClusterModel model, HasMetadata wanted, HasMetadata cached) {
+        if (NameCollision.changedFields(wanted, cached).isEmpty()) {
+            return Optional.empty();
+        }
+        HasMetadata live = oneTry.call(once -> once.resource(wanted).get());
+        return live == null ? Optional.empty() : NameCollision.warning(model.name(), wanted, live);
     }
 
     private void tryPods(HasMetadata stored, HasMetadata wanted) {

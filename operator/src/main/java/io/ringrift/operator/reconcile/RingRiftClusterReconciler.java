@@ -123,7 +123,7 @@ public final class RingRiftClusterReconciler
         this.statuses = new StatusRecorder(writer, events, metrics, formerClusters, clock);
         this.recorder = new PlanRecorder(statuses, formerClusters, injector);
 
-        var objects = new ClusterObjects(client, clock);
+        var objects = new ClusterObjects(client, events, clock);
         var patcher = new PodPatcher(client, clock);
         var drills = new DrillProber(agents, clock);
         var voters = new VoterPoll(agents, clock);
