@@ -615,10 +615,11 @@ spec:
                     \ != self.raft"
               replicas:
                 default: 3
-                description: "The number of members (pods), 1 to 1000. Ignored with\
-                  \ workloadRef, because the workload's pods are the members."
+                description: "The number of members (pods), at most 1000. 0 stops\
+                  \ the cluster. Ignored with workloadRef, because the workload's\
+                  \ pods are the members."
                 maximum: 1000.0
-                minimum: 1.0
+                minimum: 0.0
                 type: "integer"
               rollout:
                 default:
@@ -4541,7 +4542,7 @@ spec:
             - message: "consensus.voters must be at most replicas: only members can\
                 \ vote"
               rule: "has(self.workloadRef) || !has(self.consensus.voters) || self.consensus.voters\
-                \ <= self.replicas"
+                \ <= self.replicas || self.replicas == 0"
             - message: "stages 3 and 4 and the consensus modes raft and hybrid need\
                 \ voters: leave consensus.voters out for the default, or set an odd\
                 \ number"
@@ -5239,6 +5240,27 @@ spec:
               stage:
                 description: "The highest stage that every agent has acknowledged."
                 type: "integer"
+              stop:
+                description: "Present from a scale to zero replicas until the cluster\
+                  \ runs again."
+                properties:
+                  phase:
+                    description: "Stopping, Blocked while the stop would lose the\
+                      \ state, Stopped or Starting."
+                    type: "string"
+                  since:
+                    description: "When the stop was requested. In the phase Starting,\
+                      \ when that began."
+                    type: "string"
+                  stateGivenUp:
+                    description: "True if the replicated state was given up, so that\
+                      \ its loss is not reported."
+                    type: "boolean"
+                  waitsFor:
+                    description: "What the stop or the start waits for, other than\
+                      \ the members' jobs."
+                    type: "string"
+                type: "object"
               summary:
                 description: "The column values that kubectl get shows."
                 properties:
@@ -5379,7 +5401,8 @@ spec:
           rule: "!has(self.spec.consensus.voterNames) || has(self.spec.workloadRef)\
             \ || self.spec.consensus.voterNames.all(voter, voter.startsWith(self.metadata.name\
             \ + '-') && voter.substring(self.metadata.name.size() + 1).matches('^(0|[1-9][0-9]{0,3})$')\
-            \ && int(voter.substring(self.metadata.name.size() + 1)) < self.spec.replicas)"
+            \ && int(voter.substring(self.metadata.name.size() + 1)) < (self.spec.replicas\
+            \ == 0 ? 1000 : self.spec.replicas))"
         - fieldPath: ".spec.storage"
           message: "storage can neither shrink nor change its class nor be removed,\
             \ unless status.correctable lists it: keep it, or restore a backup into\

@@ -19,6 +19,7 @@ spec:
           # The agents' word counts, where one is left to give it: the operator may merely not reach them. A cluster that never had a leader is being made.
           expr: |-
             label_replace(max by (namespace, job) (ringrift_has_leader) == 0, "name", "$1", "job", ".+/(.+)")
+            unless on (namespace, name) ringrift_cluster_rollout{state="stopped"}
             or label_join(
               max by (namespace, name) (ringrift_cluster_condition{condition="LeaderElected"}) == 0
               and max by (namespace, name) (ringrift_cluster_leader_epoch) > 0,
@@ -46,6 +47,7 @@ spec:
         - alert: RingRiftMembersFailed
           expr: |-
             label_replace(max by (namespace, job) (ringrift_members{state="failed"}) > 0, "name", "$1", "job", ".+/(.+)")
+            unless on (namespace, name) ringrift_cluster_rollout{state="stopped"}
           for: 2m
           labels:
             severity: warning
@@ -191,6 +193,7 @@ spec:
             label_replace(
               max by (namespace, job) (ringrift_fallback_active{protocol="membership"}) == 1,
               "name", "$1", "job", ".+/(.+)")
+            unless on (namespace, name) ringrift_cluster_rollout{state="stopped"}
           for: 5m
           labels:
             severity: warning
@@ -218,6 +221,7 @@ spec:
               max by (namespace, name) (ringrift_cluster_condition{condition="BackedUp"}) == 0
               or time() - max by (namespace, name) (ringrift_cluster_backup_last_success_seconds) > {{ dig "maxBackupAgeHours" 50 .Values.metrics.prometheusRule | int }} * 3600,
               "job", "/", "namespace", "name")
+            unless on (namespace, name) ringrift_cluster_rollout{state="stopped"}
           for: 10m
           labels:
             severity: warning
@@ -268,6 +272,7 @@ spec:
                   max_over_time(ringrift_work_items{status=~"claimed|running"}[15m]) > 0
                   or increase(ringrift_work_wait_seconds_count[15m]) > 0),
               "name", "$1", "job", ".+/(.+)")
+            unless on (namespace, name) ringrift_cluster_rollout{state="stopped"}
           for: 2m
           labels:
             severity: warning

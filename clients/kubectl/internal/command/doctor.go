@@ -29,7 +29,7 @@ Exit code 3 if something blocks spec.stage. To check another stage, run: kubectl
 The SWIM and Raft ports can only be tested while those protocols run. At lower stages, --shadow runs them
 in shadow mode for a minute (spec.membership.shadow, spec.consensus.shadow), and then turns them off.`,
 		func(ctx context.Context, server *kube.Server, r *cluster.Resource) error {
-			if !shadow {
+			if !shadow || r.IsScaledToZero() {
 				return a.examine(ctx, server, r, r.Spec.Stage, *format)
 			}
 			return a.inShadow(ctx, server, r, func(r *cluster.Resource) error {

@@ -78,6 +78,10 @@ func Examine(facts Facts) []Finding {
 	}
 	e.operator()
 	e.conditions()
+	if e.resource.IsScaledToZero() {
+		e.find(0, Unknown, "agents", "The cluster is scaled to zero, so no agent can be checked", "To start it: "+e.resource.StartCommand())
+		return e.findings
+	}
 	e.rollout()
 	e.disruptions()
 	e.silent()

@@ -280,6 +280,9 @@ func (s *Server) Any(ctx context.Context, r *cluster.Resource, pods []cluster.Po
 	ready := slices.DeleteFunc(Worth(r, pods), func(member string) bool {
 		return !slices.ContainsFunc(pods, func(p cluster.Pod) bool { return p.Name == member && (p.Ready || p.AgentReady) })
 	})
+	if len(ready) == 0 && r.IsScaledToZero() {
+		return nil, problem.New(problem.Unreachable, "%s is scaled to zero. To start it: %s", r.Name, r.StartCommand())
+	}
 	if len(ready) == 0 {
 		return nil, problem.New(problem.Unreachable, "No agent of %s is ready. Run kubectl ringrift status %s for details.", r.Name, r.Name)
 	}

@@ -323,6 +323,9 @@ func ladder(seen Snapshot, summary Summary) text.Node {
 
 // runs says for how long it has, where the history still knows.
 func runs(r *cluster.Resource, stage int, now time.Time) string {
+	if r.IsScaledToZero() {
+		return "scaled to zero"
+	}
 	if history := r.Status.History; len(history) > 0 && history[0].Stage == stage {
 		return "running for " + text.Duration(now.Sub(history[0].Finished.Time))
 	}
@@ -340,6 +343,9 @@ func step(r *cluster.Resource, now time.Time) []text.Node {
 		return nil // What failed stands among what wants attention.
 	}
 	nodes := []text.Node{text.Say(rollout.Message)}
+	if r.IsScaledToZero() {
+		return nodes
+	}
 	for _, clock := range clocks(r, now) {
 		nodes = append(nodes, text.Line(text.Span{Style: text.Dim, Text: clock}))
 	}

@@ -34,6 +34,11 @@ tests:
       - {series: 'ringrift_cluster_state_bytes{namespace="games", name="demo"}', values: '790x200'}
       - {series: 'ringrift_cluster_state_limit_bytes{namespace="games", name="demo"}', values: '1000x200'}
       - {series: 'ringrift_cluster_reconcile_failing{namespace="games", name="demo"}', values: '0x200'}
+      # One that is scaled to zero has an old backup, and a last pod that is slow to end.
+      - {series: 'ringrift_cluster_rollout{namespace="games", name="night", state="stopped"}', values: '1x200'}
+      - {series: 'ringrift_cluster_backup_last_success_seconds{namespace="games", name="night"}', values: '-200000x200'}
+      - {series: 'ringrift_has_leader{namespace="games", job="games/night", pod="night-0"}', values: '0x200'}
+      - {series: 'ringrift_members{namespace="games", job="games/night", pod="night-0", state="failed"}', values: '1x200'}
       # One that is being made has had no leader yet.
       - {series: 'ringrift_cluster_condition{namespace="games", name="new", condition="LeaderElected"}', values: '0x200'}
       - {series: 'ringrift_cluster_leader_epoch{namespace="games", name="new"}', values: '0x200'}

@@ -279,6 +279,38 @@ class PoolsIT {
                 .toList();
     }
 
+    @Test
+    void aPoolFinishesItsJobBeforeItsClusterStopsAndReturnsWithIt() {
+        create("fixed", "cluster: demo, replicas: 2, " + TEMPLATE);
+        String busy = await().atMost(PATIENCE)
+                .until(this::pods, pods -> pods.size() == 2)
+                .getFirst()
+                .getMetadata()
+                .getName();
+        queue.give(busy, "train-7");
+
+        cluster.edit("{replicas: 0}");
+        awaitReason("fixed", "ScalingIn");
+        cluster.awaitMessage("PodsUpdated", "keep the queue running", busy);
+        assertThat(cluster.workload().get().getSpec().getReplicas()).isEqualTo(3);
+
+        queue.finish(busy);
+        await().atMost(PATIENCE).until(() -> pods().isEmpty());
+        api.client()
+                .pods()
+                .inNamespace(namespace)
+                .withLabel(Labels.POOL)
+                .withGracePeriod(0)
+                .delete();
+        await().atMost(PATIENCE).until(() -> cluster.workload().get().getSpec().getReplicas() == 0);
+        awaitReason("fixed", "ClusterStopped");
+        assertThat(status("fixed").rollout()).isEqualTo("Complete");
+
+        List.of(0, 1, 2).forEach(cluster.nodes::delete);
+        cluster.edit("{replicas: 3}");
+        await().atMost(PATIENCE).until(() -> pods().size() == 2);
+    }
+
     private List<String> images() {
         return pods().stream()
                 .map(pod -> pod.getSpec().getContainers().getFirst().getImage())

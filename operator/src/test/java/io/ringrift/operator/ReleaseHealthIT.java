@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.client.dsl.PodResource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.api.SuspensionStatus;
 import io.ringrift.operator.testing.FakePoolNodes;
 import io.ringrift.operator.testing.FakeQueue;
 import io.ringrift.operator.testing.KubeApi;
@@ -215,6 +216,25 @@ class ReleaseHealthIT {
         tools.spec(spec + "stage: 3, " + template("last")).expect("suspended state");
         tools.spec(spec + "stage: 0, " + template("last")).expect("suspended state");
         assertThat(pods("next")).hasSize(1);
+    }
+
+    @Test
+    void aReleaseOfZeroReplicasSucceedsUnlessItWouldLoseTheState() throws IOException {
+        String spec = "stage: 4, consensus: {voters: 1, voterNames: [demo-0]}, rollout: {verify: 0s}, " + transport();
+        tools.spec(spec + ", replicas: 0").expect("scaled to zero");
+        assertThat(cluster.workload().get().getSpec().getReplicas()).isZero();
+
+        tools.spec(spec + ", replicas: 1").expect("is missing");
+        cluster.run(1).nodes.agent(0).holdState("1-a");
+        cluster.awaitStatus("the state", RingRiftClusterStatus::holdsState);
+        cluster.awaitCondition("RolledOut", "True");
+        tools.spec(spec + ", replicas: 0").expect("would lose");
+
+        cluster.annotate(SuspensionStatus.GIVE_UP, cluster.status().stop().since());
+        await().atMost(PATIENCE).until(() -> cluster.workload().get().getSpec().getReplicas() == 0);
+        cluster.nodes.delete(0);
+        tools.awaitColumn("Complete").expect("scaled to zero");
+        assertThat(cluster.status().replicatedState()).isNull();
     }
 
     @Test

@@ -114,13 +114,25 @@ public class RingRiftCluster extends CustomResource<RingRiftClusterSpec, RingRif
         return givenUp().filter(suspension.since()::equals).isPresent();
     }
 
-    /** Who votes in Raft: the names that the resource gives, else the members with the lowest ordinals. */
+    /** Whether the spec asks the operator to remove all pods. */
+    public boolean wantsStop() {
+        return getSpec().replicas() == 0 && getSpec().workloadRef() == null;
+    }
+
+    /**
+     * Who votes in Raft: the names that the resource gives, else the members with the lowest ordinals. A stop keeps
+     * the voters that it finds.
+     */
     public List<String> voterNames() {
+        RolloutStatus rollout = knownStatus().rollout();
+        if (wantsStop() && rollout != null && !rollout.voters().isEmpty()) {
+            return rollout.nextVoters().isEmpty() ? rollout.voters() : rollout.nextVoters();
+        }
         ConsensusSpec consensus = getSpec().consensus();
         if (!consensus.voterNames().isEmpty()) {
             return consensus.voterNames();
         }
-        int replicas = getSpec().replicas();
+        int replicas = getSpec().replicas() == 0 ? Integer.MAX_VALUE : getSpec().replicas();
         int count = consensus.voters() == null ? (replicas < 3 ? 1 : 3) : Math.min(consensus.voters(), replicas);
         return IntStream.range(0, count).mapToObj(this::memberName).toList();
     }

@@ -63,9 +63,9 @@ public record RingRiftClusterSpec(
 
         @SpecReplicas
         @JsonPropertyDescription(
-                "The number of members (pods), 1 to 1000. Ignored with workloadRef, because the workload's"
-                        + " pods are the members.")
-        @Min(1) @Max(1000) @Default("3")
+                "The number of members (pods), at most 1000. 0 stops the cluster. Ignored with workloadRef,"
+                        + " because the workload's pods are the members.")
+        @Min(0) @Max(1000) @Default("3")
         Integer replicas,
 
         @JsonPropertyDescription(

@@ -58,6 +58,9 @@ public record RingRiftClusterStatus(
         @JsonPropertyDescription("The work and pods that are waiting while the queue is suspended.")
         SuspensionStatus suspension,
 
+        @JsonPropertyDescription("Present from a scale to zero replicas until the cluster runs again.")
+        StopStatus stop,
+
         @JsonPropertyDescription("The last scheduled backup and the last automatic restore.")
         BackupStatus backup,
 
@@ -105,6 +108,16 @@ public record RingRiftClusterStatus(
     /** What is known of a cluster that was never looked at. */
     public static final RingRiftClusterStatus UNKNOWN =
             RingRiftClusterStatusBuilder.builder().build();
+
+    /** Whether a stop is in that phase of {@link StopStatus}. */
+    public boolean hasStopPhase(String wanted) {
+        return stop != null && wanted.equals(stop.phase());
+    }
+
+    /** Whether the cluster is stopped or starts again, so that missing pods and a missing leader are no failure. */
+    public boolean hasPlannedDowntime() {
+        return hasStopPhase(StopStatus.STOPPED) || hasStopPhase(StopStatus.STARTING);
+    }
 
     public boolean holdsState() {
         return ReplicatedStateStatus.isHeld(replicatedState);

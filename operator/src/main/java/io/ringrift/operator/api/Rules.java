@@ -75,7 +75,8 @@ final class Rules {
             "http, swim and raft must be three different ports; the defaults are 8770, 7947 and 4321";
 
     static final String VOTERS_AT_MOST_REPLICAS =
-            "has(self.workloadRef) || !has(self.consensus.voters) || self.consensus.voters <= self.replicas";
+            "has(self.workloadRef) || !has(self.consensus.voters) || self.consensus.voters <= self.replicas"
+                    + " || self.replicas == 0";
     static final String VOTERS_AT_MOST_REPLICAS_MESSAGE =
             "consensus.voters must be at most replicas: only members can vote";
 
@@ -157,7 +158,8 @@ final class Rules {
             + " || has(self.spec.workloadRef)"
             + " || self.spec.consensus.voterNames.all(voter, voter.startsWith(self.metadata.name + '-')"
             + " && voter.substring(self.metadata.name.size() + 1).matches('^(0|[1-9][0-9]{0,3})$')"
-            + " && int(voter.substring(self.metadata.name.size() + 1)) < self.spec.replicas)";
+            + " && int(voter.substring(self.metadata.name.size() + 1))"
+            + " < (self.spec.replicas == 0 ? 1000 : self.spec.replicas))";
     static final String VOTERS_ARE_MEMBERS_MESSAGE =
             "consensus.voterNames must be members: the resource's name, a hyphen and an ordinal below replicas"
                     + " (demo-0, demo-1 ...)";

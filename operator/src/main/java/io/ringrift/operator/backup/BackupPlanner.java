@@ -75,6 +75,13 @@ public final class BackupPlanner {
     }
 
     public List<Job> jobsToDelete() {
+        if (model.stopped()) {
+            // They would fail for lack of agents.
+            return Stream.concat(restore.stream(), backups.all())
+                    .filter(run -> !run.hasEnded())
+                    .map(JobRun::job)
+                    .toList();
+        }
         return Stream.concat(restore.filter(this::isObsolete).stream(), backups.obsolete())
                 .map(JobRun::job)
                 .toList();
@@ -122,6 +129,9 @@ public final class BackupPlanner {
         }
         if (awaitsRestore()) {
             return restoring(status);
+        }
+        if (isDown()) {
+            return unknown(status, BackupReport.NO_STATE, "Backups wait until the cluster runs again.");
         }
         if (obstacle.isPresent()) {
             return BackupReport.failing(
@@ -195,6 +205,9 @@ public final class BackupPlanner {
     }
 
     private Duration recheck() {
+        if (model.stopped()) {
+            return BackupReport.AT_REST;
+        }
         if (awaitsRestore() || restore.isPresent()) {
             return WHILE_RESTORING;
         }
@@ -209,8 +222,13 @@ public final class BackupPlanner {
         return leader.flatMap(RaftPeer::awaitsRestore).orElse(false);
     }
 
+    private boolean isDown() {
+        return model.stopped() || recorded.hasPlannedDowntime();
+    }
+
     private boolean hasState() {
-        return recorded.stage() != null
+        return !isDown()
+                && recorded.stage() != null
                 && model.spec().modesAt(recorded.stage()).raftDecides();
     }
 

@@ -27,6 +27,10 @@ final class BackupRuns {
         return relevant().filter(this::hasOutcome).findFirst();
     }
 
+    Stream<JobRun> all() {
+        return runs.stream();
+    }
+
     Stream<String> successes() {
         return relevant().flatMap(run -> run.completed().stream());
     }

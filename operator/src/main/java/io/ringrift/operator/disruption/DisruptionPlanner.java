@@ -1,6 +1,7 @@
 package io.ringrift.operator.disruption;
 
 import io.ringrift.operator.api.DisruptionStatus;
+import io.ringrift.operator.api.StopStatus;
 import io.ringrift.operator.api.WorkSpec;
 import io.ringrift.operator.injection.Injection;
 import io.ringrift.operator.observation.PodObservation;
@@ -75,9 +76,11 @@ public final class DisruptionPlanner {
 
     private DisruptionPlan plan() {
         WorkSpec spec = view.model().spec().knownWork();
+        // After a short stop, the cordons of the old pods have yet to be released.
         boolean watch = drains.watch()
                 || (roll.raft()
                         && (spec.protect()
+                                || view.status().hasStopPhase(StopStatus.STARTING)
                                 || spec.finishWithin() != null
                                 || adopted.filter(AdoptedRoll::waitsForJobs).isPresent()));
         List<WorkProtection.Change> annotations = new ArrayList<>(WorkProtection.changes(
@@ -101,7 +104,7 @@ public final class DisruptionPlanner {
                 drains.withVacate(drains.vacate().stream()
                         .filter(pod -> pendingRestart(pod).isEmpty())
                         .toList()),
-                watch && view.status().suspension() == null,
+                watch && view.status().suspension() == null && !view.model().stopped(),
                 step,
                 RollPlanner.isSettled(roll, view.now()),
                 update,
@@ -129,10 +132,15 @@ public final class DisruptionPlanner {
 
     private Stream<Verdict> scaleIn() {
         PodHold hold = drains.scaleIn()
+                .or(this::stopWait)
                 .map(Kind.JOB::because)
                 .or(() -> suspendedScaleIn().map(Kind.STATE_COPY::because))
                 .orElse(Kind.TURN.because("it is removed once it is cordoned and Raft has changed its voters"));
         return work.surplus().stream().map(pod -> new Verdict(pod.name(), PodDemand.SCALE_IN, hold));
+    }
+
+    private Optional<String> stopWait() {
+        return Optional.ofNullable(view.status().stop()).map(StopStatus::waitsFor);
     }
 
     private Optional<String> suspendedScaleIn() {
@@ -188,6 +196,6 @@ public final class DisruptionPlanner {
                 counted.total(),
                 counted.underWay() || other.isPresent(),
                 other.or(() -> waits),
-                drains.scaleIn().or(this::suspendedScaleIn));
+                drains.scaleIn().or(this::stopWait).or(this::suspendedScaleIn));
     }
 }

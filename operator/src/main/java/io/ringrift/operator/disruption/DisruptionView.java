@@ -118,7 +118,7 @@ public record DisruptionView(
                 live.stream().collect(Collectors.toMap(PodObservation::name, PodObservation::created));
         return new DrainView(
                 roll,
-                model.spec().replicas(),
+                ScaleIn.staying(cluster, status),
                 live.stream().map(PodObservation::uid).collect(Collectors.toSet()),
                 model.spec().knownWork().patience(),
                 SuspendedQueue.orElse(status, created, () -> roll.raft() ? queue : new QueueObservation.Off()),

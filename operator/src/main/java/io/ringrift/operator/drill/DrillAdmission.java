@@ -45,6 +45,9 @@ final class DrillAdmission {
     }
 
     private Optional<String> busy() {
+        if (status.stop() != null) {
+            return Optional.of("the cluster is scaled to zero, or has not started again yet");
+        }
         if (view.decision().isPaused()) {
             return Optional.of("the annotation ringrift.io/rollout pauses the cluster; resume it first");
         }

@@ -24,6 +24,8 @@ enum RolloutStanding {
     PAUSED,
     /** The resource is refused, or the operator fails: it stands where it is. */
     HELD,
+    /** It is scaled to zero, or starts again. */
+    STOPPED,
     /** A step has failed: it went back, or stands there where the resource wants that, and no retry has succeeded yet. */
     FAILED;
 
@@ -37,6 +39,9 @@ enum RolloutStanding {
 
     /** @param status as it is recorded */
     static RolloutStanding of(RingRiftClusterSpec spec, RingRiftClusterStatus status, Instant now) {
+        if (status.hasPlannedDowntime()) {
+            return STOPPED;
+        }
         RolloutStatus rollout = status.rollout();
         if (rollout == null || status.stage() == null) {
             return MOVING;

@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  * @param state what is remembered of the replicated state; null: nothing
  * @param limitedTokens the agents' list of limited tokens; empty if there are none
  * @param policies the stored NetworkPolicies of the cluster and its pools, and those of others in the namespace
+ * @param stopped no member is to have a pod
  */
 @RecordBuilder
 public record ClusterModel(
@@ -51,7 +52,8 @@ public record ClusterModel(
         Optional<StatefulSet> existing,
         ReplicatedStateStatus state,
         String limitedTokens,
-        List<NetworkPolicy> policies)
+        List<NetworkPolicy> policies,
+        boolean stopped)
         implements ClusterModelBuilder.With {
 
     /** @throws NullPointerException when another component than the state is null */
@@ -93,7 +95,8 @@ public record ClusterModel(
                 Optional.empty(),
                 cluster.knownStatus().replicatedState(),
                 "",
-                List.of());
+                List.of(),
+                false);
     }
 
     /** The same on that platform. */
@@ -127,6 +130,11 @@ public record ClusterModel(
         }
         RingRiftClusterStatus status = cluster.getStatus();
         return status == null || status.agentImage() == null ? defaultAgentImage : status.agentImage();
+    }
+
+    /** The members that are to have a pod. */
+    public List<String> runningMembers() {
+        return stopped ? List.of() : members;
     }
 
     /** The cluster's name on the wire: unique in the Kubernetes cluster. */

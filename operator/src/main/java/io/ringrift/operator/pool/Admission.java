@@ -29,6 +29,12 @@ public sealed interface Admission {
     /** The operator has not heard from the agents yet, as after its start. Nothing is changed or reported. */
     record Undecided() implements Admission {}
 
+    /** Whether somebody has to correct the pool or its cluster. */
+    default boolean isFaulty() {
+        return this instanceof Revoked
+                || (this instanceof Held(Reason problem) && !problem.reason().equals(WAITING));
+    }
+
     /**
      * Judges a pool.
      *

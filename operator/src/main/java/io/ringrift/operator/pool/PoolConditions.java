@@ -28,6 +28,8 @@ final class PoolConditions {
     private static final String DEGRADED = "Degraded";
     private static final String QUEUE_READABLE = "QueueReadable";
     static final String PODS_UPDATED = "PodsUpdated";
+    static final String CLUSTER_STOPPED = "ClusterStopped";
+    private static final Reason STOPPED = new Reason(CLUSTER_STOPPED, "The cluster is scaled to zero.");
 
     /** A worker may need a moment to load before its first claim. */
     private static final Duration CLAIM_WITHIN = Duration.ofSeconds(30);
@@ -87,7 +89,7 @@ final class PoolConditions {
         Reason ready = suspendedDrain
                 .or(() -> unready)
                 .or(this::drainHeld)
-                .orElseGet(() -> new Reason(READY, "All desired pods are ready."));
+                .orElseGet(() -> report.followsStop() ? STOPPED : new Reason(READY, "All desired pods are ready."));
         conditions.put(READY, unready.isEmpty(), ready.reason(), ready.message());
         trouble.or(report::notice)
                 .ifPresentOrElse(
@@ -100,6 +102,9 @@ final class PoolConditions {
                 .ifPresentOrElse(
                         why -> conditions.put(QUEUE_READABLE, false, why.reason(), why.message()),
                         () -> conditions.put(QUEUE_READABLE, true, "Read", "The work queue can be read."));
+        if (report.followsStop()) {
+            conditions.put(QUEUE_READABLE, null, STOPPED.reason(), STOPPED.message());
+        }
         putPodsUpdated(conditions);
         conditions.putAllOf(
                 RolledOutCondition.TYPE, List.of(PODS_UPDATED, READY), "All desired pods run the current template.");
@@ -144,6 +149,7 @@ final class PoolConditions {
                     "Draining", "The pool is deleted once its pods are gone." + waitsFor(plan.draining()) + wayOut));
         }
         return uncertainty()
+                .or(() -> waiting(Cause.CLOSING, "ScalingIn", STOPPED.message()))
                 .or(() -> waiting(Cause.ABOVE_MAXIMUM, "ScalingIn", "Pods are removed once they hold no work."));
     }
 

@@ -102,6 +102,11 @@ public record PoolReport(
                 .toList();
     }
 
+    /** Whether the pool is emptied because its cluster is scaled to zero. */
+    boolean followsStop() {
+        return goal.closingSince().isPresent() && !pool.isMarkedForDeletion() && problem.isEmpty();
+    }
+
     /** Whether the pass has made some of the planned changes, and left others to the next one. */
     public boolean isHalfDone() {
         return (created > 0 && created < plan.create())
@@ -143,6 +148,9 @@ public record PoolReport(
     private Reason size() {
         Sizing sizing = goal.sizing();
         String wanted = "Desired size is " + pods(plan.desired());
+        if (followsStop()) {
+            return new Reason(PoolConditions.CLUSTER_STOPPED, wanted + " because the cluster is scaled to zero.");
+        }
         if (goal.closingSince().isPresent()) {
             String cause = pool.isMarkedForDeletion() ? "is being deleted" : "cannot join its cluster";
             return new Reason("Closing", wanted + " because the pool " + cause + ".");

@@ -14,6 +14,8 @@ import io.ringrift.operator.budget.OtherBudgets;
 import io.ringrift.operator.disruption.ScaleIn;
 import io.ringrift.operator.drill.io.DrillProber;
 import io.ringrift.operator.events.PodFailures;
+import io.ringrift.operator.injection.ForeignWorkload;
+import io.ringrift.operator.kube.PagedLister;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.Platform;
@@ -32,6 +34,7 @@ import io.ringrift.operator.validation.AcceptedSpec;
 import io.ringrift.operator.work.io.QueueWatcher;
 import io.ringrift.operator.workload.io.StoredPolicies;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,16 +90,20 @@ final class ClusterObserver {
             Optional<StatefulSet> foreign,
             Context<RingRiftCluster> context) {
         String image = agentImage(cluster, foreign, context);
+        List<Pod> pods = pods(context);
+        Optional<StatefulSet> workload = foreign.or(() -> ownWorkload(cluster, context));
         ClusterModel model = withLimitedTokens(cluster, model(cluster, image, context), context)
+                .withStopped(ScaleIn.isStopped(cluster, workload, pods))
                 .withPolicies(new StoredPolicies(context.eventSourceRetriever()).around(cluster, context.getClient()));
         Supplier<Map<String, Secret>> secrets = objects.secrets(model);
         boolean complete = isComplete(model);
-        List<Pod> pods = pods(context);
-        ClusterObservation seen = failures.explain(
-                model.namespace(),
-                cluster.workloadName(),
-                foreign.or(model::existing),
-                PinnedImage.explain(members(model, pods), model, defaultAgentImage));
+        ClusterObservation seen = PinnedImage.explain(members(model, pods), model, defaultAgentImage);
+        boolean noPodsExpected = model.stopped()
+                || (cluster.knownStatus().hasPlannedDowntime()
+                        && workload.filter(ForeignWorkload::isScaledToZero).isPresent());
+        if (!noPodsExpected) {
+            seen = failures.explain(model.namespace(), cluster.workloadName(), workload, seen);
+        }
         return new Observation(
                 cluster,
                 accepted,
@@ -104,6 +111,7 @@ final class ClusterObserver {
                 image,
                 model,
                 pods,
+                cluster.wantsStop() && !model.stopped() ? poolPods(model, context) : List.of(),
                 seen,
                 complete,
                 agents.written(cluster),
@@ -166,6 +174,19 @@ final class ClusterObserver {
     /** All pods that carry the cluster's label, members or not. */
     static List<Pod> pods(Context<RingRiftCluster> context) {
         return context.getSecondaryResourcesAsStream(Pod.class).toList();
+    }
+
+    /** Leaves out orphans, which no pool would remove. */
+    private static List<Pod> poolPods(ClusterModel model, Context<RingRiftCluster> context) {
+        List<Pod> found = new ArrayList<>();
+        PagedLister.forEach(
+                context.getClient().pods().inNamespace(model.namespace()).withLabel(Labels.POOL_OF, model.name()),
+                (Pod pod) -> {
+                    if (!pod.getMetadata().getOwnerReferences().isEmpty()) {
+                        found.add(pod);
+                    }
+                });
+        return found;
     }
 
     private String agentImage(

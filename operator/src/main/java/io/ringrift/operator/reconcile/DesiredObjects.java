@@ -110,8 +110,9 @@ public record DesiredObjects(
             DrainHold hold,
             List<HasMetadata> wanted,
             List<HasMetadata> unwanted) {
-        boolean budget = DesiredPodDisruptionBudget.isWanted(model)
-                || model.spec().knownWork().holdsDrains();
+        boolean budget = !model.stopped()
+                && (DesiredPodDisruptionBudget.isWanted(model)
+                        || model.spec().knownWork().holdsDrains());
         if (!budget || electorate.isPresent()) {
             electorate
                     .filter(known -> budget)

@@ -57,6 +57,7 @@ public record LocalReconciliation(
                 NO_IMAGE,
                 ClusterModel.of(cluster, NO_IMAGE).withMembers(seen.members()),
                 pods,
+                List.of(),
                 seen,
                 complete,
                 writtenGroup,

@@ -5,12 +5,14 @@ import io.ringrift.operator.api.ReplicatedStateStatus;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RolloutStatus;
+import io.ringrift.operator.api.StopStatus;
 import io.ringrift.operator.api.SuspensionStatus;
 import io.ringrift.operator.disruption.BudgetPlan;
 import io.ringrift.operator.disruption.DisruptionPlanner;
 import io.ringrift.operator.disruption.DisruptionView;
 import io.ringrift.operator.disruption.DisruptionViewBuilder;
 import io.ringrift.operator.disruption.RollShadow;
+import io.ringrift.operator.disruption.StopPlanner;
 import io.ringrift.operator.drill.DrillPlan;
 import io.ringrift.operator.drill.DrillPlanner;
 import io.ringrift.operator.drill.DrillView;
@@ -38,6 +40,7 @@ import io.ringrift.operator.status.memory.StateMemory;
 import io.ringrift.operator.suspension.StateCopies;
 import io.ringrift.operator.suspension.SuspensionPlanner;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -99,6 +102,10 @@ record Plan(
         Decision next = drill.decision();
         known = known.withSuspension(new SuspensionPlanner(cluster, known, next, seen, observed.suspendedWork(), now)
                 .next()
+                // No job outlasts a stop, and no voter will remember one.
+                .map(off -> model.stopped() && model.spec().workloadRef() == null
+                        ? off.withBusyKnown(true).withBusy(List.of())
+                        : off)
                 .orElse(null));
         DisruptionView disruptions = DisruptionViewBuilder.builder()
                 .cluster(cluster)
@@ -114,6 +121,10 @@ record Plan(
                 .memory(RollMemory.NONE)
                 .now(now)
                 .build();
+        StopStatus stop = new StopPlanner(disruptions, observed.complete(), observed.poolPods())
+                .next()
+                .orElse(null);
+        disruptions = disruptions.withStatus(known.withStop(stop));
         BudgetPlan budget = DisruptionPlanner.budget(disruptions);
         RollProgress roll = budget.roll().progress();
         boolean quiet = !next.phase().isUnderWay() && next.phase() != Phase.DEGRADED;
@@ -124,6 +135,9 @@ record Plan(
                 drill.withEarlierSoak(
                         RolloutRecord.write(decision, cluster.knownStatus().rollout(), now)));
 
+        if (model.stopped()) {
+            rollout = rollout.withWaitingFor(List.of());
+        }
         if (observed.complete()) {
             boolean notCounted = RecentIncidents.areNotCounted(seen);
             rollout = rollout.withForecast(
@@ -137,6 +151,7 @@ record Plan(
                         .withAcceptedSpec(observed.accepted().status())
                         .withDrills(drill.status())
                         .withSuspension(known.suspension())
+                        .withStop(stop)
                         .withProtectReadsByDefault(model.platform().protectReads() ? true : null),
                 RolloutPlanner.documents(model, decision.assignment()),
                 disruptions,
@@ -150,6 +165,9 @@ record Plan(
 
     /** The recorded status with what is now known of the replicated state and its copies. */
     private static RingRiftClusterStatus remembered(Observation observed) {
+        if (StopPlanner.hasDiscardedState(observed.model(), observed.cluster().knownStatus())) {
+            return observed.cluster().knownStatus().withReplicatedState(null).withSuspension(null);
+        }
         RingRiftClusterStatus status = observed.cluster().knownStatus().withReplicatedState(replicatedState(observed));
         return observed.complete()
                 ? StateCopies.follow(status, observed.pods(), observed.seen(), observed.now())
@@ -185,7 +203,7 @@ record Plan(
                 observed.prometheus().failIf() != null || observed.prometheus().holdWhile() != null;
         boolean rises = decision.state().stage() < observed.model().spec().stage();
         boolean soaks = decision.state().move().isEmpty() && !soak(observed).hasPassed();
-        return hasQueries && (rises || soaks);
+        return hasQueries && (rises || soaks) && !observed.model().stopped();
     }
 
     /** What to ask the resource's gate hook, if the next step or a drill waits for it. */

@@ -18,7 +18,14 @@ final class ReleaseProgress {
     private ReleaseProgress() {}
 
     static PodsState of(Observation observed) {
-        if (cannotFinishFirst(observed.cluster().knownStatus())) {
+        if (observed.model().stopped()) {
+            return PodsState.STOPPED;
+        }
+        RingRiftClusterStatus status = observed.cluster().knownStatus();
+        if (status.hasPlannedDowntime() && status.stage() != null) {
+            return PodsState.RESTARTING;
+        }
+        if (cannotFinishFirst(status)) {
             return PodsState.SETTLED;
         }
         Set<String> members = Set.copyOf(observed.model().members());

@@ -30,7 +30,7 @@ final class ReplicaPatcher {
 
     /** A failure is retried with the whole change, whose refusal is already reported. */
     void scale(ClusterModel model, StatefulSet stored, Consumer<StatefulSet> written) {
-        int replicas = model.members().size();
+        int replicas = model.runningMembers().size();
         if (!Ownership.isOurs(model, stored) || stored.getSpec().getReplicas() == replicas) {
             return;
         }

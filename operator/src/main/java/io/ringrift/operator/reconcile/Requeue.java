@@ -1,6 +1,7 @@
 package io.ringrift.operator.reconcile;
 
 import io.ringrift.operator.api.RingRiftCluster;
+import io.ringrift.operator.api.StopStatus;
 import io.ringrift.operator.disruption.ScaleIn;
 import io.ringrift.operator.events.PodFailures;
 import io.ringrift.operator.injection.io.SidecarInjector;
@@ -14,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Says when to reconcile a cluster again although no event has come. Pure. */
@@ -56,7 +58,10 @@ final class Requeue {
         if (plan.suspension().isPresent() && observed.model().spec().knownWork().needsNodes()) {
             due.add(FOR_NODES);
         }
-        plan.soak(observed).recheck().ifPresent(due::add);
+        forStop(observed, plan).ifPresent(due::add);
+        if (!observed.model().stopped()) {
+            plan.soak(observed).recheck().ifPresent(due::add);
+        }
         if (plan.asksPrometheus(observed)) {
             due.add(PrometheusQueries.INTERVAL);
         }
@@ -83,7 +88,9 @@ final class Requeue {
                     .filter(rotation ->
                             !rotation.behind().isEmpty() || rotation.revokedBy().isPresent())
                     .ifPresent(rotation -> due.add(FOR_OBSTACLES));
-            forStartingPods(observed.seen()).ifPresent(due::add);
+            if (!observed.model().stopped()) {
+                forStartingPods(observed.seen()).ifPresent(due::add);
+            }
             forSlowAgents(observed).ifPresent(due::add);
             PodFailures.recheck(observed.seen(), observed.now()).ifPresent(due::add);
             StatusReport.recheck(reported.knownStatus()).ifPresent(due::add);
@@ -93,6 +100,19 @@ final class Requeue {
             pods.done().recheck().ifPresent(due::add);
         });
         return due.stream().min(Duration::compareTo);
+    }
+
+    /** A new phase takes effect once it is recorded. No event tells of pools' pods, or of a deadline. */
+    private static Optional<Duration> forStop(Observation observed, Plan plan) {
+        StopStatus stop = plan.status().stop();
+        if (observed.model().spec().workloadRef() == null
+                && !Objects.equals(stop, observed.cluster().knownStatus().stop())) {
+            return Optional.of(FOR_NEWER_VERSION);
+        }
+        boolean rests = stop == null
+                || StopStatus.BLOCKED.equals(stop.phase())
+                || (observed.model().stopped() && stop.waitsFor() == null);
+        return rests ? Optional.empty() : Optional.of(FOR_PODS);
     }
 
     /** Time alone tells that an agent with a CPU limit is slow to start. */

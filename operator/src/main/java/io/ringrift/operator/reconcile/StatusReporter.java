@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.api.StopStatus;
 import io.ringrift.operator.backup.BackupReport;
 import io.ringrift.operator.injection.io.SidecarInjector;
 import io.ringrift.operator.kube.ResourceWrites;
@@ -106,7 +107,8 @@ final class StatusReporter {
                 observed.pods(),
                 outcome.pods().get().planned(),
                 observed.foreign(),
-                plan.suspension());
+                plan.suspension(),
+                status.hasStopPhase(StopStatus.BLOCKED));
         status = new ClusterHealth(recorded, status, observed.foreign(), observed.now())
                 .judge(
                         pods.at(observed.now()),

@@ -37,6 +37,7 @@ public final class RolloutEngine {
     private final QuickReturn returns;
     private final Soak soak;
     private final Retry retry;
+    private final Downtime downtime;
     private final VoterChanges voters;
     private final QueryResults queries;
     private final Collection<NodeReport> reports;
@@ -52,6 +53,7 @@ public final class RolloutEngine {
         this.returns = new QuickReturn(spec, now);
         this.soak = new Soak(spec, input, queries, now);
         this.retry = new Retry(spec, input.pods());
+        this.downtime = new Downtime(spec, input.pods(), now);
         this.voters = new VoterChanges(spec, reports, now, transitions::add);
         this.queries = queries;
         this.reports = reports;
@@ -90,7 +92,7 @@ public final class RolloutEngine {
                 before.isStarting() && startup.lacksFounder(before.move().get());
         RolloutState state = followPause(retry.follow(forgetFailure(before)));
         state = voters.recall(new Renumbering(spec).follow(state, voters.current(state, unfounded)));
-        if (spec.neverRan() && state.move().isEmpty() && state.stage() == 0 && target(state) > 0) {
+        if (spec.neverRan() && !downtime.isOn() && state.move().isEmpty() && state.stage() == 0 && target(state) > 0) {
             state = state.withMove(
                     Optional.of(Move.of(Direction.START, 0, 0, state.generation(), state.voters(), now)));
         }
@@ -99,6 +101,9 @@ public final class RolloutEngine {
             state = abort(state.withFailedSince(Optional.empty()));
         }
         int target = target(state);
+        if (downtime.isOn() && !goesDown(state, target)) {
+            return awaitPods(state);
+        }
         if (state.isStarting() && target > 0) {
             directiveDone |= spec.directive() == Directive.PROMOTE;
             return start(state, target);
@@ -185,6 +190,26 @@ public final class RolloutEngine {
     }
 
     // ---------------------------------------------------------------- resting and soaking
+
+    /** The way down needs no pods, so a stopped cluster starts at a stage that was lowered meanwhile. */
+    private boolean goesDown(RolloutState state, int target) {
+        return !state.isStarting()
+                && (target < state.heading()
+                        || voters.superseded(state).isPresent()
+                        || (state.move().isPresent() && !state.goesUp()));
+    }
+
+    private Decision awaitPods(RolloutState state) {
+        Assignment assignment = assignment(state);
+        Answers answers = ask(assignment);
+        return decision(
+                downtime.hold(state),
+                assignment,
+                Phase.PENDING,
+                downtime.describe(state, answers),
+                answers,
+                Optional.empty());
+    }
 
     private Decision rest(RolloutState state) {
         Assignment assignment = assignment(state);

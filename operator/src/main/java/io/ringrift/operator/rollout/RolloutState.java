@@ -99,6 +99,13 @@ public record RolloutState(
         return VoterChanges.union(voters, nextVoters());
     }
 
+    /** Forgets a group that no disk holds, so that the next one is founded by the voters of the spec. */
+    public RolloutState withoutVoters() {
+        return withVoters(List.of())
+                .withMove(move.filter(under -> !goesUp() || !Ascent.changesVoters(under))
+                        .map(under -> under.withVoters(List.of())));
+    }
+
     boolean goesUp() {
         return move.filter(under -> under.direction() == Direction.UP).isPresent();
     }

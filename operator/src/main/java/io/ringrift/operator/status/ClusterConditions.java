@@ -38,6 +38,8 @@ final class ClusterConditions {
     static final String VOTERS_SPREAD = "VotersSpread";
     static final String AGENTS_CURRENT = "AgentsCurrent";
 
+    static final String SCALED_TO_ZERO = "ScaledToZero";
+
     private final Facts facts;
     private final ClusterObservation seen;
     private final Conditions conditions;
@@ -205,7 +207,7 @@ final class ClusterConditions {
             conditions.put(
                     READY,
                     true,
-                    "ScaledToZero",
+                    SCALED_TO_ZERO,
                     "StatefulSet " + facts.cluster().workloadName() + " is scaled to zero.");
         } else if (pending.isEmpty()) {
             conditions.put(
@@ -251,6 +253,7 @@ final class ClusterConditions {
                 converged ? "AllAgentsAgree" : reached ? "ViewsDiffer" : "ConfigurationSpreading",
                 convergenceSentence() + views);
         leaderElected(conditions, seen);
+        plannedDowntime();
         conditions.put(SPEC_ACCEPTED, true, "Valid", "The resource is valid.");
         templateRefusal()
                 .ifPresentOrElse(
@@ -262,7 +265,7 @@ final class ClusterConditions {
                         reason -> conditions.put(OBJECTS_APPLIED, false, reason.word(), reason.sentence()),
                         () -> conditions.put(
                                 OBJECTS_APPLIED, true, "AllApplied", "All objects of this cluster are up to date."));
-        if (raftDecides()) {
+        if (raftDecides() && !facts.isScaledToZero()) {
             votersSpread();
             VotersCondition.put(conditions, seen);
         }
@@ -292,6 +295,16 @@ final class ClusterConditions {
             podsUpdated();
         }
         DurabilityCondition.put(conditions, facts.cluster(), seen, facts.workload());
+    }
+
+    /** Alerts and the plugin take False for a failure. */
+    private void plannedDowntime() {
+        if (facts.isScaledToZero()) {
+            conditions.put(CONVERGED, null, SCALED_TO_ZERO, "No pods are wanted.");
+            conditions.put(LEADER_ELECTED, null, SCALED_TO_ZERO, "No pods are wanted.");
+        } else if (facts.hasPlannedDowntime() && seen.leader().isEmpty()) {
+            conditions.put(LEADER_ELECTED, null, "Starting", "The cluster is starting again.");
+        }
     }
 
     private static void leaderElected(Conditions conditions, ClusterObservation seen) {

@@ -3,6 +3,7 @@ package io.ringrift.operator.status;
 import io.ringrift.operator.api.Phase;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RolloutStatus;
+import io.ringrift.operator.api.StopStatus;
 import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.model.Obstacle;
 import io.ringrift.operator.observation.ClusterObservation;
@@ -49,8 +50,15 @@ public record Facts(
         return observation.members().size();
     }
 
-    /** Whether the owner of the adopted StatefulSet wants no pods. */
+    boolean hasPlannedDowntime() {
+        return isScaledToZero() || cluster.knownStatus().hasPlannedDowntime();
+    }
+
+    /** Whether the cluster has stopped as its spec asks, or the owner of the adopted StatefulSet wants no pods. */
     boolean isScaledToZero() {
+        if (cluster.wantsStop()) {
+            return cluster.knownStatus().hasStopPhase(StopStatus.STOPPED);
+        }
         return workload.orElse(null) instanceof ForeignWorkload.State.Invited invited
                 && ForeignWorkload.isScaledToZero(invited.workload());
     }

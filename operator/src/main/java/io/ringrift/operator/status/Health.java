@@ -65,7 +65,7 @@ public record Health(State state, String reason, String message, State column) {
     public enum Pods {
         /** None has to be replaced or removed. */
         CURRENT,
-        /** A release needs no more: a pool has its minimum, or an adopted StatefulSet is scaled to zero. */
+        /** A release needs no more: a pool has its minimum, or a cluster is scaled to zero. */
         ENOUGH,
         CHANGING,
         /** The rest waits for running jobs. */

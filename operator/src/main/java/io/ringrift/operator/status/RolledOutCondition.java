@@ -97,7 +97,7 @@ public final class RolledOutCondition {
         Phase phase = facts.decision().phase();
         boolean reached = facts.cluster().getSpec().stage().equals(status.stage())
                 && (phase == Phase.STABLE || facts.isScaledToZero());
-        return reached
+        return reached || (facts.cluster().wantsStop() && status.stage() == null)
                 ? Optional.empty()
                 : Optional.of(new Missing(
                         phase.word(),

@@ -17,6 +17,13 @@ final class SoakedCondition {
             conditions.put(TYPE, null, "StageChanging", "The soak starts when the stage is reached.");
         } else if (progress.isOff()) {
             conditions.put(TYPE, true, "NoSoak", "spec.rollout.soak is 0s.");
+        } else if (facts.hasPlannedDowntime() && !progress.hasPassed()) {
+            conditions.put(
+                    TYPE,
+                    null,
+                    ClusterConditions.SCALED_TO_ZERO,
+                    "The soak of stage " + facts.stage() + " is paused until the cluster runs again, after "
+                            + progress.counted(false) + ".");
         } else {
             String evidence = "Stage " + facts.stage() + " has soaked for "
                     + progress.evidence(RecentIncidents.areNotCounted(facts.observation())) + ".";

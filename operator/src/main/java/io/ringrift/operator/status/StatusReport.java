@@ -51,6 +51,7 @@ public final class StatusReport {
                 previous.disruptions(),
                 previous.placement(),
                 previous.suspension(),
+                previous.stop(),
                 previous.backup(),
                 previous.drills(),
                 facts.observation().podCount(),

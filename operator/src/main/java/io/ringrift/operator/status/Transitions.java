@@ -5,6 +5,7 @@ import io.ringrift.operator.api.BackupStatus;
 import io.ringrift.operator.api.ConsensusStatus;
 import io.ringrift.operator.api.ReplicatedStateStatus.LostState;
 import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.api.StopStatus;
 import io.ringrift.operator.model.Transition;
 import io.ringrift.operator.rollout.Decision;
 import io.ringrift.operator.suspension.SuspensionMessages;
@@ -43,7 +44,10 @@ public final class Transitions {
     public static List<Transition> between(RingRiftClusterStatus before, RingRiftClusterStatus after) {
         List<Transition> transitions = new ArrayList<>();
         stage(before, after).ifPresent(transitions::add);
-        leadership(before.consensus(), after.consensus()).ifPresent(transitions::add);
+        stop(before, after).ifPresent(transitions::add);
+        leadership(before.consensus(), after.consensus())
+                .filter(news -> !news.warning() || !after.hasPlannedDowntime())
+                .ifPresent(transitions::add);
         members(before, after).ifPresent(transitions::add);
         changed(before, after, ClusterConditions.SPEC_ACCEPTED, "SpecRefused", "SpecAccepted")
                 .ifPresent(transitions::add);
@@ -72,6 +76,26 @@ public final class Transitions {
         changed(before, after, ClusterConditions.WORKLOAD_ACCEPTED, "WorkloadRefused", "WorkloadAccepted")
                 .ifPresent(transitions::add);
         return transitions;
+    }
+
+    private static Optional<Transition> stop(RingRiftClusterStatus before, RingRiftClusterStatus after) {
+        StopStatus stop = after.stop();
+        if (stop == null || before.hasStopPhase(stop.phase())) {
+            return Optional.empty();
+        }
+        return switch (stop.phase()) {
+            case StopStatus.BLOCKED ->
+                Optional.of(new Transition(true, "StopBlocked", "spec.replicas is 0, but " + stop.waitsFor() + "."));
+            case StopStatus.STOPPED ->
+                Optional.of(new Transition(
+                        false,
+                        ClusterConditions.SCALED_TO_ZERO,
+                        "The cluster stops."
+                                + (stop.stateGivenUp() == null ? "" : " Its replicated state was given up.")));
+            case StopStatus.STARTING ->
+                Optional.of(new Transition(false, "ScaledFromZero", "The cluster starts again."));
+            default -> Optional.empty();
+        };
     }
 
     private static Optional<Transition> restored(BackupStatus before, BackupStatus after) {

@@ -23,7 +23,7 @@ public record Growth(PersistentVolumeClaim claim, Quantity size, String template
 
     /** The claims that still have to grow. One that no member mounts finishes only when a pod does, so it is left out. */
     public static List<Growth> of(ClusterModel model, List<PersistentVolumeClaim> claims) {
-        Set<String> members = Set.copyOf(model.members());
+        Set<String> members = Set.copyOf(model.runningMembers());
         return ClaimTemplates.wanted(model).stream()
                 .flatMap(template -> claims.stream()
                         .filter(claim -> ClaimTemplates.isMadeFrom(model, claim, template))

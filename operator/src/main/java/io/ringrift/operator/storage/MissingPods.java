@@ -41,7 +41,8 @@ public final class MissingPods {
                 .collect(Collectors.toMap(pod -> pod.getMetadata().getName(), pod -> pod, (one, other) -> one));
         List<List<HasMetadata>> missing = new ArrayList<>();
         boolean blocked = false;
-        int replicas = Math.min(model.members().size(), workload.get().getSpec().getReplicas());
+        int replicas =
+                Math.min(model.runningMembers().size(), workload.get().getSpec().getReplicas());
         for (int ordinal = 0; ordinal < replicas; ordinal++) {
             String member = model.members().get(ordinal);
             Pod pod = pods.get(member);

@@ -79,7 +79,7 @@ public final class SuspensionMessages {
                         : "set spec.consensus.shadow to true to keep Raft running, ";
         return "the replicated state is only in the emptyDirs of " + UnreachableMembers.names(names)
                 + ". To continue, bring the queue back, " + shadow + "or abandon the state with: "
-                + giveUp(cluster, suspension);
+                + giveUp(cluster, suspension.since());
     }
 
     /** What a scale-in waits for that would remove a voter, as the end of a sentence. */
@@ -88,18 +88,19 @@ public final class SuspensionMessages {
                 .subList(
                         Math.min(model.spec().replicas(), model.members().size()),
                         model.members().size());
-        return surplus.isEmpty() || cluster.givesUp(suspension)
+        return surplus.isEmpty() || cluster.wantsStop() || cluster.givesUp(suspension)
                 ? Optional.empty()
                 : Optional.of("the suspended state needs its voters, so the scale-in cannot remove "
                         + UnreachableMembers.names(surplus)
                         + ". To continue, bring the queue back, set spec.consensus.shadow to true so that Raft can"
-                        + " change its voters, or abandon the state with: " + giveUp(cluster, suspension));
+                        + " change its voters, or abandon the state with: " + giveUp(cluster, suspension.since()));
     }
 
-    private static String giveUp(RingRiftCluster cluster, SuspensionStatus suspension) {
+    /** The command that gives up the state in the suspension or the stop that began at that time. */
+    public static String giveUp(RingRiftCluster cluster, String since) {
         return "`kubectl annotate --field-manager=on-call --overwrite rrc -n "
                 + cluster.getMetadata().getNamespace() + " "
-                + cluster.getMetadata().getName() + " " + SuspensionStatus.GIVE_UP + "=" + suspension.since() + "`";
+                + cluster.getMetadata().getName() + " " + SuspensionStatus.GIVE_UP + "=" + since + "`";
     }
 
     static String majorityGone(RingRiftCluster cluster, SuspensionStatus suspension) {

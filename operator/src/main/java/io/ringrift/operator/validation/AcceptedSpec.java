@@ -102,7 +102,7 @@ public record AcceptedSpec(Optional<RingRiftClusterSpec> spec, List<String> prob
         return edited.withStage(Optional.ofNullable(status.acceptedSpec())
                         .map(AcceptedSpecStatus::stage)
                         .orElse(status.stage()))
-                .withReplicas(Math.max(1, workload.getSpec().getReplicas()))
+                .withReplicas(workload.getSpec().getReplicas())
                 .withMembership(edited.membership().withMode(membership))
                 .withUpdateStrategy(null)
                 .withConsensus(edited.consensus()

@@ -65,7 +65,7 @@ public final class SpecValidator {
 
     private void spec(RingRiftCluster cluster, RingRiftClusterSpec spec) {
         range("spec.stage", spec.stage(), 0, Modes.LAST_STAGE);
-        range("spec.replicas", spec.replicas(), 1, MOST_REPLICAS);
+        range("spec.replicas", spec.replicas(), 0, MOST_REPLICAS);
         require(
                 spec.template() == null || spec.workloadRef() == null,
                 "spec.template and spec.workloadRef are both set: set one of them");
@@ -156,7 +156,7 @@ public final class SpecValidator {
                         + " ready to take over; use RunningWorkload");
         if (voters != null) {
             // How many pods a workload of somebody else has is not ours to say.
-            boolean enough = spec.workloadRef() != null || voters <= spec.replicas();
+            boolean enough = spec.workloadRef() != null || spec.replicas() == 0 || voters <= spec.replicas();
             require(
                     voters % 2 == 1 && voters > 0 && enough,
                     "spec.consensus.voters is " + voters + ": it must be odd and at most spec.replicas ("

@@ -19,7 +19,7 @@ public final class DesiredStatefulSet {
                 .addToAnnotations(Reloader.exclusions(model))
                 .endMetadata()
                 .withNewSpec()
-                .withReplicas(model.members().size())
+                .withReplicas(model.runningMembers().size())
                 .withServiceName(model.peersService())
                 // Members need each other to become ready; one after the other would take as long as all of them.
                 .withPodManagementPolicy("Parallel")

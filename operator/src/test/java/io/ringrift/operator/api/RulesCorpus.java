@@ -140,9 +140,9 @@ public final class RulesCorpus {
                 new Bad("a negative stage", "{stage: -1}", "spec.stage in body should be greater than or equal to 0"),
                 new Bad("a stage in words", "{stage: \"two\"}", "spec.stage in body must be of type integer"),
                 new Bad(
-                        "no replicas",
-                        "{stage: 0, replicas: 0}",
-                        "spec.replicas in body should be greater than or equal to 1"),
+                        "negative replicas",
+                        "{stage: 0, replicas: -1}",
+                        "spec.replicas in body should be greater than or equal to 0"),
                 new Bad(
                         "too many replicas",
                         "{stage: 0, replicas: 1001}",

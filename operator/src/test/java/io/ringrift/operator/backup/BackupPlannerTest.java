@@ -229,6 +229,18 @@ class BackupPlannerTest {
     }
 
     @Test
+    void aStoppedClusterRunsNoBackupAndReportsNoFailure() {
+        run("demo-backup-1", 1, RUNNING, "{}");
+        model = model.withStopped(true);
+
+        assertThat(planner().cronJob().getSpec().getSuspend()).isTrue();
+        assertThat(planner().jobsToDelete()).isEqualTo(jobs);
+        assertThat(planner().report().good()).isEmpty();
+        jobs.clear();
+        assertThat(planner().jobToCreate()).isEmpty();
+    }
+
+    @Test
     void olderAgentsAreNamed() {
         awaitsRestore = Optional.empty();
         assertThat(planner().report().problem().orElseThrow()).contains("spec.agent.image");

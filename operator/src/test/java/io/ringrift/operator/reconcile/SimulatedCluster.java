@@ -108,6 +108,9 @@ final class SimulatedCluster {
     void pass() {
         now = now.plusSeconds(5);
         pods.values().removeIf(Pod::isMarkedForDeletion);
+        if (pods.isEmpty() && logs.isEmpty()) {
+            group.clear();
+        }
         workload.ifPresent(set -> {
             for (int ordinal = 0; ordinal < set.getSpec().getReplicas(); ordinal++) {
                 pods.computeIfAbsent(
@@ -272,7 +275,9 @@ final class SimulatedCluster {
     }
 
     boolean isWanted(String member) {
-        return ordinal(member) < workload.orElseThrow().getSpec().getReplicas();
+        int replicas = workload.orElseThrow().getSpec().getReplicas();
+        // A stop keeps every volume, and the start is checked for its voters.
+        return replicas == 0 || ordinal(member) < replicas;
     }
 
     static int ordinal(String member) {

@@ -11,6 +11,7 @@ import io.ringrift.operator.api.DrainingPod;
 import io.ringrift.operator.api.Modes;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
+import io.ringrift.operator.api.StopStatus;
 import io.ringrift.operator.budget.OtherBudgets;
 import io.ringrift.operator.disruption.AgentUpdate;
 import io.ringrift.operator.disruption.DisruptionPlan;
@@ -257,6 +258,8 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
         RingRiftCluster inForce = cluster.withSpec(accepted.spec().orElseThrow());
         ClusterModel model = ClusterModel.of(inForce, Clusters.IMAGE)
                 .withMembers(ScaleIn.members(inForce))
+                .withStopped(
+                        ScaleIn.isStopped(inForce, adopted.or(() -> world.workload), List.copyOf(world.pods.values())))
                 .with(world.workload);
         Map<String, NodeView.Leaving> nodes = drained.stream()
                 .collect(Collectors.toMap(
@@ -276,6 +279,7 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
                 Clusters.IMAGE,
                 model,
                 List.copyOf(world.pods.values()),
+                List.of(),
                 new ClusterObservation(model.members(), pods, replies),
                 asked,
                 Optional.empty(),
@@ -316,7 +320,7 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
                 new StatefulSetStatusBuilder().withObservedGeneration(1L).build());
         world.workload = Optional.of(workload);
         world.alive().stream()
-                .filter(member -> !model.members().contains(member))
+                .filter(member -> !model.runningMembers().contains(member))
                 .forEach(this::remove);
     }
 
@@ -403,7 +407,8 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
                                         observed.pods(),
                                         planned,
                                         observed.foreign(),
-                                        plan.suspension())
+                                        plan.suspension(),
+                                        status().hasStopPhase(StopStatus.BLOCKED))
                                 .at(world.now),
                         List.of(),
                         VolumeReport.CURRENT);

@@ -14,7 +14,7 @@ import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 
 /**
- * Overlapping edits of stage, modes, replicas and voters, several at a time, with aborts and returns to earlier specs.
+ * Overlapping edits of stage, modes, replicas and voters, several at a time, with stops, aborts and returns to earlier specs.
  * An acknowledged key is on a majority of the group's disks, so such a majority must always keep its pods.
  */
 class VoterEditsProperties {
@@ -48,7 +48,13 @@ class VoterEditsProperties {
             operator.until(operator::isSettled);
             try {
                 for (int edit = 0; edit < EDITS; edit++) {
-                    apply(next());
+                    VoterSpec spec = next();
+                    if (random.nextInt(4) == 0) {
+                        trace.add(spec.stopped().toString());
+                        operator.edit(spec.stopped().yaml(volumes));
+                    } else {
+                        apply(spec);
+                    }
                     for (int steps = random.nextInt(12); steps > 0; steps--) {
                         disturb();
                         operator.step();

@@ -23,6 +23,10 @@ record VoterSpec(int stage, int replicas, String voters, boolean shadow, boolean
         return new VoterSpec(otherStage, replicas, voters, shadow, bully);
     }
 
+    VoterSpec stopped() {
+        return new VoterSpec(stage, 0, voters, shadow, bully);
+    }
+
     VoterSpec withModes(boolean inShadow, boolean byBully) {
         return new VoterSpec(stage, replicas, voters, inShadow, byBully);
     }

@@ -39,7 +39,7 @@ class SpecValidatorTest {
             value = {
                 "{stage: 5} | spec.stage is 5: it must be from 0 to 4",
                 "{stage: -1} | spec.stage is -1",
-                "{stage: 0, replicas: 0} | spec.replicas is 0: it must be from 1 to 1000",
+                "{stage: 0, replicas: -1} | spec.replicas is -1: it must be from 0 to 1000",
                 "{stage: 0, replicas: 1001} | spec.replicas is 1001",
                 "{stage: 0, template: {}, workloadRef: {name: a}} | spec.template and spec.workloadRef are both set",
                 "{stage: 0, workloadRef: {kind: Deployment, name: a}} | spec.workloadRef.kind is Deployment",
@@ -128,7 +128,7 @@ class SpecValidatorTest {
 
     @Test
     void findsEveryProblemAtOnce() {
-        assertThat(SpecValidator.problems(cluster("{stage: 9, replicas: 0, ports: {http: 1, swim: 1}}")))
+        assertThat(SpecValidator.problems(cluster("{stage: 9, replicas: -1, ports: {http: 1, swim: 1}}")))
                 .hasSize(3);
     }
 

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftPool;
 import io.ringrift.operator.api.RingRiftPoolStatus;
+import io.ringrift.operator.api.StopStatus;
 import io.ringrift.operator.kube.Refusals;
 import io.ringrift.operator.model.Platform;
 import io.ringrift.operator.pool.Admission;
@@ -109,7 +110,13 @@ final class PoolReconciler {
             return drain(observer.view(
                     pool, cluster.filter(any -> !(admission instanceof Admission.Revoked)), List.of(), pods));
         }
-        switch (heldIfUndecidedForLong(heldIfClusterMayReturn(admission, cluster.isPresent()))) {
+        Admission verdict = heldIfUndecidedForLong(heldIfClusterMayReturn(admission, cluster.isPresent()));
+        Optional<Instant> stop = cluster.flatMap(PoolReconciler::stoppingSince);
+        // The cluster waits for the pods of a faulty pool too. Its fault shows again once they are gone.
+        if (stop.isPresent() && (!isEmpty(pods) || !verdict.isFaulty())) {
+            return stop(observer.view(pool, cluster, List.of(), pods), stop.get());
+        }
+        switch (verdict) {
             case Admission.Granted granted -> {
                 if ((isEmpty(pods) || recorder.hold(pool))
                         && scale(pool, granted, pods).isHalfDone()) {
@@ -197,6 +204,26 @@ final class PoolReconciler {
         memory = ScalerMemory.of(status);
         recorder.record(view.pool(), status, report.news());
         releaseIfEmpty(view);
+    }
+
+    private static Optional<Instant> stoppingSince(RingRiftCluster cluster) {
+        StopStatus stop = cluster.knownStatus().stop();
+        boolean stops = stop != null
+                && !StopStatus.STARTING.equals(stop.phase())
+                && cluster.getSpec() != null
+                && cluster.wantsStop();
+        return stops ? Optional.of(Instant.parse(stop.since())) : Optional.empty();
+    }
+
+    /** Empties the pool of a cluster that is scaled to zero. */
+    private Duration stop(PoolView view, Instant since) {
+        view.cluster().ifPresent(known -> followConfiguration(known, view.pods()));
+        PoolGoal goal = PoolGoal.closing(view.finishWithin().or(() -> AT_ONCE), since);
+        PoolReport report = act(view, goal, plan -> 0, Optional.empty());
+        actor.protect(view);
+        recorder.record(view.pool(), report.status(recorder.status()), report.news());
+        releaseIfEmpty(view);
+        return report.isHalfDone() ? Duration.ZERO : SLOW_POLL;
     }
 
     private Duration drain(PoolView view) {

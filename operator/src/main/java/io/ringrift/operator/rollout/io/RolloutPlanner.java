@@ -61,6 +61,9 @@ public final class RolloutPlanner {
             Instant now) {
         RolloutState state = RolloutRecord.read(cluster.knownStatus(), highestSeen);
         RolloutRequest request = request(cluster, model, seen, consent);
+        if (startsWithoutDisks(cluster, model) && !state.possibleVoters().equals(request.voters())) {
+            state = state.withoutVoters();
+        }
         boolean handedOutBefore = cluster.knownStatus().rollout() != null;
         if (!asked && handedOutBefore) {
             return RolloutEngine.hold(state, request, now);
@@ -73,6 +76,15 @@ public final class RolloutPlanner {
                 // Nothing may strand a drill at the lower stage.
                 request.drill() ? QueryResults.NONE : queries,
                 now);
+    }
+
+    private static boolean startsWithoutDisks(RingRiftCluster cluster, ClusterModel model) {
+        boolean hadNoAgent =
+                cluster.knownStatus().stage() == null && cluster.knownStatus().consensus() == null;
+        return model.stopped()
+                && model.spec().workloadRef() == null
+                && !cluster.wantsStop()
+                && (hadNoAgent || !model.spec().persistsState());
     }
 
     /** What each agent is to run. */

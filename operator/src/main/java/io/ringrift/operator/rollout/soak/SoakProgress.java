@@ -41,6 +41,11 @@ public final class SoakProgress {
      * @param notCounted some agents are too old to report incidents
      */
     public String evidence(boolean notCounted) {
+        return counted(notCounted) + (ledger.isUnanswered() ? "; paused until Prometheus answers failIf" : "");
+    }
+
+    /** The evidence without the reason for a pause. */
+    public String counted(boolean notCounted) {
         Instant from = SoakLedger.countsFrom(start.orElse(now), limits, now);
         List<Incident> incidents = ledger.incidentsAfter(from);
         long unhealthy = ledger.unhealthyAfter(from).toSeconds();
@@ -49,8 +54,7 @@ public final class SoakProgress {
         return words(shown) + " of " + words(limits.length())
                 + (notCounted && incidents.isEmpty() ? "" : "; " + SoakLedger.describe(incidents))
                 + (notCounted ? "; incidents of agents before 0.4.0 are not counted" : "")
-                + (unhealthy == 0 ? "" : "; unhealthy for " + unhealthy + " s in total")
-                + (ledger.isUnanswered() ? "; paused until Prometheus answers failIf" : "");
+                + (unhealthy == 0 ? "" : "; unhealthy for " + unhealthy + " s in total");
     }
 
     /** When the soak or its evidence can change by time alone. */

@@ -9,7 +9,6 @@ import io.ringrift.operator.api.RingRiftClusterSpec;
 import io.ringrift.operator.api.SuspensionStatus;
 import io.ringrift.operator.disruption.AgentImage;
 import io.ringrift.operator.disruption.DisruptionPlan;
-import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.injection.Injection;
 import io.ringrift.operator.model.ClusterModel;
 import io.ringrift.operator.model.PodAgent;
@@ -29,16 +28,21 @@ import java.util.stream.Stream;
  * Sums up a cluster's pods for its {@link Health}. Pure.
  *
  * @param adopted the StatefulSet of {@code workloadRef}
+ * @param stopBlocked the voters stay although no replicas are wanted
  */
 public record MemberPods(
         ClusterModel model,
         List<Pod> pods,
         DisruptionPlan plan,
         Optional<StatefulSet> adopted,
-        Optional<SuspensionStatus> suspension) {
+        Optional<SuspensionStatus> suspension,
+        boolean stopBlocked) {
     public Pods at(Instant now) {
-        if (adopted.filter(ForeignWorkload::isScaledToZero).isPresent()) {
+        if (model.stopped()) {
             return Pods.ENOUGH;
+        }
+        if (stopBlocked && !model.spec().persistsState() && ReplicatedStateStatus.isHeld(model.state())) {
+            return Pods.BLOCKED;
         }
         if (areBroken(now)) {
             return Pods.BROKEN;
