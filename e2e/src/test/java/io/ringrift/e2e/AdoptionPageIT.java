@@ -28,7 +28,7 @@ class AdoptionPageIT {
 
     @AfterAll
     static void remove(Kubernetes kubernetes) {
-        kubernetes.kubectl("delete", "--ignore-not-found", "rrc/ring", "rrc/web-ring", "deployment/web");
+        kubernetes.kubectl("delete", "--ignore-not-found", "rrc/ring", "rrc/web-ring", "deployment/web", "service/web");
         kubernetes.kubectl("delete", "--ignore-not-found", "-k", SAMPLE);
         kubernetes.kubectl("delete", "pvc", "-l", "app=scheduler", "--wait=false");
     }
@@ -59,6 +59,9 @@ class AdoptionPageIT {
                         .isBlank());
         assertThat(names(kubernetes, "pods", "app=web,ringrift.io/cluster=web-ring"))
                 .hasLineCount(3);
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(new RingRift(kubernetes, "default", "web-ring").behind("web"))
+                        .containsExactly("web-ring-0", "web-ring-1", "web-ring-2"));
     }
 
     private static String names(Kubernetes kubernetes, String kinds, String selector) {
