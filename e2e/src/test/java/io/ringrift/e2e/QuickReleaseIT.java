@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Helm releases one web server as a Deployment and as a cluster with {@code maxUnavailable: 25%}. Both run all the time,
- * and are released in turn. {@code -Dringrift.release.stages=4} selects stages; the outage comes at the last one.
+ * and are released in turn. {@code -Dringrift.release.stages=4} selects stages, or none. An outage follows.
  */
 @Tag("long")
 @OnKubernetes
@@ -74,20 +75,23 @@ class QuickReleaseIT {
     @Test
     void aReleaseTakesAtMostFourTimesAsLongAsADeploymentsAndAFixThreeTimes(Kubernetes started, Release operator) {
         kubernetes = started;
-        List<String> stages =
-                List.of(System.getProperty("ringrift.release.stages", "0,3,4").split(",", -1));
-        install(stages.getFirst());
+        List<String> stages = Stream.of(
+                        System.getProperty("ringrift.release.stages", "0,3,4").split(",", -1))
+                .filter(stage -> !stage.isEmpty())
+                .toList();
+        install(stages.isEmpty() ? "4" : stages.getFirst());
 
-        double deployment = release(DEPLOYMENT);
+        double deployment = stages.isEmpty() ? Double.NaN : release(DEPLOYMENT);
         for (String stage : stages) {
             rest(stage);
             compare("a release at stage " + stage, undisturbed(() -> release(CLUSTER), true), deployment, 4);
         }
 
+        rest("4");
         expire(DEPLOYMENT);
         double deploymentFix = fix(DEPLOYMENT);
         expire(CLUSTER);
-        compare("a fix at stage " + stages.getLast(), undisturbed(() -> fix(CLUSTER), false), deploymentFix, 3);
+        compare("a fix at stage 4", undisturbed(() -> fix(CLUSTER), false), deploymentFix, 3);
         softly.assertAll();
     }
 

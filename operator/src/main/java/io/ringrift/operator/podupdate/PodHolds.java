@@ -134,7 +134,7 @@ public final class PodHolds {
                 : Optional.empty();
     }
 
-    private static boolean answers(RollView view, String member) {
+    static boolean answers(RollView view, String member) {
         RollPod pod = view.pods().get(member);
         return pod != null && !pod.leaving() && pod.answers();
     }

@@ -115,9 +115,11 @@ public final class RollPlanner {
 
     /** When a quick roll gets room for another pod, which no event tells. */
     public static Optional<Duration> recheck(RollView view, Instant now) {
-        return view.pace().isQuick() && !view.outdated().isEmpty()
-                ? new Availability(view, now).untilNextPod()
-                : Optional.empty();
+        if (!view.pace().isQuick() || view.outdated().isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<Duration> next = new Availability(view, now).untilNextPod();
+        return next.isPresent() || view.majorities().justStarted().isEmpty() ? next : Optional.of(MAJORITY_RECHECK);
     }
 
     /** The order in which pods go if work makes no difference. */

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,8 +26,14 @@ class QuickRollTest {
     private int fewestServing = Integer.MAX_VALUE;
     private final List<String> leaders = new ArrayList<>();
 
+    @Test
+    void aLargeClusterIsQuickWhereBothMajoritiesCount() {
+        tenTimesThePodsTakeAtMostTwiceAsLong(3);
+    }
+
+    @Tag("long")
     @ParameterizedTest
-    @ValueSource(ints = {0, 3, 4})
+    @ValueSource(ints = {0, 4})
     void tenTimesThePodsTakeAtMostTwiceAsLong(int stage) {
         long few = healthyRelease(stage, 15, 4);
         long many = healthyRelease(stage, 150, 38);
@@ -62,10 +69,10 @@ class QuickRollTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0,8", "3,8", "4,3"})
-    void withoutALimitTheMajoritiesStillHoldPods(int stage, int fewest) {
+    @CsvSource({"0,true,8", "3,true,8", "4,true,3", "4,false,8"})
+    void withoutALimitTheMajoritiesStillHoldPods(int stage, boolean volumes, int fewest) {
         strategy = "maxUnavailable: 100%";
-        start(stage, 15, "disruptionBudget: false");
+        start(stage, 15, "disruptionBudget: false" + (volumes ? ", storage: {size: 1Gi}" : ""));
 
         release(() -> updated() == 15);
 
