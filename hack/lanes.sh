@@ -24,7 +24,7 @@ smoke            quiet  jars python
 operator-smoke   quiet  jars released-api-server helm
 plugin           any    go
 chart            any    classes helm prometheus
-agents           quiet  jars linux
+agents           quiet  jars linux strace
 python           quiet  jars linux python
 page             quiet  jars node chromium
 releases         quiet  jars linux history

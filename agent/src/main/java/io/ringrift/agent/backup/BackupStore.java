@@ -1,5 +1,6 @@
 package io.ringrift.agent.backup;
 
+import io.ringrift.agent.files.DurableFiles;
 import io.ringrift.agent.state.backup.BackupContent;
 import java.io.IOException;
 import java.io.InputStream;
@@ -88,7 +89,7 @@ final class BackupStore {
                 Files.deleteIfExists(file);
             }
         }
-        return Files.createDirectories(directory).resolve(UUID.randomUUID() + PARTIAL);
+        return DurableFiles.createDirectories(directory).resolve(UUID.randomUUID() + PARTIAL);
     }
 
     static void write(InputStream content, Path partial) throws IOException {
@@ -127,8 +128,7 @@ final class BackupStore {
     Path add(Path partial, String group, Instant now, int keep) throws IOException {
         Path series = Files.createDirectories(directory.resolve(group));
         Path added = Files.move(partial, series.resolve(TIME.format(now) + ".gz"), StandardCopyOption.ATOMIC_MOVE);
-        sync(series);
-        sync(directory);
+        DurableFiles.sync(series); DurableFiles.sync(directory);
         List<Path> others =
                 series(group).stream().filter(file -> !file.equals(added)).toList();
         for (Path old : others.subList(Math.min(keep - 1, others.size()), others.size())) {
@@ -154,9 +154,5 @@ final class BackupStore {
         return file.getFileName().toString().endsWith(PARTIAL);
     }
 
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
-    }
+    
 }

@@ -1,5 +1,6 @@
 package io.ringrift.agent.ratis;
 
+import io.ringrift.agent.ratis.storage.SegmentSync;
 import io.ringrift.agent.ratis.storage.DiskShare;
 import io.ringrift.agent.ratis.storage.SnapshotKeeper;
 import io.ringrift.agent.ratis.storage.StateLock;
@@ -58,6 +59,7 @@ final class PeerStateMachine extends BaseStateMachine {
     private volatile StateKinds kinds = StateKinds.EMPTY;
     private volatile long stateBytes;
     private volatile long appliedEpoch;
+private volatile SegmentSync segments;
 
     /**
      * @param clock what time it is for entries
@@ -124,6 +126,7 @@ final class PeerStateMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {
         super.initialize(server, groupId, raftStorage);
+segments = new SegmentSync(raftStorage);
         getLifeCycle()
                 .startAndTransition(
                         () -> {
@@ -133,16 +136,25 @@ final class PeerStateMachine extends BaseStateMachine {
                         IOException.class);
     }
 
-    /** Before a snapshot that a leader has sent takes its place. */
+    /** Ratis calls this before it syncs entries and counts them as stored. */
+@Override
+public CompletableFuture<Void> flush(long logIndex) {
+try { segments.beforeFlush(); return CompletableFuture.completedFuture(null); } catch (IOException failure) { return CompletableFuture.failedFuture(failure); }
+}
+
+/** Before a snapshot that a leader has sent takes its place. */
     @Override
     public void pause() {
         snapshots.received();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
+// This comes last, because the transitions fail while an earlier snapshot is still being read.
+snapshots.setAside();
     }
 
     @Override
     public void reinitialize() throws IOException {
+snapshots.deleteReplaced();
         snapshots.load(this::load);
         if (state.isLoading()) {
             throw new IOException("the snapshot that the leader sent cannot be read");
@@ -251,7 +263,8 @@ final class PeerStateMachine extends BaseStateMachine {
                 .idle()
                 .completeOnTimeout(null, CLOSING_SECONDS, TimeUnit.SECONDS)
                 .join();
-        super.close();
+        if (segments != null) { segments.close(); }
+super.close();
     }
 
     /** Takes a snapshot, which is written while the state goes on to change; its index when it is on the disk. */

@@ -243,7 +243,7 @@ public final class AgentProcess implements AutoCloseable {
         }
     }
 
-    /** Ends it as a power cut would. */
+    /** Sends SIGKILL. Unlike a power cut, that loses no unsynced data. */
     public void kill() {
         process.destroyForcibly();
         await(Duration.ofSeconds(10));

@@ -1,5 +1,6 @@
 package io.ringrift.agent.election.io;
 
+import io.ringrift.agent.files.DurableFiles;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
@@ -40,9 +41,7 @@ final class SectorFile {
             replace(padded);
         }
         if (!nameIsDurable) {
-            try (FileChannel entries = FileChannel.open(directory, READ)) {
-                entries.force(true);
-            }
+            DurableFiles.sync(directory);
             nameIsDurable = true;
         }
     }
@@ -59,7 +58,7 @@ final class SectorFile {
     }
 
     private void replace(String padded) throws IOException {
-        Files.createDirectories(directory);
+        DurableFiles.createDirectories(directory);
         Path written = Path.of(file + ".tmp");
         Files.deleteIfExists(written);
         try (FileChannel channel = FileChannel.open(written, CREATE_NEW, WRITE)) {

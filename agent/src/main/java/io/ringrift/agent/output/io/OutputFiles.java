@@ -1,5 +1,6 @@
 package io.ringrift.agent.output.io;
 
+import io.ringrift.agent.files.DurableFiles;
 import io.ringrift.agent.output.AttemptKey;
 import io.ringrift.agent.output.Eviction;
 import io.ringrift.agent.output.ItemKey;
@@ -97,7 +98,7 @@ final class OutputFiles {
         byte[] file = OutputFile.of(key, whole);
         // Replacing or truncating the file would make ext4 flush it.
         remove(key);
-        Files.createDirectories(directory);
+        DurableFiles.createDirectories(directory);
         write(
                 key,
                 new Entry(nextNumber++, file.length, nowMillis, true, whole.end(), whole.closed()),

@@ -1,5 +1,6 @@
 package io.ringrift.agent.ratis.storage;
 
+import io.ringrift.agent.files.DurableFiles;
 import io.ringrift.agent.raft.PeerDisk;
 import io.ringrift.agent.raft.Streak;
 import java.io.IOException;
@@ -35,7 +36,7 @@ public final class DeletedLog {
     /** Creates the directory again, and returns whether a new peer can start in it. */
     public boolean prepareReplacement(Duration now) {
         try {
-            return missing.hasLasted(SETTLING, now) && Files.isWritable(Files.createDirectories(directory.root()));
+            return missing.hasLasted(SETTLING, now) && Files.isWritable(DurableFiles.createDirectories(directory.root()));
         } catch (IOException mountIsGone) {
             return false;
         }

@@ -1,5 +1,6 @@
 package io.ringrift.agent.ratis.storage;
 
+import io.ringrift.agent.files.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -27,7 +28,7 @@ public final class DiskObstacle {
     /** In a sentence; empty: there is none. */
     static Optional<String> find(Path root, Path log) {
         try {
-            Path probe = Files.createDirectories(root).resolve("writable.tmp");
+            Path probe = DurableFiles.createDirectories(root).resolve("writable.tmp");
             Files.write(probe, new byte[1]);
             Files.delete(probe);
             long left = Files.getFileStore(root).getUsableSpace();

@@ -1,5 +1,6 @@
 package io.ringrift.agent.ratis.storage;
 
+import static io.ringrift.agent.files.DurableFiles.sync;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -36,7 +37,10 @@ public final class GroupDirectory {
     /** Where Ratis notes the group's peers, from the first time that they are committed. */
     private static final String CONFIGURATION = "raft-meta.conf";
 
-    private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+).*");
+    /** Begins the name of a directory whose snapshots a received one is replacing. */
+private static final String REPLACED = "sm.tmp";
+
+private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+).*");
     private static final List<String> HALF_WRITTEN = List.of(WRITING, ".tmp", ".corrupt");
 
     /** A leader that sends a snapshot sends something of it far more often. */
@@ -61,7 +65,7 @@ public final class GroupDirectory {
     /** Removes what a process that was killed has left half-written. To be called before anything is read here. */
     void tidy() throws IOException {
         List<Path> former = list(root).stream()
-                .filter(entry -> entry.getFileName().toString().startsWith("sm.tmp"))
+                .filter(entry -> entry.getFileName().toString().startsWith(REPLACED))
                 .sorted(Comparator.reverseOrder())
                 .toList();
         // Killed while a received snapshot took its place: the log behind it was not purged yet.
@@ -116,20 +120,26 @@ public final class GroupDirectory {
     }
 
     /** Brings to the disk which files there are. */
-    void syncNames() {
-        try {
-            sync(snapshots);
-            sync(root);
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
-    }
+    void syncNames() throws IOException {
+sync(snapshots);
+sync(log);
+sync(root);
+}
 
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
-    }
+    /** Syncs what a killed process may have left in the page cache, because Ratis counts all that it reads as stored. */
+void syncAtStart() throws IOException {
+for (Path file : list(log)) { if (file.getFileName().toString().startsWith(OPEN)) { sync(file); } }
+syncNames();
+}
+
+/** Moves the snapshots out of a received one's way. Ratis would delete them before its new name is durable. */
+void setSnapshotsAside() throws IOException { Files.move(snapshots, root.resolve(REPLACED));
+}
+
+void deleteReplacedSnapshots() throws IOException {
+syncNames();
+delete(root.resolve(REPLACED));
+}
 
     /** Whether a peer has kept its log here: Ratis would begin an empty one where its own file is missing. */
     boolean isThere() {

@@ -1,5 +1,6 @@
 package io.ringrift.agent.ratis.storage;
 
+import io.ringrift.agent.files.DurableFiles;
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.peers.PeerDiskJson;
 import io.ringrift.agent.raft.LogEnd;
@@ -181,7 +182,7 @@ public final class RaftDirectory {
                 recover(disk, plan.incarnation());
             }
         }
-        Files.createDirectories(log(plan.incarnation()));
+        DurableFiles.createDirectories(log(plan.incarnation()));
         PeerDisk begun =
                 new PeerDisk(disk.self(), plan.incarnation(), plan.founders(), Optional.empty(), plan.origin());
         write(begun);
@@ -196,6 +197,7 @@ public final class RaftDirectory {
         setAside(written, "recovering");
         GroupRemains.read(log(disk.incarnation())).writeTo(written);
         Files.move(written, log(incarnation), StandardCopyOption.ATOMIC_MOVE);
+DurableFiles.sync(root);
     }
 
     /** Sets the disk's log aside, and makes it a new peer's. */
@@ -279,7 +281,7 @@ public final class RaftDirectory {
     }
 
     private void write(PeerDisk disk) throws IOException {
-        Files.createDirectories(root);
+        DurableFiles.createDirectories(root);
         JsonObject json = new JsonObject().put("cluster", clusterName).mergeIn(PeerDiskJson.write(disk));
         Path written = root.resolve(FILE + ".tmp");
         try (FileChannel channel = FileChannel.open(
@@ -291,8 +293,6 @@ public final class RaftDirectory {
             channel.force(true);
         }
         Files.move(written, root.resolve(FILE), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        try (FileChannel entry = FileChannel.open(root, StandardOpenOption.READ)) {
-            entry.force(true);
-        }
+        DurableFiles.sync(root);
     }
 }

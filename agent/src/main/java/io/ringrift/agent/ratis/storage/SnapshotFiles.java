@@ -1,5 +1,6 @@
 package io.ringrift.agent.ratis.storage;
 
+import io.ringrift.agent.files.DurableFiles;
 import io.ringrift.agent.state.Snapshot;
 import java.io.BufferedOutputStream;
 import java.io.File;
@@ -90,6 +91,7 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
             }
             Files.move(written, file.toPath(), StandardCopyOption.ATOMIC_MOVE);
             MD5FileUtil.saveMD5File(file, digest);
+DurableFiles.sync(directory);
             written(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), applied));
         } finally {
             Files.deleteIfExists(written);

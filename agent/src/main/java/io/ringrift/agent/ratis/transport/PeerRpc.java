@@ -1,5 +1,6 @@
 package io.ringrift.agent.ratis.transport;
 
+import io.ringrift.agent.ratis.log.TermSync;
 import io.ringrift.agent.raft.DiskStall;
 import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import io.ringrift.agent.raft.health.VoterHealth;
@@ -57,6 +58,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
     private final Pulse pulse = new Pulse(nanos -> lateness().leaderPaused(nanos, System.nanoTime()));
     private final Votes votes;
+private final TermSync terms = new TermSync();
     private final DiskStall entries = new DiskStall();
     private final DiskStall questions = new DiskStall();
     private final AtomicLong taken = new AtomicLong();
@@ -120,8 +122,14 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        return await(Durations.max(ANSWERED, leastPatience()), request.getServerRequest(), votes.ask(request));
-    }
+        CompletableFuture<RequestVoteReplyProto> reply = votes.ask(request);
+// A candidate relies on its own vote only when it counts the replies, so the request need not wait.
+syncVote(request);
+return await(Durations.max(ANSWERED, leastPatience()), request.getServerRequest(), reply); }
+
+private void syncVote(RequestVoteRequestProto request) throws IOException {
+if (!request.getPreVote()) { terms.sync(division(request.getServerRequest())); }
+}
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
@@ -303,7 +311,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
     private CompletableFuture<? extends MessageLite> answer(Frame question) throws IOException {
         byte[] body = question.body();
         return switch (question.kind()) {
-            case VOTE -> votes.answer(RequestVoteRequestProto.parseFrom(body));
+            case VOTE -> vote(RequestVoteRequestProto.parseFrom(body));
             case APPEND -> store(AppendEntriesRequestProto.parseFrom(body));
             case BEAT -> follow(beat(body));
             case SNAPSHOT -> done(install(InstallSnapshotRequestProto.parseFrom(body)));
@@ -315,7 +323,13 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
         };
     }
 
-    private CompletableFuture<AppendEntriesReplyProto> follow(AppendEntriesRequestProto request) throws IOException {
+    private CompletableFuture<RequestVoteReplyProto> vote(RequestVoteRequestProto request) throws IOException {
+CompletableFuture<RequestVoteReplyProto> reply = votes.answer(request);
+syncVote(request);
+return reply;
+}
+
+private CompletableFuture<AppendEntriesReplyProto> follow(AppendEntriesRequestProto request) throws IOException {
         heard(request.getServerRequest(), request.getLeaderTerm());
         votes.toleranceRequested(request.getLeaderTerm(), ExtraField.TOLERANCE.of(request));
         long extension = settings.leases()
@@ -324,7 +338,8 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
             health().probeLinks(this);
         }
         long own = health().own().map(VoterHealth::encode).orElse(0L);
-        return server.appendEntriesAsync(request).thenApply(reply -> withExtraFields(reply, extension, own));
+        RaftServer.Division division = division(request.getServerRequest());
+return server.appendEntriesAsync(request).thenApply(reply -> { terms.syncIfNew(division, reply.getTerm()); return withExtraFields(reply, extension, own); });
     }
 
     /** Replies to a repeated heartbeat are equal, and comparing one is cheaper than building it. */
@@ -354,7 +369,9 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
             TermIndex last = TermIndex.valueOf(request.getSnapshotChunk().getTermIndex());
             LogBeforeSnapshot.reconcile(division(request.getServerRequest()), last);
         }
-        return server.installSnapshot(request);
+        InstallSnapshotReplyProto reply = server.installSnapshot(request);
+terms.sync(division(request.getServerRequest()));
+return reply;
     }
 
     private void heard(RaftRpcRequestProto from, long term) {

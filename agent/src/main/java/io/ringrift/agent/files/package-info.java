@@ -1,0 +1,2 @@
+/** File operations that survive a power cut. */
+package io.ringrift.agent.files;
