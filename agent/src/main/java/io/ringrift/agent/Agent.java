@@ -237,6 +237,7 @@ final class Agent {
                 secure);
         loop = new CoreLoop(
                 vertx,
+                System::nanoTime,
                 now -> new HybridCoordinator(
                         boot, config, configuration.status(), swim, RandomGenerator.getDefault(), now),
                 transport,

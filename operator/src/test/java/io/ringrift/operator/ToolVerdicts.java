@@ -54,21 +54,13 @@ final class ToolVerdicts {
         String verdict = KSTATUS.get(row.get(3));
         String timeout = verdict.equals("InProgress") ? "2s" : "60s";
 
-        check(
-                state,
-                verdict,
-                api.run(
-                        "helm",
-                        "upgrade",
-                        "--install",
-                        name,
-                        chart.toString(),
-                        "-n",
-                        namespace,
-                        "--force-conflicts",
-                        "--wait",
-                        "--timeout=" + timeout));
+        Said helm = helmUpgrade(timeout);
         awaitColumn(row.get(2));
+        if (helm.status() == 0 && !verdict.equals("Current")) {
+            // Helm lists with resourceVersion=0, so it may have judged the resource as it was before the upgrade.
+            helm = helmUpgrade(timeout);
+        }
+        check(state, verdict, helm);
         check(state, verdict, gitops(manifest, "apply", timeout));
 
         String script = Files.readString(MANUAL).replaceFirst("(?s).*?resource.customizations[^\n]*(.*?)```.*", "$1");
@@ -87,6 +79,20 @@ final class ToolVerdicts {
                     .isEqualTo(word);
         });
         return this;
+    }
+
+    private Said helmUpgrade(String timeout) {
+        return api.run(
+                "helm",
+                "upgrade",
+                "--install",
+                name,
+                chart.toString(),
+                "-n",
+                namespace,
+                "--force-conflicts",
+                "--wait",
+                "--timeout=" + timeout);
     }
 
     private void check(String state, String verdict, Said said) {

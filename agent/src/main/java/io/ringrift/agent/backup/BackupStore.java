@@ -128,7 +128,8 @@ final class BackupStore {
     Path add(Path partial, String group, Instant now, int keep) throws IOException {
         Path series = Files.createDirectories(directory.resolve(group));
         Path added = Files.move(partial, series.resolve(TIME.format(now) + ".gz"), StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.sync(series); DurableFiles.sync(directory);
+        DurableFiles.sync(series);
+        DurableFiles.sync(directory);
         List<Path> others =
                 series(group).stream().filter(file -> !file.equals(added)).toList();
         for (Path old : others.subList(Math.min(keep - 1, others.size()), others.size())) {
@@ -153,6 +154,4 @@ final class BackupStore {
     private static boolean isPartial(Path file) {
         return file.getFileName().toString().endsWith(PARTIAL);
     }
-
-    
 }

@@ -1,7 +1,7 @@
 package io.ringrift.agent.ratis;
 
-import io.ringrift.agent.ratis.storage.SegmentSync;
 import io.ringrift.agent.ratis.storage.DiskShare;
+import io.ringrift.agent.ratis.storage.SegmentSync;
 import io.ringrift.agent.ratis.storage.SnapshotKeeper;
 import io.ringrift.agent.ratis.storage.StateLock;
 import io.ringrift.agent.state.Applied;
@@ -59,7 +59,7 @@ final class PeerStateMachine extends BaseStateMachine {
     private volatile StateKinds kinds = StateKinds.EMPTY;
     private volatile long stateBytes;
     private volatile long appliedEpoch;
-private volatile SegmentSync segments;
+    private volatile SegmentSync segments;
 
     /**
      * @param clock what time it is for entries
@@ -126,7 +126,7 @@ private volatile SegmentSync segments;
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {
         super.initialize(server, groupId, raftStorage);
-segments = new SegmentSync(raftStorage);
+        segments = new SegmentSync(raftStorage);
         getLifeCycle()
                 .startAndTransition(
                         () -> {
@@ -137,24 +137,29 @@ segments = new SegmentSync(raftStorage);
     }
 
     /** Ratis calls this before it syncs entries and counts them as stored. */
-@Override
-public CompletableFuture<Void> flush(long logIndex) {
-try { segments.beforeFlush(); return CompletableFuture.completedFuture(null); } catch (IOException failure) { return CompletableFuture.failedFuture(failure); }
-}
+    @Override
+    public CompletableFuture<Void> flush(long logIndex) {
+        try {
+            segments.beforeFlush();
+            return CompletableFuture.completedFuture(null);
+        } catch (IOException failure) {
+            return CompletableFuture.failedFuture(failure);
+        }
+    }
 
-/** Before a snapshot that a leader has sent takes its place. */
+    /** Before a snapshot that a leader has sent takes its place. */
     @Override
     public void pause() {
         snapshots.received();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
-// This comes last, because the transitions fail while an earlier snapshot is still being read.
-snapshots.setAside();
+        // This comes last, because the transitions fail while an earlier snapshot is still being read.
+        snapshots.setAside();
     }
 
     @Override
     public void reinitialize() throws IOException {
-snapshots.deleteReplaced();
+        snapshots.deleteReplaced();
         snapshots.load(this::load);
         if (state.isLoading()) {
             throw new IOException("the snapshot that the leader sent cannot be read");
@@ -263,8 +268,10 @@ snapshots.deleteReplaced();
                 .idle()
                 .completeOnTimeout(null, CLOSING_SECONDS, TimeUnit.SECONDS)
                 .join();
-        if (segments != null) { segments.close(); }
-super.close();
+        if (segments != null) {
+            segments.close();
+        }
+        super.close();
     }
 
     /** Takes a snapshot, which is written while the state goes on to change; its index when it is on the disk. */

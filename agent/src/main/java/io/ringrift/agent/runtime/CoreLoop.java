@@ -42,6 +42,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * Runs the coordinator on one Vert.x context: hands it messages, look-ups, the disk's answers and the time, and carries out what
@@ -69,7 +70,8 @@ public final class CoreLoop {
     private final NameLookup lookup;
     private final List<Consumer<AgentEvent>> listeners = new CopyOnWriteArrayList<>();
     private final Map<Long, Promise<JsonObject>> exchanges = new HashMap<>();
-    private final long startNanos = System.nanoTime();
+    private final LongSupplier nanoTime;
+    private final long startNanos;
     private final HybridCoordinator core;
     private Duration handOverDeadline = Duration.ZERO;
     private Optional<RaftPort> raft = Optional.empty();
@@ -90,12 +92,15 @@ public final class CoreLoop {
      */
     public CoreLoop(
             Vertx vertx,
+            LongSupplier nanoTime,
             Function<Duration, HybridCoordinator> coordinator,
             PeerTransport transport,
             EpochStore store,
             EventLog log,
             Consumer<Effect.Seeds> seeds) {
         this.vertx = vertx;
+        this.nanoTime = nanoTime;
+        this.startNanos = nanoTime.getAsLong();
         this.context = vertx.getOrCreateContext();
         this.lookup = new NameLookup(vertx);
         this.transport = transport;
@@ -476,6 +481,6 @@ public final class CoreLoop {
 
     /** Time since this loop was made; what every time in views and events counts from. */
     public Duration now() {
-        return Duration.ofNanos(System.nanoTime() - startNanos);
+        return Duration.ofNanos(nanoTime.getAsLong() - startNanos);
     }
 }

@@ -67,7 +67,10 @@ public final class SyncCheck {
     private void replay(SystemCall call) {
         switch (call.name()) {
             case "openat" -> {
-                if (call.arguments().contains("O_CREAT") && find(call.path(0)).isEmpty()) {
+                // Ratis opens its lock file with O_SYNC, which needs no further sync.
+                if (call.arguments().contains("O_CREAT")
+                        && !call.arguments().contains("O_SYNC")
+                        && find(call.path(0)).isEmpty()) {
                     place(new TracedFile(), call.path(0), call);
                 }
             }
@@ -86,11 +89,16 @@ public final class SyncCheck {
     }
 
     private void rename(TracedFile file, SystemCall call) {
-String name = call.path(1).getFileName().toString();
-if (name.startsWith("set-aside-")) { file.remove(); return; }
+        String name = call.path(1).getFileName().toString();
+        if (name.startsWith("set-aside-")) {
+            file.remove();
+            return;
+        }
         // A segment is valid under both names, and nothing relies on replaced snapshots.
         if (!name.startsWith("log_") && !name.startsWith("sm.tmp")) {
-            Rule rule = file.name().equals("recovering") ? Rule.RECOVERED_STATE_BEFORE_RENAMING : Rule.CONTENT_BEFORE_RENAMING;
+            Rule rule = file.name().equals("recovering")
+                    ? Rule.RECOVERED_STATE_BEFORE_RENAMING
+                    : Rule.CONTENT_BEFORE_RENAMING;
             require(rule, file.hasDurableContent(), file.name(), call);
         }
         place(file, call.path(1), call);
@@ -106,7 +114,8 @@ if (name.startsWith("set-aside-")) { file.remove(); return; }
             require(Rule.SNAPSHOT_BEFORE_DELETING_AN_OLDER_ONE, covered >= index(SNAPSHOT, file), file.name(), call);
         }
         // A purge begins with the oldest segment, and a truncation with the newest.
-        if (file.name().matches("log_\\d+-\\d+") && segmentsBefore(file).findAny().isEmpty()) {
+        if (file.name().matches("log_\\d+-\\d+")
+                && segmentsBefore(file).findAny().isEmpty()) {
             require(Rule.SNAPSHOT_BEFORE_PURGING, covered >= index(SEGMENT, file), file.name(), call);
         }
         file.remove();
@@ -117,13 +126,22 @@ if (name.startsWith("set-aside-")) { file.remove(); return; }
         if (data.startsWith(ANSWER)) {
             requireDurable(Rule.IDENTITY_BEFORE_ANSWERING, named("peer.json"), call);
             // A request is handled on its connection's thread. Other threads may be in the middle of theirs.
-            requireDurable(Rule.TERM_AND_VOTE_BEFORE_ANSWERING, named("raft-meta").filter(file -> file.wasNamedBy(call.thread())), call);
-            requireDurable(Rule.RECEIVED_SNAPSHOT_BEFORE_ANSWERING, disk.descendants().filter(file -> file.isIn("sm") && file.wasNamedBy(call.thread())), call);
+            requireDurable(
+                    Rule.TERM_AND_VOTE_BEFORE_ANSWERING,
+                    named("raft-meta").filter(file -> file.wasNamedBy(call.thread()) && !isOwnVote(file)),
+                    call);
+            requireDurable(
+                    Rule.RECEIVED_SNAPSHOT_BEFORE_ANSWERING,
+                    disk.descendants().filter(file -> file.isIn("sm") && file.wasNamedBy(call.thread())),
+                    call);
         } else if (data.startsWith(APPEND) || data.startsWith(BEAT)) {
-            requireDurable(Rule.OWN_VOTE_BEFORE_LEADING, named("raft-meta").filter(file -> holds(file, "votedFor=" + nodeId)), call);
+            requireDurable(Rule.OWN_VOTE_BEFORE_LEADING, named("raft-meta").filter(this::isOwnVote), call);
         } else if (data.contains("\"outcome\":\"accepted\"") || data.contains("\"type\":\"coordinator\"")) {
             long epoch = epochIn(data);
-            boolean stored = named("promise.json").filter(TracedFile::hasDurablePath).flatMap(TracedFile::syncedWrites).anyMatch(text -> epochIn(text) >= epoch);
+            boolean stored = named("promise.json")
+                    .filter(TracedFile::hasDurablePath)
+                    .flatMap(TracedFile::syncedWrites)
+                    .anyMatch(text -> epochIn(text) >= epoch);
             require(Rule.PROMISE_BEFORE_IT_IS_SENT, stored, "epoch " + epoch, call);
         } else if (data.startsWith("HTTP/1.1 200")) {
             KEY.matcher(data).results().forEach(key -> acknowledge(key.group(), call));
@@ -131,8 +149,14 @@ if (name.startsWith("set-aside-")) { file.remove(); return; }
     }
 
     private void acknowledge(String key, SystemCall call) {
-        Optional<TracedFile> segment = disk.descendants().filter(file -> index(SEGMENT, file) >= 0 && holds(file, key)).findFirst();
-        require(Rule.ENTRY_BEFORE_ACKNOWLEDGING, segment.filter(TracedFile::isReachable).isPresent(), key, call);
+        Optional<TracedFile> segment = disk.descendants()
+                .filter(file -> index(SEGMENT, file) >= 0 && holds(file, key))
+                .findFirst();
+        require(
+                Rule.ENTRY_BEFORE_ACKNOWLEDGING,
+                segment.filter(TracedFile::isReachable).isPresent(),
+                key,
+                call);
         requireDurable(Rule.TRUNCATION_BEFORE_LATER_ENTRIES, segment.stream().flatMap(SyncCheck::segmentsBefore), call);
     }
 
@@ -162,7 +186,12 @@ if (name.startsWith("set-aside-")) { file.remove(); return; }
     }
 
     private static Stream<TracedFile> segmentsBefore(TracedFile segment) {
-        return segment.siblings().filter(file -> index(SEGMENT, file) >= 0 && index(SEGMENT, file) < index(SEGMENT, segment));
+        return segment.siblings()
+                .filter(file -> index(SEGMENT, file) >= 0 && index(SEGMENT, file) < index(SEGMENT, segment));
+    }
+
+    private boolean isOwnVote(TracedFile file) {
+        return holds(file, "votedFor=" + nodeId);
     }
 
     private static boolean holds(TracedFile file, String text) {

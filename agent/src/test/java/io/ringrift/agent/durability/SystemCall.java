@@ -31,7 +31,8 @@ public record SystemCall(String thread, String name, String arguments, int began
 
     /** The prefix of a command whose calls are appended to the file. The command keeps its process id. */
     public static List<String> tracer(Path file) {
-        return List.of("strace", "-DfyA", "--seccomp-bpf", "-xx", "-s2048", "--signal=none", "--trace=" + TRACED, "-o" + file);
+        return List.of(
+                "strace", "-DfyA", "--seccomp-bpf", "-xx", "-s2048", "--signal=none", "--trace=" + TRACED, "-o" + file);
     }
 
     /** Returns the calls in the least favourable order: a sync counts when it returns, and all else when it begins. */
@@ -74,7 +75,10 @@ public record SystemCall(String thread, String name, String arguments, int began
     }
 
     private List<String> strings() {
-        return STRING.matcher(arguments).results().map(found -> decode(found.group(1))).toList();
+        return STRING.matcher(arguments)
+                .results()
+                .map(found -> decode(found.group(1)))
+                .toList();
     }
 
     private static String decode(String escaped) {

@@ -66,7 +66,8 @@ final class TracedFile {
 
     boolean hasDurableContent() {
         return (writes.isEmpty() || writes.getLast().ended() < synced)
-                && children.values().stream().allMatch(child -> child.naming.ended() < synced && child.hasDurableContent());
+                && children.values().stream()
+                        .allMatch(child -> child.naming.ended() < synced && child.hasDurableContent());
     }
 
     boolean isDurable() {

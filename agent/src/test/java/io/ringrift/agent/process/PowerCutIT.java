@@ -1,14 +1,14 @@
 package io.ringrift.agent.process;
 
-import io.vertx.core.json.JsonObject;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringrift.agent.durability.SyncCheck;
 import io.ringrift.agent.durability.SystemCall;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,8 @@ class PowerCutIT {
     private int keys;
 
     @Test
-    void aVoterSyncsEverythingBeforeItReliesOnIt(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path temporary) throws IOException {
+    void aVoterSyncsEverythingBeforeItReliesOnIt(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path temporary)
+            throws IOException {
         Path root = temporary.toRealPath();
         Path trace = root.resolve("trace");
         try (AgentCluster cluster = new AgentCluster(root, 3, AgentCluster.THREE_VOTERS)) {
@@ -80,7 +81,9 @@ class PowerCutIT {
     private void write(AgentProcess agent) {
         // The trace shows only the beginning of a write, so the voter must have no other entries to catch up with.
         send(agent, "PUT", "/kv/caught-up", "{\"value\": 1}");
-        await().atMost(AgentCluster.PATIENCE).until(() -> agent.code("PUT", "/kv/%s%03d".formatted(SyncCheck.KEY_PREFIX, keys++), "{\"value\": 1}") == 200);
+        await().atMost(AgentCluster.PATIENCE)
+                .until(() -> agent.code("PUT", "/kv/%s%03d".formatted(SyncCheck.KEY_PREFIX, keys++), "{\"value\": 1}")
+                        == 200);
     }
 
     /** Fills a segment and takes two snapshots, because the log is kept from the older one on. */
@@ -91,13 +94,22 @@ class PowerCutIT {
         for (int i = 0; i < 2; i++) {
             long version = send(agents[0], "PUT", "/kv/small", "{\"value\": 1}").getLong("version");
             for (AgentProcess agent : agents) {
-                await().atMost(AgentCluster.PATIENCE).ignoreExceptions().until(() -> agent.get("/kv/small?consistency=stale").orElseThrow().getLong("version") >= version);
+                await().atMost(AgentCluster.PATIENCE)
+                        .ignoreExceptions()
+                        .until(() -> agent.get("/kv/small?consistency=stale")
+                                        .orElseThrow()
+                                        .getLong("version")
+                                >= version);
                 send(agent, "POST", "/raft/snapshot", "");
             }
         }
     }
 
     private static JsonObject send(AgentProcess agent, String method, String path, String body) {
-        return await().pollDelay(Duration.ZERO).atMost(AgentCluster.PATIENCE).ignoreExceptions().until(() -> new StateClient(agent).send(method, path, body), answer -> answer.status() == 200).json();
+        return await().pollDelay(Duration.ZERO)
+                .atMost(AgentCluster.PATIENCE)
+                .ignoreExceptions()
+                .until(() -> new StateClient(agent).send(method, path, body), answer -> answer.status() == 200)
+                .json();
     }
 }

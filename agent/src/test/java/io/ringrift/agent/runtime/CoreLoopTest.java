@@ -136,6 +136,7 @@ class CoreLoopTest {
                 new PeerTransport(vertx, Optional.empty(), () -> Optional.of(new Secret("a-secret-of-the-cluster")));
         CoreLoop loop = new CoreLoop(
                 vertx,
+                System::nanoTime,
                 now -> new HybridCoordinator(
                         new Boot(index + 1, 1_000 + index, Remembered.NOTHING, false, Optional.empty()),
                         config,

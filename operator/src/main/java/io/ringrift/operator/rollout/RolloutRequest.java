@@ -1,6 +1,7 @@
 package io.ringrift.operator.rollout;
 
 import io.ringrift.operator.api.Modes;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ import java.util.Optional;
  * @param shortOfCpu an agent reports that its CPU limit holds it back
  * @param copies the members whose disks hold the suspended state; empty without a suspension
  */
+@RecordBuilder
 public record RolloutRequest(
         long generation,
         String wish,

@@ -9,6 +9,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.pointer.JsonPointer;
 import io.vertx.core.net.PemKeyCertOptions;
 import java.time.Instant;
 import java.util.List;
@@ -53,6 +54,7 @@ public final class FakeAgent implements AutoCloseable {
     private final Set<HttpServerResponse> streams = ConcurrentHashMap.newKeySet();
     private volatile Optional<String> successor = Optional.empty();
     private volatile boolean behind;
+    private volatile Map<String, Object> overrides = Map.of();
 
     /**
      * @param document the configuration it starts with, as its mounted directory shows it
@@ -172,6 +174,16 @@ public final class FakeAgent implements AutoCloseable {
         return drains.get();
     }
 
+    /** From now on its status has these values, by their JSON pointers. */
+    public void overrideStatus(Map<String, Object> values) {
+        overrides = values;
+    }
+
+    private JsonObject overridden(JsonObject status) {
+        overrides.forEach((pointer, value) -> JsonPointer.from(pointer).writeJson(status, value));
+        return status;
+    }
+
     /** From now on pushes fail, as behind a firewall. */
     public void blockPushes() {
         pushBlocked = true;
@@ -207,7 +219,7 @@ public final class FakeAgent implements AutoCloseable {
     private void answer(HttpServerRequest request) {
         requests.incrementAndGet();
         switch (request.method().name() + " " + request.path()) {
-            case "GET /status" -> FakeAnswers.ok(request, status());
+            case "GET /status" -> FakeAnswers.ok(request, overridden(status()));
             case "GET /events" -> follow(request.response());
             case "GET /raft/status" -> FakeAnswers.ok(request, raftStatus());
             case "POST /raft/transfer", "POST /leader/transfer" ->
@@ -377,16 +389,21 @@ public final class FakeAgent implements AutoCloseable {
         return new JsonObject().put("generation", generation).put("refused", refused.orElse(null));
     }
 
-    private JsonObject status() {
-        boolean swim = Boolean.parseBoolean(keys.get("RINGRIFT_SWIM_ENABLED"));
-        boolean bully = "bully".equals(keys.get("RINGRIFT_CONSENSUS_MODE"));
-        JsonArray others = new JsonArray();
-        peers.forEach((peer, state) -> others.add(new JsonObject()
+    /** One of the peers in its status. */
+    public JsonObject peer(String peer, String state) {
+        return new JsonObject()
                 .put("node_id", peer)
                 .put("state", state)
                 .put("membership_mode", keys.get("RINGRIFT_MEMBERSHIP_MODE"))
                 .put("consensus_mode", keys.get("RINGRIFT_CONSENSUS_MODE"))
-                .put("config_generation", generation)));
+                .put("config_generation", generation);
+    }
+
+    private JsonObject status() {
+        boolean swim = Boolean.parseBoolean(keys.get("RINGRIFT_SWIM_ENABLED"));
+        boolean bully = "bully".equals(keys.get("RINGRIFT_CONSENSUS_MODE"));
+        JsonArray others = new JsonArray();
+        peers.forEach((peer, state) -> others.add(peer(peer, state)));
         return new JsonObject()
                 .put("node_id", nodeId)
                 .put("cluster", "default/" + nodeId.substring(0, nodeId.lastIndexOf('-')))

@@ -126,7 +126,11 @@ public final class FakeNodes implements AutoCloseable {
 
     /** Says whether that pod is ready. */
     public void ready(int ordinal, boolean ready) {
-        patchStatus(cluster + "-" + ordinal, new JsonObject().put("conditions", readiness(ready)));
+        ready(cluster + "-" + ordinal, ready);
+    }
+
+    public void ready(String pod, boolean ready) {
+        patchStatus(pod, new JsonObject().put("conditions", readiness(ready)));
     }
 
     /**

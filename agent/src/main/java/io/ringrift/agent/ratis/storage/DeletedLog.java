@@ -36,7 +36,8 @@ public final class DeletedLog {
     /** Creates the directory again, and returns whether a new peer can start in it. */
     public boolean prepareReplacement(Duration now) {
         try {
-            return missing.hasLasted(SETTLING, now) && Files.isWritable(DurableFiles.createDirectories(directory.root()));
+            return missing.hasLasted(SETTLING, now)
+                    && Files.isWritable(DurableFiles.createDirectories(directory.root()));
         } catch (IOException mountIsGone) {
             return false;
         }

@@ -1,15 +1,14 @@
 package io.ringrift.agent.ratis.storage;
 
 import static io.ringrift.agent.files.DurableFiles.sync;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.Comparator;
@@ -38,9 +37,9 @@ public final class GroupDirectory {
     private static final String CONFIGURATION = "raft-meta.conf";
 
     /** Begins the name of a directory whose snapshots a received one is replacing. */
-private static final String REPLACED = "sm.tmp";
+    private static final String REPLACED = "sm.tmp";
 
-private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+).*");
+    private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+).*");
     private static final List<String> HALF_WRITTEN = List.of(WRITING, ".tmp", ".corrupt");
 
     /** A leader that sends a snapshot sends something of it far more often. */
@@ -121,25 +120,30 @@ private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d
 
     /** Brings to the disk which files there are. */
     void syncNames() throws IOException {
-sync(snapshots);
-sync(log);
-sync(root);
-}
+        sync(snapshots);
+        sync(log);
+        sync(root);
+    }
 
     /** Syncs what a killed process may have left in the page cache, because Ratis counts all that it reads as stored. */
-void syncAtStart() throws IOException {
-for (Path file : list(log)) { if (file.getFileName().toString().startsWith(OPEN)) { sync(file); } }
-syncNames();
-}
+    void syncAtStart() throws IOException {
+        for (Path file : list(log)) {
+            if (file.getFileName().toString().startsWith(OPEN)) {
+                sync(file);
+            }
+        }
+        syncNames();
+    }
 
-/** Moves the snapshots out of a received one's way. Ratis would delete them before its new name is durable. */
-void setSnapshotsAside() throws IOException { Files.move(snapshots, root.resolve(REPLACED));
-}
+    /** Moves the snapshots out of a received one's way. Ratis would delete them before its new name is durable. */
+    void setSnapshotsAside() throws IOException {
+        Files.move(snapshots, root.resolve(REPLACED));
+    }
 
-void deleteReplacedSnapshots() throws IOException {
-syncNames();
-delete(root.resolve(REPLACED));
-}
+    void deleteReplacedSnapshots() throws IOException {
+        syncNames();
+        delete(root.resolve(REPLACED));
+    }
 
     /** Whether a peer has kept its log here: Ratis would begin an empty one where its own file is missing. */
     boolean isThere() {

@@ -197,7 +197,7 @@ public final class RaftDirectory {
         setAside(written, "recovering");
         GroupRemains.read(log(disk.incarnation())).writeTo(written);
         Files.move(written, log(incarnation), StandardCopyOption.ATOMIC_MOVE);
-DurableFiles.sync(root);
+        DurableFiles.sync(root);
     }
 
     /** Sets the disk's log aside, and makes it a new peer's. */

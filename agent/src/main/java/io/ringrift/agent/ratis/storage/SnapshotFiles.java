@@ -91,7 +91,7 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
             }
             Files.move(written, file.toPath(), StandardCopyOption.ATOMIC_MOVE);
             MD5FileUtil.saveMD5File(file, digest);
-DurableFiles.sync(directory);
+            DurableFiles.sync(directory);
             written(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), applied));
         } finally {
             Files.deleteIfExists(written);

@@ -1,12 +1,12 @@
 package io.ringrift.agent.ratis.storage;
 
-import java.nio.file.NoSuchFileException;
-import java.io.UncheckedIOException;
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.state.Snapshot;
 import io.ringrift.agent.state.codec.Sink;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -70,7 +70,7 @@ public final class SnapshotKeeper {
         directory = new GroupDirectory(storage.getStorageDir().getRoot().toPath());
         directory.tidy();
         files.init(storage);
-directory.syncAtStart();
+        directory.syncAtStart();
     }
 
     /**
@@ -207,25 +207,33 @@ directory.syncAtStart();
     /** A received snapshot is whole, and takes its place next. */
     public void received() {
         directory.syncReceived();
-}
+    }
 
-/** Keeps the present snapshots until {@link #deleteReplaced}. */
-public void setAside() {
-try { directory.setSnapshotsAside(); } catch (IOException failed) {
-// Ratis then replaces them itself. An exception would leave the state machine paused.
-log.log(Level.WARNING, "[Raft] Failed to set the old snapshots aside: {0}", failed.toString());
-}
+    /** Keeps the present snapshots until {@link #deleteReplaced}. */
+    public void setAside() {
+        try {
+            directory.setSnapshotsAside();
+        } catch (IOException failed) {
+            // Ratis then replaces them itself. An exception would leave the state machine paused.
+            log.log(Level.WARNING, "[Raft] Failed to set the old snapshots aside: {0}", failed.toString());
+        }
     }
 
     /** It has taken its place. */
-public void placed() {
-try { directory.syncNames(); } catch (NoSuchFileException notYet) {
-// Another thread has asked between the two renames. The installing thread will ask after them.
-} catch (IOException failed) { throw new UncheckedIOException(failed); }
-}
+    public void placed() {
+        try {
+            directory.syncNames();
+        } catch (NoSuchFileException notYet) {
+            // Another thread has asked between the two renames. The installing thread will ask after them.
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
 
-/** Deletes the snapshots that a received one has replaced. */
-public void deleteReplaced() throws IOException { directory.deleteReplacedSnapshots(); }
+    /** Deletes the snapshots that a received one has replaced. */
+    public void deleteReplaced() throws IOException {
+        directory.deleteReplacedSnapshots();
+    }
 
     /** Whether a snapshot may make some, where something is refused: of what was removed since the last one, and of the log. */
     public synchronized boolean makesRoom(long state) {

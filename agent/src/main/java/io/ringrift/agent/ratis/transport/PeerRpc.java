@@ -1,6 +1,5 @@
 package io.ringrift.agent.ratis.transport;
 
-import io.ringrift.agent.ratis.log.TermSync;
 import io.ringrift.agent.raft.DiskStall;
 import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import io.ringrift.agent.raft.health.VoterHealth;
@@ -8,6 +7,7 @@ import io.ringrift.agent.ratis.health.HealthMonitor;
 import io.ringrift.agent.ratis.health.PeerProbes;
 import io.ringrift.agent.ratis.log.LogBeforeSnapshot;
 import io.ringrift.agent.ratis.log.StoredEntries;
+import io.ringrift.agent.ratis.log.TermSync;
 import io.ringrift.agent.time.Durations;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -58,7 +58,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
     private final Pulse pulse = new Pulse(nanos -> lateness().leaderPaused(nanos, System.nanoTime()));
     private final Votes votes;
-private final TermSync terms = new TermSync();
+    private final TermSync terms = new TermSync();
     private final DiskStall entries = new DiskStall();
     private final DiskStall questions = new DiskStall();
     private final AtomicLong taken = new AtomicLong();
@@ -123,13 +123,16 @@ private final TermSync terms = new TermSync();
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         CompletableFuture<RequestVoteReplyProto> reply = votes.ask(request);
-// A candidate relies on its own vote only when it counts the replies, so the request need not wait.
-syncVote(request);
-return await(Durations.max(ANSWERED, leastPatience()), request.getServerRequest(), reply); }
+        // A candidate relies on its own vote only when it counts the replies, so the request need not wait.
+        syncVote(request);
+        return await(Durations.max(ANSWERED, leastPatience()), request.getServerRequest(), reply);
+    }
 
-private void syncVote(RequestVoteRequestProto request) throws IOException {
-if (!request.getPreVote()) { terms.sync(division(request.getServerRequest())); }
-}
+    private void syncVote(RequestVoteRequestProto request) throws IOException {
+        if (!request.getPreVote()) {
+            terms.sync(division(request.getServerRequest()));
+        }
+    }
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
@@ -324,12 +327,12 @@ if (!request.getPreVote()) { terms.sync(division(request.getServerRequest())); }
     }
 
     private CompletableFuture<RequestVoteReplyProto> vote(RequestVoteRequestProto request) throws IOException {
-CompletableFuture<RequestVoteReplyProto> reply = votes.answer(request);
-syncVote(request);
-return reply;
-}
+        CompletableFuture<RequestVoteReplyProto> reply = votes.answer(request);
+        syncVote(request);
+        return reply;
+    }
 
-private CompletableFuture<AppendEntriesReplyProto> follow(AppendEntriesRequestProto request) throws IOException {
+    private CompletableFuture<AppendEntriesReplyProto> follow(AppendEntriesRequestProto request) throws IOException {
         heard(request.getServerRequest(), request.getLeaderTerm());
         votes.toleranceRequested(request.getLeaderTerm(), ExtraField.TOLERANCE.of(request));
         long extension = settings.leases()
@@ -339,7 +342,10 @@ private CompletableFuture<AppendEntriesReplyProto> follow(AppendEntriesRequestPr
         }
         long own = health().own().map(VoterHealth::encode).orElse(0L);
         RaftServer.Division division = division(request.getServerRequest());
-return server.appendEntriesAsync(request).thenApply(reply -> { terms.syncIfNew(division, reply.getTerm()); return withExtraFields(reply, extension, own); });
+        return server.appendEntriesAsync(request).thenApply(reply -> {
+            terms.syncIfNew(division, reply.getTerm());
+            return withExtraFields(reply, extension, own);
+        });
     }
 
     /** Replies to a repeated heartbeat are equal, and comparing one is cheaper than building it. */
@@ -370,8 +376,8 @@ return server.appendEntriesAsync(request).thenApply(reply -> { terms.syncIfNew(d
             LogBeforeSnapshot.reconcile(division(request.getServerRequest()), last);
         }
         InstallSnapshotReplyProto reply = server.installSnapshot(request);
-terms.sync(division(request.getServerRequest()));
-return reply;
+        terms.sync(division(request.getServerRequest()));
+        return reply;
     }
 
     private void heard(RaftRpcRequestProto from, long term) {

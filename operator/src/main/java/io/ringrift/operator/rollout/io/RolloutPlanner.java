@@ -22,6 +22,7 @@ import io.ringrift.operator.rollout.QueryResults;
 import io.ringrift.operator.rollout.RolloutEngine;
 import io.ringrift.operator.rollout.RolloutRecord;
 import io.ringrift.operator.rollout.RolloutRequest;
+import io.ringrift.operator.rollout.RolloutRequestBuilder;
 import io.ringrift.operator.rollout.RolloutState;
 import io.ringrift.operator.rollout.Setting;
 import io.ringrift.operator.rollout.Step;
@@ -130,35 +131,38 @@ public final class RolloutPlanner {
                 .knownDrills()
                 .running()
                 .filter(running -> running.stage() <= model.spec().stage());
-        return new RolloutRequest(
-                cluster.getMetadata().getGeneration(),
-                TemplateDigest.ofWish(cluster.getSpec()),
-                drill.map(DrillStatus::targetStage).orElse(model.spec().stage()),
-                RuntimeConfig.digest(model),
-                ladder(model),
+        return RolloutRequestBuilder.builder()
+                .generation(cluster.getMetadata().getGeneration())
+                .wish(TemplateDigest.ofWish(cluster.getSpec()))
+                .targetStage(
+                        drill.map(DrillStatus::targetStage).orElse(model.spec().stage()))
+                .content(RuntimeConfig.digest(model))
+                .ladder(ladder(model))
                 // Named in another order they are the same.
-                model.voters().stream().sorted().toList(),
-                raftHasRun(cluster, model),
-                neverRan(cluster.knownStatus(), seen),
-                model.spec().workloadRef() != null,
-                highestOrdinalFirst(model.members()),
-                seen.absent(),
-                highestEpoch(cluster, seen),
-                Durations.parse(rollout.soak()),
-                Durations.parse(rollout.verify()),
-                rollout.steps().stream().map(Step::parse).toList(),
-                Durations.parse(rollout.progressDeadline()),
-                rollout.automaticRollback(),
-                RolloutAnnotation.of(cluster),
+                .voters(model.voters().stream().sorted().toList())
+                .raftHasRun(raftHasRun(cluster, model))
+                .neverRan(neverRan(cluster.knownStatus(), seen))
+                .foreignWorkload(model.spec().workloadRef() != null)
+                .nodes(highestOrdinalFirst(model.members()))
+                .absent(seen.absent())
+                .epoch(highestEpoch(cluster, seen))
+                .soak(Durations.parse(rollout.soak()))
+                .verify(Durations.parse(rollout.verify()))
+                .steps(rollout.steps().stream().map(Step::parse).toList())
+                .progressDeadline(Durations.parse(rollout.progressDeadline()))
+                .automaticRollback(rollout.automaticRollback())
+                .directive(RolloutAnnotation.of(cluster))
                 // The hook has agreed to the whole drill.
-                consent.filter(any -> drill.isEmpty()),
-                Durations.parse(rollout.knownReturnWithin()),
-                drill.isPresent(),
-                seen.reports().stream().anyMatch(report -> report.cpuShortage().isPresent()),
-                Stream.ofNullable(cluster.knownStatus().suspension())
+                .consent(consent.filter(any -> drill.isEmpty()))
+                .returnWithin(Durations.parse(rollout.knownReturnWithin()))
+                .drill(drill.isPresent())
+                .shortOfCpu(seen.reports().stream()
+                        .anyMatch(report -> report.cpuShortage().isPresent()))
+                .copies(Stream.ofNullable(cluster.knownStatus().suspension())
                         .flatMap(suspension -> suspension.copies().stream())
                         .map(SuspensionStatus.Copy::pod)
-                        .toList());
+                        .toList())
+                .build();
     }
 
     /** Nothing was handed out yet, or only stage 0 and too few agents ever came to elect a leader. */
