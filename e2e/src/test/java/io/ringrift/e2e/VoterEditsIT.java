@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Edits of stage, modes, replicas and voters overlap. The cluster reaches the last one with every acknowledged key. */
+/**
+ * Edits of stage, modes, replicas and voters overlap, also with quick rolls and stops. The cluster reaches the last one
+ * with every acknowledged key.
+ */
 @OnKubernetes
 @Order(5)
 class VoterEditsIT {
@@ -47,7 +50,8 @@ class VoterEditsIT {
                         .atMost(PATIENCE)
                         .until(() -> ring.status().path("stage").asInt() == 2);
                 assertThat(names(ring.status().at("/rollout/voters"))).contains(NAME + "-1");
-                finish(ring, first, false, writer);
+                ring.apply(first.yaml(false)).ok();
+                finish(ring, first, writer);
             }
         }
     }
@@ -96,6 +100,9 @@ class VoterEditsIT {
         var random = new SplittableRandom(seed);
         boolean volumes = seed % 2 == 0;
         List<Spec> specs = new ArrayList<>(List.of(FIRST));
+        int stopAt = random.nextInt(EDITS);
+        // A roll just before the stop would often be cut short by it, so the last edit brings another.
+        int rollAt = random.nextInt(EDITS);
         try (RingRift ring = RingRift.of(kubernetes, "voters-" + seed, NAME, FIRST.yaml(volumes))) {
             awaitSpec(ring, FIRST);
             try (var writer = new KeyWriter(ring.worker(NAME + "-0"))) {
@@ -109,13 +116,36 @@ class VoterEditsIT {
                             seed,
                             specs.getLast(),
                             ring.status().at("/rollout/message").asText());
-                    ring.apply(specs.getLast().yaml(volumes)).ok();
+                    int version = edit < rollAt ? 0 : 1;
+                    ring.apply(specs.getLast().yaml(volumes, version)).ok();
                     aim(ring, change, random);
+                    if (edit == stopAt) {
+                        stop(ring, volumes, random);
+                    }
                 }
-                finish(ring, specs.getLast().with(4, ""), volumes, writer);
+                // The only voter is never replaced while its state is in an emptyDir.
+                Spec last =
+                        volumes || specs.getLast().voters > 1 ? specs.getLast().with(4, "") : FIRST;
+                ring.apply(last.yaml(volumes, 2)).ok();
+                finish(ring, last, writer);
                 System.out.printf("seed %d converged with %d keys%n", seed, writer.acknowledged());
             }
         }
+    }
+
+    /** Lets the next edit meet a stop that is blocked, under way or complete. */
+    private static void stop(RingRift ring, boolean volumes, SplittableRandom random) {
+        System.out.printf(
+                "%s: a stop meets \"%s\"%n",
+                ring.fullName(), ring.status().at("/rollout/message").asText());
+        ring.kubectl("scale", "rrc/" + NAME, "--replicas=0").ok();
+        boolean complete = volumes && random.nextBoolean();
+        await(ring.fullName() + " stops")
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(300))
+                .until(() -> ring.status().at("/stop/phase").asText().equals(volumes ? "Stopped" : "Blocked")
+                        && (!complete || ring.pods().isEmpty()));
+        await().pollDelay(Duration.ofMillis(random.nextInt(4_000))).until(() -> true);
     }
 
     /** Lets the next edit meet a random moment of a prepare or a commit step, unless the cluster comes to rest first. */
@@ -127,7 +157,8 @@ class VoterEditsIT {
                 .until(() -> {
                     JsonNode resource = ring.resource();
                     JsonNode rollout = resource.at("/status/rollout");
-                    boolean rests = resource.at("/status/phase").asText().equals("Stable");
+                    boolean rests = resource.at("/status/phase").asText().equals("Stable")
+                            || rollout.path("message").asText().startsWith("Rolling pods");
                     return isObserved(resource)
                             && rollout.path("step").asInt(step) >= step
                             && (!atVoters || rests || rollout.has("nextVoters"));
@@ -161,8 +192,7 @@ class VoterEditsIT {
         };
     }
 
-    private static void finish(RingRift ring, Spec last, boolean volumes, KeyWriter writer) {
-        ring.apply(last.yaml(volumes)).ok();
+    private static void finish(RingRift ring, Spec last, KeyWriter writer) {
         awaitSpec(ring, last);
         writer.awaitKey();
         assertThat(writer.lost()).as("the lost keys of %s", ring.fullName()).isEmpty();
@@ -214,14 +244,21 @@ class VoterEditsIT {
         }
 
         String yaml(boolean volumes) {
+            return yaml(volumes, 0);
+        }
+
+        /** Each version has another CPU request, and so needs new pods. */
+        String yaml(boolean volumes, int version) {
             return """
-                    {stage: %d, replicas: %d, consensus: {%s%s}, %s agent: {resources: {requests: {cpu: 50m}}},
+                    {stage: %d, replicas: %d, consensus: {%s%s}, %s agent: {resources: {requests: {cpu: %dm}}},
+                     updateStrategy: {maxUnavailable: "50%%", minReadySeconds: 1},
                      rollout: {soak: 0s, verify: 2s, steps: ["100%%"]}}""".formatted(
                             stage,
                             replicas,
                             modes,
                             named.isEmpty() ? "voters: " + voters : "voterNames: " + voterNames(),
-                            volumes ? "storage: {size: 1Gi}," : "");
+                            volumes ? "storage: {size: 1Gi}," : "",
+                            50 + version);
         }
     }
 }
