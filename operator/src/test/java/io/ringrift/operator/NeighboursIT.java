@@ -69,20 +69,20 @@ class NeighboursIT {
 
     @Test
     void whoeverWritesOverOurServiceOrCertificateIsNamedInAWarning() {
-        try (var cluster = new TestCluster(client, namespace, "web").create("{stage: 0, security: {tls: true}}")) {
+        try (var cluster = new TestCluster(client, namespace, "site").create("{stage: 0, security: {tls: true}}")) {
             cluster.awaitCondition("ObjectsApplied", "True");
             cluster.edit("{service: {type: NodePort}}");
             cluster.awaitStatus("our own change", status -> status.observedGeneration() == 2);
 
-            client.resource(secret("web-tls", Map.of("tls.crt", "eA==", "tls.key", "eA==")))
+            client.resource(secret("site-tls", Map.of("tls.crt", "eA==", "tls.key", "eA==")))
                     .fieldManager("cert-manager")
                     .forceConflicts()
                     .serverSideApply();
             client.resource("""
                     apiVersion: v1
                     kind: Service
-                    metadata: {name: web}
-                    spec: {type: LoadBalancer, selector: {app: web}, ports: [{name: web, port: 80}]}
+                    metadata: {name: site}
+                    spec: {type: LoadBalancer, selector: {app: site}, ports: [{name: site, port: 80}]}
                     """)
                     .inNamespace(namespace)
                     .fieldManager("helm")
@@ -92,11 +92,11 @@ class NeighboursIT {
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(cluster.events("NameCollision"))
                             .allMatch(event -> event.getType().equals("Warning")
-                                    && event.getMessage().contains("web-ring"))
+                                    && event.getMessage().contains("site-ring"))
                             .map(event -> event.getMessage().replaceFirst(",.*", ""))
                             .containsExactlyInAnyOrder(
-                                    "cert-manager wrote tls.crt of Secret web-tls",
-                                    "helm wrote type and selector of Service web"));
+                                    "cert-manager wrote tls.crt of Secret site-tls",
+                                    "helm wrote type and selector of Service site"));
         }
     }
 
