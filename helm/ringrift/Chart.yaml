@@ -38,8 +38,8 @@ annotations:
       image: ringrift/agent:0.9.0
   artifacthub.io/changes: |
     - kind: added
-      description: The chart can be a dependency with the condition ringrift.enabled
+      description: spec.updateStrategy replaces several pods at once
+    - kind: added
+      description: A cluster can be scaled to zero, and its alerts wait meanwhile
     - kind: fixed
-      description: A restored cluster follows its spec on OpenShift
-    - kind: fixed
-      description: An empty pool no longer blocks an uninstall
+      description: The disruption budget keeps both majorities of stage 3
