@@ -18,7 +18,7 @@ public final class TermSync {
         DurableFiles.sync(peer.getRaftStorage().getStorageDir().getCurrentDir().toPath());
     }
 
-    /** Syncs once for each term. Ratis must have written that term, as it has when it puts one into a reply. */
+    /** Syncs once for each term. Ratis must have written that term, as it has when it answers its leader. */
     public void syncIfNew(RaftServer.Division peer, long term) {
         if (term > syncedTerm.get()) {
             try {

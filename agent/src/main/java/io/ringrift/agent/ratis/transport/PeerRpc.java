@@ -343,7 +343,8 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
         long own = health().own().map(VoterHealth::encode).orElse(0L);
         RaftServer.Division division = division(request.getServerRequest());
         return server.appendEntriesAsync(request).thenApply(reply -> {
-            terms.syncIfNew(division, reply.getTerm());
+            // If this request has raised the term, the reply still has the old one.
+            terms.syncIfNew(division, Math.max(reply.getTerm(), request.getLeaderTerm()));
             return withExtraFields(reply, extension, own);
         });
     }
