@@ -34,14 +34,17 @@
     <micrometer.version>1.17.4</micrometer.version>
     <ratis.version>3.3.0</ratis.version>
     <fabric8.version>7.5.2</fabric8.version>
-    <!-- Newer patch releases than Quarkus brings. Remove the first two when it has caught up. -->
+    <!-- Newer releases than Quarkus brings. Remove each of these four when it has caught up. -->
     <operator.netty.version>4.1.142.Final</operator.netty.version>
     <operator.vertx.version>4.5.36</operator.vertx.version>
+    <operator.micrometer.version>1.16.9</operator.micrometer.version>
+    <operator.brotli4j.version>1.24.0</operator.brotli4j.version>
     <!-- Of the operator and the Java client. -->
     <jackson.version>2.21.9</jackson.version>
     <!-- The Java client is tested beside it, as in Spring Boot 4. -->
     <jackson3.version>3.1.8</jackson3.version>
     <helm-java.version>0.0.21</helm-java.version>
+    <opentelemetry-javaagent.version>2.34.0</opentelemetry-javaagent.version>
     <prometheus.version>1.7.0</prometheus.version>
     <!-- Writes the copies of records with another value in one place. Only the compiler needs it. -->
     <record-builder.version>47</record-builder.version>

@@ -41,6 +41,13 @@
       <version>${helm-java.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- TracerIT puts this jar into pods. -->
+    <dependency>
+      <groupId>io.opentelemetry.javaagent</groupId>
+      <artifactId>opentelemetry-javaagent</artifactId>
+      <version>${opentelemetry-javaagent.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>
