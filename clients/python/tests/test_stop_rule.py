@@ -120,13 +120,26 @@ async def closes_in_a_subtask(state):
     return sum(await asyncio.gather(part()))
 
 
+async def ends_its_subtask_just_before_a_check(state):
+    async def part():
+        await until(state.read_stopping)
+        await asyncio.sleep(1.3)
+        time.sleep(0.2)  # noqa: ASYNC251 (the next check becomes due, and runs before the parent wakes)
+        await asyncio.sleep(0)
+        return 3
+
+    return sum(await asyncio.gather(part()))
+
+
 async def closes_after_its_thread(state):
     async with aclosing(rows := Rows()):
         await asyncio.to_thread(poll, state.read_stopping)
     return rows.saved
 
 
-@pytest.mark.parametrize("function", [closes, closes_in_a_subtask, closes_after_its_thread])
+@pytest.mark.parametrize(
+    "function", [closes, closes_in_a_subtask, ends_its_subtask_just_before_a_check, closes_after_its_thread]
+)
 def test_code_that_has_seen_the_stop_finishes_its_clean_up(function, caplog):
     assert stopped(function, 30).result() == 3
     assert not caplog.text

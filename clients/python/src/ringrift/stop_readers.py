@@ -40,5 +40,8 @@ class StopReaders:
                 if (task := asyncio.current_task()) is not None:
                     self._tasks.add(weakref.ref(task, self._tasks.discard))
 
-    def any_task_running(self) -> bool:
-        return any((task := reference()) is not None and not task.done() for reference in self._tasks.copy())
+    def poll_tasks(self) -> bool:
+        """Whether any has run since the last poll. The code that awaits a task wakes only a moment after its end."""
+        tasks = [task for reference in self._tasks.copy() if (task := reference()) is not None]
+        self._tasks -= {weakref.ref(task) for task in tasks if task.done()}
+        return bool(tasks)

@@ -178,7 +178,7 @@ class Stoppable(ABC):
 
     def _is_ending(self) -> bool:
         """Whether the code has seen the request to stop. A cancellation would also reach the tasks that it awaits."""
-        if self.readers.any_task_running() if self.task else self._thread in self.readers.threads:
+        if self.readers.poll_tasks() if self.task else self._thread in self.readers.threads:
             return True
         # Only its helpers have seen it. If that has not moved the code on, its clean-up needs the interruption to begin.
         return bool(self.readers.threads) and position(self._stack()) != self._asked_at
