@@ -3,6 +3,8 @@ package io.ringrift.agent.gateway;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -20,7 +22,10 @@ public final class LapsedLeaseQueue {
     private final BooleanSupplier lapsed;
     private final Supplier<Duration> clock;
     private final BiConsumer<Duration, Runnable> later;
-    private Future<Void> waiting = Future.succeededFuture();
+    private final Queue<Waiter> waiting = new ArrayDeque<>();
+    private boolean looking;
+
+    private record Waiter(Promise<Void> over, Duration deadline) {}
 
     /**
      * @param lapsed whether this node leads, but without a lease
@@ -34,19 +39,27 @@ public final class LapsedLeaseQueue {
 
     /** Ends when the lease is in force or the lead is lost, and after {@link #LONGEST} at the latest. All who wait share one timer. Never fails. */
     public Future<Void> over() {
-        if (waiting.isComplete()) {
-            Promise<Void> over = Promise.promise();
-            waiting = over.future();
-            look(over, clock.get().plus(LONGEST));
+        Promise<Void> over = Promise.promise();
+        waiting.add(new Waiter(over, clock.get().plus(LONGEST)));
+        if (!looking) {
+            look();
         }
-        return waiting;
+        return over.future();
     }
 
-    private void look(Promise<Void> over, Duration latest) {
-        if (lapsed.getAsBoolean() && clock.get().compareTo(latest) < 0) {
-            later.accept(LOOK, () -> look(over, latest));
-        } else {
-            over.complete();
+    /** The lease may lapse again while one request is answered, so it is checked for each. */
+    private void look() {
+        looking = true;
+        try {
+            while (!waiting.isEmpty()
+                    && (!lapsed.getAsBoolean() || clock.get().compareTo(waiting.element().deadline) >= 0)) {
+                waiting.remove().over.complete();
+            }
+        } finally {
+            looking = !waiting.isEmpty();
+            if (looking) {
+                later.accept(LOOK, this::look);
+            }
         }
     }
 }

@@ -36,6 +36,32 @@ class LapsedLeaseQueueTest {
     }
 
     @Test
+    void aLaterRequestGetsItsOwnTime() {
+        var beforePause = lease.over();
+        now = LapsedLeaseQueue.LONGEST;
+        var afterPause = lease.over();
+
+        timers.remove().run();
+
+        assertThat(beforePause.succeeded()).isTrue();
+        assertThat(afterPause.isComplete()).isFalse();
+    }
+
+    @Test
+    void theRestWaitOnIfTheLeaseLapsesAgain() {
+        lease.over().onSuccess(answered -> lapsed = true);
+        var second = lease.over();
+
+        lapsed = false;
+        timers.remove().run();
+        assertThat(second.isComplete()).isFalse();
+
+        lapsed = false;
+        timers.remove().run();
+        assertThat(second.succeeded()).isTrue();
+    }
+
+    @Test
     void aLeaderThatIsCutOffAnswersInTimeAndHoldsTheNextAttemptAnew() {
         var held = lease.over();
         now = LapsedLeaseQueue.LONGEST;
