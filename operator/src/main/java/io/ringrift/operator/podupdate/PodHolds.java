@@ -134,7 +134,7 @@ public final class PodHolds {
                 : Optional.empty();
     }
 
-    static boolean answers(RollView view, String member) {
+    private static boolean answers(RollView view, String member) {
         RollPod pod = view.pods().get(member);
         return pod != null && !pod.leaving() && pod.answers();
     }

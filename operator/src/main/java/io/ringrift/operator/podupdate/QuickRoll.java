@@ -22,12 +22,6 @@ final class QuickRoll {
     /** How many more ready pods may go. */
     private long room;
 
-    /**
-     * How many more members may lose their disks. A new agent learns the epoch only from a majority that remembers it.
-     * Otherwise it assumes a higher one, which interrupts the leader even at stage 4.
-     */
-    private long spareDisks;
-
     private boolean voterIsAway;
 
     QuickRoll(RollView view, Instant now) {
@@ -41,14 +35,6 @@ final class QuickRoll {
                         .filter(member -> !availability.isAvailable(member))
                         .count();
         voterIsAway = view.members().stream().filter(view::votes).anyMatch(availability::isAwaited);
-        spareDisks = view.members().stream().filter(this::knowsEpoch).count()
-                - (view.members().size() / 2 + 1);
-    }
-
-    private boolean knowsEpoch(String member) {
-        return PodHolds.answers(view, member)
-                && !view.majorities().justStarted().contains(member)
-                && (view.isReady(member) || view.pods().get(member).outdated());
     }
 
     /** Decides about the outdated pods, which are given in their order. There must be at least one. */
@@ -74,9 +60,7 @@ final class QuickRoll {
 
     /** One pod may go whenever no other is being replaced, so that the limit never makes a roll slower. */
     private Optional<RollStep> obstacle(RollPod pod) {
-        boolean mustQueue = (room <= 0 && view.isReady(pod.name()))
-                || (voterIsAway && view.votes(pod.name()))
-                || (spareDisks <= 0 && !view.durable() && knowsEpoch(pod.name()));
+        boolean mustQueue = (room <= 0 && view.isReady(pod.name())) || (voterIsAway && view.votes(pod.name()));
         if (mustQueue && pending.isPresent()) {
             return pending;
         }
@@ -94,9 +78,6 @@ final class QuickRoll {
         voterIsAway |= view.votes(pod.name());
         if (view.isReady(pod.name())) {
             room--;
-        }
-        if (knowsEpoch(pod.name())) {
-            spareDisks--;
         }
     }
 

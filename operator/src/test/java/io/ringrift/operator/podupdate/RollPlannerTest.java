@@ -288,7 +288,6 @@ class RollPlannerTest {
 
     @Test
     void aQuickRollDoesNotCountOnAgentsThatStillAbstain() {
-        durable = true;
         RollView view = nineMembers(9);
 
         assertThat(quickly(view.withMajorities(new Majorities(true, voters, Set.of()))))

@@ -69,10 +69,10 @@ class QuickRollTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0,true,8", "3,true,8", "4,true,3", "4,false,8"})
-    void withoutALimitTheMajoritiesStillHoldPods(int stage, boolean volumes, int fewest) {
+    @CsvSource({"0,8", "3,8", "4,3"})
+    void withoutALimitTheMajoritiesStillHoldPods(int stage, int fewest) {
         strategy = "maxUnavailable: 100%";
-        start(stage, 15, "disruptionBudget: false" + (volumes ? ", storage: {size: 1Gi}" : ""));
+        start(stage, 15, "disruptionBudget: false");
 
         release(() -> updated() == 15);
 

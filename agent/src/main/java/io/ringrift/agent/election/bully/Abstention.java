@@ -16,7 +16,6 @@ final class Abstention {
     private final boolean bound;
 
     private boolean over;
-    private Optional<Duration> firstHeard = Optional.empty();
 
     /** @param remembered what a former run made durable */
     Abstention(Situation situation, Voter voter, Remembered remembered, Duration now) {
@@ -55,11 +54,11 @@ final class Abstention {
             return;
         }
         over = true;
-        recall(now);
+        recall();
         // Whoever leads in sight of everybody was elected above all that was promised before.
         clearance.ifPresent(clear -> clear.leader().ifPresent(leading -> {
             voter.grant(clear.epoch(), leading, clear.source(), now);
-            voter.assume(clear.epoch(), now);
+            voter.assume(clear.epoch());
         }));
     }
 
@@ -68,10 +67,9 @@ final class Abstention {
      *
      * @param remembers whether they remember promises
      */
-    void heardFirst(boolean remembers, Duration now) {
-        firstHeard = firstHeard.or(() -> Optional.of(now));
+    void heardFirst(boolean remembers) {
         if (over && remembers) {
-            recall(now);
+            recall();
         }
     }
 
@@ -79,10 +77,9 @@ final class Abstention {
      * Without memory it stays above what others know of epochs that it may have promised. Whoever speaks to it later, for the first time, may know
      * of more; what somebody has learned since then it has not promised before.
      */
-    private void recall(Duration now) {
+    private void recall() {
         if (voter.fresh()) {
-            // Whoever was cut off from the start hears of one after the other.
-            voter.estimate(situation.baseline(), firstHeard.orElse(now).plus(Bully.LEASE));
+            voter.estimate(situation.baseline());
         }
     }
 

@@ -287,7 +287,7 @@ public final class Bully {
         expire(now);
         boolean first = situation.evidence.heard(new Holder(nodeId, instanceId), status, addressedToThisRun);
         if (first) {
-            abstention.heardFirst(!status.fresh(), now);
+            abstention.heardFirst(!status.fresh());
         }
         abstention.endIfDue(now);
         if (leader.leads() && status.leads() > leader.epoch()) {

@@ -21,8 +21,6 @@ final class Voter {
     private long assumed;
 
     private boolean estimated;
-    /** From then on enough is known to take a leader for overtaken. */
-    private Duration assumedForGood = Duration.ZERO;
     /** What is durable of it. */
     private long stored;
     /** Whom the highest epoch was promised to, as far as this process knows. */
@@ -58,20 +56,15 @@ final class Voter {
         return stored == 0;
     }
 
-    /**
-     * Takes care never to promise at or below {@code epoch}, which may be lower than what was assumed before: more is known now.
-     *
-     * @param forGood when whoever can say more has done so
-     */
-    void assume(long epoch, Duration forGood) {
+    /** Takes care never to promise at or below {@code epoch}, which may be lower than what was assumed before: more is known now. */
+    void assume(long epoch) {
         assumed = epoch;
-        assumedForGood = forGood;
         estimated = false;
     }
 
     /** The same for a node that has stored nothing yet. Its first stored epoch replaces the estimate. */
-    void estimate(long epoch, Duration forGood) {
-        assume(epoch, forGood);
+    void estimate(long epoch) {
+        assume(epoch);
         estimated = true;
     }
 
@@ -88,7 +81,8 @@ final class Voter {
 
     /**
      * Judges the heartbeat of an established leader: a quorum promised its epoch, so a lower epoch's lease is void. Raft's leader may need no
-     * promises of members, so its heartbeat voids no lease of Bully's. Until more is known, what is only assumed overtakes nobody.
+     * promises of members, so its heartbeat voids no lease of Bully's. An estimate overtakes nobody: it is made when no lease can
+     * rest on a former run any more, so whoever still leads has a majority without that run.
      */
     Outcome judgeHeartbeat(long epoch, Holder leader, Source source, Duration now) {
         if (released.contains(new Release(epoch, leader))) {
@@ -97,14 +91,12 @@ final class Voter {
         if (source == Source.RAFT && leaseOfAnother(leader, source, now)) {
             return Outcome.LEASE;
         }
-        boolean unpromised = epoch == highest() && (epoch > highest || holder.isEmpty());
-        if (epoch > highest() || unpromised || isPromised(epoch, leader)) {
+        long known = estimated ? highest : highest();
+        boolean unpromised = epoch == known && (epoch > highest || holder.isEmpty());
+        if (epoch > known || unpromised || isPromised(epoch, leader)) {
             return Outcome.ACCEPTED;
         }
-        if (leaseOfAnother(leader, source, now)) {
-            return Outcome.LEASE;
-        }
-        return epoch > highest && now.compareTo(assumedForGood) < 0 ? Outcome.ABSTAIN : Outcome.EPOCH;
+        return leaseOfAnother(leader, source, now) ? Outcome.LEASE : Outcome.EPOCH;
     }
 
     boolean isPromised(long epoch, Holder to) {

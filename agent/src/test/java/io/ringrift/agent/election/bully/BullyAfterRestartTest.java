@@ -31,6 +31,21 @@ class BullyAfterRestartTest {
     }
 
     @Test
+    void aNodeThatHasHeardTooFewFollowsTheLeaderAndDoesNotRaiseItsEpoch() {
+        for (Source source : Source.values()) {
+            Bully bully = bully(Remembered.NOTHING);
+            bully.heard("n1", 1, new BullyStatus(0, 3, false, false, 3, source, false), true, at(1));
+            bully.tick(LEASES_OVER);
+
+            bully.receive("n1", 1, 7, new BullyMessage.Heartbeat(3, 1, source), at(30));
+
+            assertThat(answer(bully.persisted(3, true, at(30)))).isEqualTo(Outcome.ACCEPTED);
+            assertThat(bully.leadership(at(30)).leader()).contains("n1");
+            assertThat(bully.status().epoch()).isEqualTo(3);
+        }
+    }
+
+    @Test
     void whatSomebodyLearnsLaterWasNotPromisedBefore() {
         Bully bully = bully(Remembered.NOTHING);
         bully.heard("n1", 1, new BullyStatus(0, 0, true, false, 0, Source.BULLY, false), true, at(1));
