@@ -70,6 +70,10 @@ public final class CoreLoop {
     private final NameLookup lookup;
     private final List<Consumer<AgentEvent>> listeners = new CopyOnWriteArrayList<>();
     private final Map<Long, Promise<JsonObject>> exchanges = new HashMap<>();
+
+    /** Until the ports are open, the core would take the others' silence and the missing SWIM for faults. */
+    private final List<Function<Duration, List<Effect>>> beforeStart = new ArrayList<>();
+
     private final LongSupplier nanoTime;
     private final long startNanos;
     private final HybridCoordinator core;
@@ -81,6 +85,7 @@ public final class CoreLoop {
     private long timer = -1;
     private Duration timerAt = Duration.ZERO;
     private boolean storeFailed;
+    private boolean started;
     private boolean stopped;
 
     private record Snapshot(AgentView view, Optional<Duration> leaseEnd, PeerView peers) {}
@@ -190,6 +195,11 @@ public final class CoreLoop {
 
     /** Begins to poll and to take part in elections. */
     public Future<Void> start() {
+        context.runOnContext(run -> {
+            started = true;
+            beforeStart.forEach(this::input);
+            beforeStart.clear();
+        });
         return run(core::tick);
     }
 
@@ -326,6 +336,10 @@ public final class CoreLoop {
 
     private void input(Function<Duration, List<Effect>> step) {
         if (stopped) {
+            return;
+        }
+        if (!started) {
+            beforeStart.add(step);
             return;
         }
         try {

@@ -105,6 +105,18 @@ class CoreLoopTest {
     }
 
     @Test
+    void anEarlyInputWaitsForTheStart() throws Exception {
+        CoreLoop loop = node(3, FreePorts.take(4)).loop;
+        var changed = new ConfigStatus(OptionalLong.of(3), Optional.empty());
+
+        loop.configRefused(changed).await();
+        assertThat(loop.view().configStatus()).isEqualTo(STATUS);
+
+        loop.start().await();
+        assertThat(loop.view().configStatus()).isEqualTo(changed);
+    }
+
+    @Test
     void countsAndRefusesWhatIsNoMessage() {
         CoreLoop loop = nodes.get(0).loop;
         JsonObject foreign = MessageCodec.encode(Messages.with(new Body.Noted()));

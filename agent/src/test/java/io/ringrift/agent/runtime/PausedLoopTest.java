@@ -112,6 +112,7 @@ class PausedLoopTest {
                 resumed.join();
             }
         });
+        loop.start();
         await().atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> {
