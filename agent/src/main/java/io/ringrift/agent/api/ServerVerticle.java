@@ -22,6 +22,7 @@ import io.ringrift.agent.http.connections.Listener;
 import io.ringrift.agent.http.connections.ShutdownGrace;
 import io.ringrift.agent.logging.LoggerNames;
 import io.ringrift.agent.network.OwnAddresses;
+import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.telemetry.Metrics;
 import io.ringrift.agent.telemetry.RateLimitedLog;
 import io.vertx.core.Future;
@@ -104,7 +105,8 @@ final class ServerVerticle extends VerticleBase {
 
     void drain() {
         context.runOnContext(here -> {
-            responder.drain();
+            // A message may be lost. If agents reconnected for each, they would look like clients that still arrive.
+            responder.drain(PeerTransport.PATH);
             outside.ifPresent(OutsidePort::drain);
         });
     }

@@ -19,6 +19,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Writes answers. On the server's event loop only. */
@@ -37,7 +38,7 @@ public final class Responder {
     private final Metrics metrics;
     private final ConnectionGuard guard;
     private final Supplier<Duration> clock;
-    private boolean draining;
+    private Predicate<String> endsConnection = path -> false;
 
     public Responder(Metrics metrics, ConnectionGuard guard, Supplier<Duration> clock) {
         this.metrics = metrics;
@@ -45,9 +46,9 @@ public final class Responder {
         this.clock = clock;
     }
 
-    /** From now on every answer is the last one on its connection, so that nobody sends another request into its end. */
-    public void drain() {
-        draining = true;
+    /** From now on every answer, except on these paths, is the last one on its connection, so that nobody sends another request into its end. */
+    public void drain(String... except) {
+        endsConnection = Predicate.not(Set.of(except)::contains);
     }
 
     void answer(Exchange exchange, Reply reply) {
@@ -100,7 +101,7 @@ public final class Responder {
         guard.phase(exchange.connection(), Phase.SENDING);
         // What comes next may be the body or another request; nobody can tell, so the connection ends.
         boolean bodyMayNeverCome = !request.isEnded() && request.headers().contains(HttpHeaders.EXPECT);
-        boolean last = bodyMayNeverCome || draining;
+        boolean last = bodyMayNeverCome || endsConnection.test(exchange.template());
         if (last) {
             response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         }

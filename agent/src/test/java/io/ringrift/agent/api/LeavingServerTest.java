@@ -45,6 +45,18 @@ class LeavingServerTest {
         }
     }
 
+    @Test
+    void clientsLoseTheirConnectionsButOtherAgentsNeedNoNewOnes() {
+        try (TestAgent agent = TestAgent.standard()) {
+            agent.server.drain();
+
+            await().until(() ->
+                    agent.get("/leader").headers().allValues("Connection").contains("close"));
+            assertThat(agent.change("POST", "/cluster/messages", "{}").headers().allValues("Connection"))
+                    .isEmpty();
+        }
+    }
+
     private static AgentView leaderless(AgentView view) {
         return view.with()
                 .config(TestAgent.config(0, MembershipMode.HTTP, ConsensusMode.RAFT))
