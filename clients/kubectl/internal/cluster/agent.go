@@ -6,6 +6,9 @@ import (
 	"time"
 )
 
+// NotListening is in the Problem of an agent that is down on a node that works.
+const NotListening = "is not listening (connection refused)"
+
 // Agent is what one agent answered.
 type Agent struct {
 	// Member is the name of its pod, which is its node id.
@@ -58,7 +61,8 @@ type AgentStatus struct {
 	Incidents struct {
 		Latest []Incident `json:"latest"`
 	} `json:"incidents"`
-	Faults []Fault `json:"faults"`
+	Faults []Fault  `json:"faults"`
+	Peers  []Member `json:"peers"`
 	// Disk and DiskProblem are empty if the agent is older than 0.7.0.
 	Disk        *Disk  `json:"disk"`
 	DiskProblem string `json:"disk_problem"`

@@ -30,8 +30,10 @@ type Pod struct {
 	Trouble string `json:"trouble,omitempty"`
 	// MemoryLimit of the agent's container in bytes; 0 where there is none.
 	MemoryLimit int64 `json:"-"`
-	// OutOfMemory is when the agent's container was killed for its memory, where that is how it ended last.
+	// OutOfMemory is when the agent ran out of memory, if that is how it ended last.
 	OutOfMemory time.Time `json:"-"`
+	// Exits has the last exit of each container that has failed or restarted, the agent's before the application's.
+	Exits []Exit `json:"-"`
 }
 
 // DescribePod says how a pod stands.
@@ -48,8 +50,13 @@ func DescribePod(pod *corev1.Pod) Pod {
 	}
 	for _, container := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		if container.Name == AgentContainer {
-			described.OutOfMemory = outOfMemory(&container)
 			described.AgentReady = container.Ready
+		}
+		if exit, found := lastExit(&container); found {
+			described.Exits = append(described.Exits, exit)
+			if exit.OutOfMemory && container.Name == AgentContainer {
+				described.OutOfMemory = exit.At
+			}
 		}
 	}
 	for _, condition := range pod.Status.Conditions {
@@ -57,7 +64,8 @@ func DescribePod(pod *corev1.Pod) Pod {
 		case condition.Type == corev1.PodReady && condition.Status == corev1.ConditionTrue:
 			described.Ready = true
 		case condition.Type == corev1.PodScheduled && condition.Status == corev1.ConditionFalse:
-			described.Trouble = because("it cannot be scheduled", condition.Message)
+			reasons, _, _ := strings.Cut(condition.Message, " preemption:")
+			described.Trouble = because("it cannot be scheduled", strings.TrimSuffix(reasons, ","))
 		}
 	}
 	if described.Ready || described.Trouble != "" {
@@ -74,15 +82,6 @@ func DescribePod(pod *corev1.Pod) Pod {
 		}
 	}
 	return described
-}
-
-func outOfMemory(container *corev1.ContainerStatus) time.Time {
-	for _, state := range []corev1.ContainerState{container.State, container.LastTerminationState} {
-		if end := state.Terminated; end != nil && end.Reason == "OOMKilled" {
-			return end.FinishedAt.Time
-		}
-	}
-	return time.Time{}
 }
 
 // containerTrouble says why a container does not work; empty where it does, or merely begins.

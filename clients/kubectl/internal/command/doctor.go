@@ -113,7 +113,7 @@ func describeNode(node *corev1.Node) doctor.Node {
 		switch condition.Type {
 		case corev1.NodeReady:
 			if condition.Status != corev1.ConditionTrue {
-				described.Trouble = append(described.Trouble, "not ready")
+				described.Trouble = append(described.Trouble, doctor.NotReady)
 			}
 		case corev1.NodeMemoryPressure, corev1.NodeDiskPressure, corev1.NodePIDPressure:
 			if condition.Status == corev1.ConditionTrue {

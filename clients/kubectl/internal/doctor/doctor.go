@@ -65,10 +65,15 @@ type examination struct {
 	Facts
 	resource *cluster.Resource
 	answered []*cluster.Agent
-	findings []Finding
+	isolated []string
+	// connected are the agents whose evidence about single ports counts.
+	connected []*cluster.Agent
+	findings  []Finding
+	// causes are the findings that can explain others.
+	causes []Finding
 }
 
-// Examine looks at everything. What matters only for stages above the one in question comes last, and is no trouble yet.
+// Examine looks at everything. Causes come first. What matters only for stages above the one in question comes last, and is no trouble yet.
 func Examine(facts Facts) []Finding {
 	e := &examination{Facts: facts, resource: facts.Snapshot.Resource}
 	for i := range facts.Agents {
@@ -82,6 +87,11 @@ func Examine(facts Facts) []Finding {
 		e.find(0, Unknown, "agents", "The cluster is scaled to zero, so no agent can be checked", "To start it: "+e.resource.StartCommand())
 		return e.findings
 	}
+	e.isolated = slices.DeleteFunc(cluster.Isolated(e.Agents), func(member string) bool { return e.pod(member).Ending })
+	e.connected = e.connectedAgents()
+	e.lostNodes()
+	e.pods()
+	e.isolation()
 	e.rollout()
 	e.disruptions()
 	e.silent()
@@ -101,6 +111,7 @@ func Examine(facts Facts) []Finding {
 		e.disks()
 	}
 	e.memory()
+	e.restarts()
 	e.reads()
 	e.credential()
 	e.exposure()
@@ -108,14 +119,17 @@ func Examine(facts Facts) []Finding {
 	e.pools()
 	e.drills()
 	slices.SortStableFunc(e.findings, func(a, b Finding) int {
-		return cmp.Compare(later(a, facts.Stage), later(b, facts.Stage))
+		return cmp.Compare(e.rank(a), e.rank(b))
 	})
 	return e.findings
 }
 
-func later(f Finding, stage int) int {
-	if f.Stage > stage {
+func (e *examination) rank(f Finding) int {
+	if f.Stage > e.Stage {
 		return f.Stage
+	}
+	if slices.Contains(e.causes, f) {
+		return -1
 	}
 	return 0
 }
@@ -127,6 +141,11 @@ func Fit(findings []Finding, stage int) bool {
 
 func (e *examination) find(stage int, level Level, subject, words, do string) {
 	e.findings = append(e.findings, Finding{Subject: subject, Level: level, Stage: stage, Words: text.Sentence(words), Do: do})
+}
+
+func (e *examination) findCause(stage int, subject, words, do string) {
+	e.find(stage, Trouble, subject, words, do)
+	e.causes = append(e.causes, e.findings[len(e.findings)-1])
 }
 
 // conditions leaves the risks to what looks into them here: versions and voters.
@@ -173,7 +192,11 @@ func (e *examination) silent() {
 	}
 	asked := fmt.Sprintf("%d of %d agents answer", len(e.answered), len(e.Agents))
 	if members := len(show.Summarize(e.Snapshot).Members); members > len(e.Agents) {
-		asked += fmt.Sprintf(" (a sample of the %d members)", members)
+		asked += fmt.Sprintf(" (the cluster has %d members)", members)
+	}
+	if do := e.silenceAdvice(); do != "" {
+		e.findCause(0, "agents", asked+". "+strings.Join(silent, " "), do)
+		return
 	}
 	if len(silent) > 0 {
 		e.find(0, Trouble, "agents", asked+". "+strings.Join(silent, " "), "Run kubectl ringrift why MEMBER for details.")
@@ -273,7 +296,7 @@ func (e *examination) nodes() {
 	}
 	var troubled []string
 	for _, name := range e.usedNodes() {
-		if trouble := e.Nodes[name].Trouble; len(trouble) > 0 {
+		if trouble := e.Nodes[name].Trouble; len(trouble) > 0 && !e.isLost(name) {
 			troubled = append(troubled, name+": "+strings.Join(trouble, ", "))
 		}
 	}
@@ -281,7 +304,9 @@ func (e *examination) nodes() {
 		e.find(0, Trouble, "nodes", strings.Join(troubled, "; "), "kubectl describe node")
 		return
 	}
-	e.find(0, Good, "nodes", "No node in use has memory, disk or PID pressure", "")
+	if !slices.ContainsFunc(e.usedNodes(), e.isLost) {
+		e.find(0, Good, "nodes", "No node in use has memory, disk or PID pressure", "")
+	}
 }
 
 func (e *examination) usedNodes() []string {
@@ -308,6 +333,7 @@ func (e *examination) udp() {
 		switch {
 		case !agent.Status.SwimRaft.Swim.Enabled:
 			off = append(off, agent.Member)
+		case !e.isConnected(agent.Member):
 		case !agent.Status.SwimRaft.Swim.Available:
 			deaf = append(deaf, agent.Member+" "+cmp.Or(agent.Status.Fallback.Membership.Reason, "receives no gossip"))
 		default:
@@ -331,13 +357,15 @@ func (e *examination) udp() {
 		if len(deaf) > 0 {
 			words = append(words, "Gossip is unavailable: "+strings.Join(deaf, "; "))
 		}
-		e.find(1, Trouble, subject, strings.Join(words, ". "), do)
+		e.findCause(1, subject, strings.Join(words, ". "), do)
 	case len(e.answered) == 0:
 		e.find(1, Unknown, subject, "No agent answers", "")
 	case len(off) > 0:
 		e.find(1, Unknown, subject, "Not tested: SWIM is not running on "+text.Names(off), shadow)
+	case len(gossiping) == 0:
+		e.find(1, Unknown, subject, "Not tested: too few agents have joined", "")
 	default:
-		e.find(1, Good, subject, fmt.Sprintf("%d agents exchange gossip, possibly through relays; individual pairs were not tested", len(e.answered)), "")
+		e.find(1, Good, subject, fmt.Sprintf("%d agents exchange gossip, possibly through relays; individual pairs were not tested", len(gossiping)), "")
 	}
 }
 
@@ -370,7 +398,11 @@ func (e *examination) voters() {
 		}
 	}
 	if len(away) > 0 {
-		e.find(stage, Trouble, "voters", "Raft needs all voters to start, but these have no ready pod: "+text.Names(away), "kubectl ringrift why "+away[0])
+		words := "Raft needs all voters to start, but these have no ready pod: "
+		if runs := e.resource.Status.Stage; runs != nil && cluster.NeedsRaft(*runs) {
+			words = "These voters have no ready pod: "
+		}
+		e.find(stage, Trouble, "voters", words+text.Names(away), "kubectl ringrift why "+away[0])
 	}
 	majority := len(voters)/2 + 1
 	if len(voters) < 3 {
@@ -402,7 +434,7 @@ func (e *examination) tcp() {
 	port := e.resource.Spec.Ports.Raft
 	subject := fmt.Sprintf("TCP %d", port)
 	if silent := e.unreached(); len(silent) > 0 {
-		e.find(stage, Trouble, subject, "Traffic is blocked from "+strings.Join(silent, "; from "),
+		e.findCause(stage, subject, "Traffic is blocked from "+strings.Join(silent, "; from "),
 			fmt.Sprintf("Open TCP %d between all pods of the cluster. Check NetworkPolicies, firewalls and security groups between nodes.", port))
 		return
 	}
@@ -414,14 +446,17 @@ func (e *examination) tcp() {
 		case !e.resource.IsVoter(agent.Member):
 		case !raft.Enabled:
 			off = append(off, agent.Member)
+		case slices.Contains(e.isolated, agent.Member):
 		case !raft.Available:
 			apart = append(apart, agent.Member+": "+cmp.Or(raft.Message, "Raft is not available"))
-		default:
+		case e.isConnected(agent.Member):
 			leaders[raft.Leader] = true
 			answering++
 		}
 	}
 	switch {
+	case len(apart) > 0 && !e.suspectsRaftPort():
+		e.find(stage, Trouble, "Raft", strings.Join(apart, "; "), "")
 	case len(apart) > 0:
 		e.find(stage, Trouble, subject, strings.Join(apart, "; "), fmt.Sprintf("If the network is the cause, open TCP %d between all pods of the cluster.", port))
 	case len(leaders) > 1:
@@ -433,7 +468,7 @@ func (e *examination) tcp() {
 	case len(leaders) == 1 && e.everybodyTried():
 		e.find(stage, Good, subject, "Every voter reaches every other one", "")
 	case len(leaders) == 1 && e.votersThatTried() == answering:
-		e.find(stage, Good, subject, fmt.Sprintf("The %d voters that answer reach each other; the others were not tested", answering), "")
+		e.find(stage, Good, subject, fmt.Sprintf("%d voters reach each other; the others were not tested", answering), "")
 	case len(leaders) == 1:
 		e.find(stage, Unknown, subject, "The voters agree on the leader, but not all pairs were tested", "")
 	}
@@ -442,9 +477,12 @@ func (e *examination) tcp() {
 // unreached has each voter with those whose Raft port it does not get through to.
 func (e *examination) unreached() []string {
 	var from []string
-	for _, agent := range e.answered {
+	for _, agent := range e.connected {
 		var to []string
 		for _, voter := range agent.Reach {
+			if !e.isConnected(voter.NodeID) {
+				continue
+			}
 			refused := voter.Port == "closed" || slices.Contains(agent.Status.SwimRaft.Raft.Links.Unreached, voter.NodeID)
 			if voter.Port == "silent" || voter.Port == "unknown_host" || (refused && e.runsRaft(voter.NodeID)) {
 				to = append(to, voter.NodeID)
@@ -457,10 +495,21 @@ func (e *examination) unreached() []string {
 	return from
 }
 
-// runsRaft says whether a member's Raft port must be open, because its agent says that Raft works there.
+// suspectsRaftPort says whether a voter blames the port, or has not found it open at another voter that it should reach.
+func (e *examination) suspectsRaftPort() bool {
+	voters := slices.DeleteFunc(slices.Clone(e.connected), func(agent *cluster.Agent) bool { return !e.resource.IsVoter(agent.Member) })
+	return slices.ContainsFunc(voters, func(from *cluster.Agent) bool {
+		return strings.Contains(from.Status.SwimRaft.Raft.Message, "TCP") || slices.ContainsFunc(voters, func(to *cluster.Agent) bool {
+			return to != from && !slices.Contains(from.Reach, cluster.Reach{NodeID: to.Member, Port: "open"})
+		})
+	})
+}
+
+// runsRaft says whether a member's Raft port must be open, because Raft works there, or its peer at least probes the others.
 func (e *examination) runsRaft(member string) bool {
 	return slices.ContainsFunc(e.answered, func(agent *cluster.Agent) bool {
-		return agent.Member == member && agent.Status.SwimRaft.Raft.Available
+		raft := agent.Status.SwimRaft.Raft
+		return agent.Member == member && (raft.Available || len(raft.Links.Unreached) > 0)
 	})
 }
 
@@ -471,7 +520,7 @@ func (e *examination) everybodyTried() bool {
 
 func (e *examination) votersThatTried() int {
 	voters, tried := e.resource.Voters(), 0
-	for _, agent := range e.answered {
+	for _, agent := range e.connected {
 		if e.resource.IsVoter(agent.Member) && len(agent.Reach) == len(voters)-1 {
 			tried++
 		}
@@ -516,7 +565,6 @@ func (e *examination) disks() {
 const enoughForRaft = 192 << 20
 
 func (e *examination) memory() {
-	const raise = "Raise spec.agent.resources.limits.memory."
 	var killed []string
 	for _, pod := range e.Snapshot.Pods {
 		if !pod.OutOfMemory.IsZero() && e.Snapshot.Now.Sub(pod.OutOfMemory) < time.Hour {
@@ -524,7 +572,7 @@ func (e *examination) memory() {
 		}
 	}
 	if len(killed) > 0 {
-		e.find(0, Trouble, "memory", "Agents exceeded their memory limit and were killed in the last hour: "+strings.Join(killed, ", "), raise)
+		e.findCause(0, "memory", "Agents ran out of memory and were killed in the last hour: "+strings.Join(killed, ", "), raiseAgentMemory)
 		return
 	}
 	var most, limit int64
@@ -546,9 +594,9 @@ func (e *examination) memory() {
 	switch {
 	case most > limit/10*9:
 		// A risk only: the mapped files among it give way to what the agent needs, so it may even be more than the limit.
-		e.find(0, Warning, "memory", fmt.Sprintf("The agent of %s uses %s including mapped files, and its limit is %s", who, text.Bytes(most), text.Bytes(limit)), raise)
+		e.find(0, Warning, "memory", fmt.Sprintf("The agent of %s uses %s including mapped files, and its limit is %s", who, text.Bytes(most), text.Bytes(limit)), raiseAgentMemory)
 	case limit < enoughForRaft:
-		e.find(3, Warning, "memory", words+"; a voter in Raft may need "+text.Bytes(enoughForRaft), raise)
+		e.find(3, Warning, "memory", words+"; a voter in Raft may need "+text.Bytes(enoughForRaft), raiseAgentMemory)
 	default:
 		e.find(0, Good, "memory", words, "")
 	}

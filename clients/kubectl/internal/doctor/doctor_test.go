@@ -41,6 +41,7 @@ func healthy(t *testing.T, stage int) Facts {
 		for _, other := range r.Members(nil) {
 			agent.Swim = append(agent.Swim, cluster.Member{NodeID: other, State: "ALIVE"})
 			if other != member {
+				agent.Status.Peers = append(agent.Status.Peers, cluster.Member{NodeID: other, State: "ALIVE"})
 				agent.Reach = append(agent.Reach, cluster.Reach{NodeID: other, Port: map[bool]string{true: "open", false: "closed"}[stage > 2]})
 			}
 		}

@@ -30,6 +30,8 @@ const (
 	MostAsked = 48
 	// patience is how long an agent that answers at all may take.
 	patience = 3 * time.Second
+	// probeTime is how long an agent tries the Raft port of a voter that is down.
+	probeTime = 2 * time.Second
 )
 
 // Agent is a way to one agent's REST API.
@@ -141,7 +143,7 @@ func (s *Server) explainAgent(member string, err error) error {
 	}
 	// The container runtime reports this in several lines about its sandbox.
 	if strings.Contains(err.Error(), "error forwarding port") && strings.Contains(err.Error(), "connection refused") {
-		return problem.New(problem.Unreachable, "The agent of %s is not listening (connection refused). Run kubectl describe pod %s -n %s for details.", member, member, s.Namespace)
+		return problem.New(problem.Unreachable, "The agent of %s "+cluster.NotListening+". Run kubectl describe pod %s -n %s for details.", member, member, s.Namespace)
 	}
 	return problem.New(problem.Unreachable, "The agent of %s cannot be reached: %v", member, err)
 }
@@ -221,21 +223,28 @@ func (s *Server) each(members []string, do func(int, string)) {
 
 func (s *Server) ask(ctx context.Context, r *cluster.Resource, member string, question Question) (cluster.Agent, error) {
 	answer := cluster.Agent{Member: member}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	first, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	agent, err := s.Agent(ctx, r, member)
+	agent, err := s.Agent(first, r, member)
 	if err == nil {
 		defer agent.Close()
-		err = agent.Read(ctx, "/status", &answer.Status)
+		err = agent.Read(first, "/status", &answer.Status)
 		answer.AskedAt = time.Now()
 	}
 	if err == nil {
-		err = question(ctx, agent, &answer)
+		err = agent.followUp(ctx, question, &answer)
 	}
 	if err != nil {
 		return cluster.Agent{Member: member, Problem: err.Error()}, err
 	}
 	return answer, nil
+}
+
+// followUp has a deadline of its own, so that an agent that waits for a dead voter is not taken for dead itself.
+func (a *Agent) followUp(ctx context.Context, question Question, answer *cluster.Agent) error {
+	ctx, cancel := context.WithTimeout(ctx, patience+probeTime)
+	defer cancel()
+	return question(ctx, a, answer)
 }
 
 // readMetrics reads the samples without labels.

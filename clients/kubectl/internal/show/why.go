@@ -171,7 +171,7 @@ func (e *Explanation) fromPod(q Inquiry) {
 		e.advise("Find out why the pod is not created: run kubectl describe statefulset and kubectl ringrift status.")
 	case pod.Trouble != "":
 		e.because("Its pod is unhealthy: %s", pod.Trouble)
-		if strings.Contains(pod.Trouble, "OOMKilled") {
+		if strings.Contains(pod.Trouble, "OOMKilled") || (!pod.AgentReady && !pod.OutOfMemory.IsZero()) {
 			e.advise("Give that container more memory: spec.agent.resources for the agent, spec.template for your own.")
 		}
 	case pod.Ending:
@@ -195,7 +195,10 @@ func (e *Explanation) fromAgent(q Inquiry, own *cluster.Agent) {
 		}
 		return
 	}
-	if e.State == "FAILED" || e.State == "SUSPECTED" {
+	if slices.Contains(cluster.Isolated(q.Answers), q.Member) {
+		e.because("Its agent runs, but hears no other agent: either DNS fails, or the network blocks it")
+		e.advise(q.Resource.IsolationAdvice())
+	} else if e.State == "FAILED" || e.State == "SUSPECTED" {
 		e.because("Its agent answers through the API server, but the other agents cannot reach it, which suggests a network problem")
 		e.advise(fmt.Sprintf("Open UDP %d and TCP %d between all pods of the cluster. Check NetworkPolicies and firewalls between nodes.",
 			q.Resource.Spec.Ports.Swim, q.Resource.Spec.Ports.HTTP))
