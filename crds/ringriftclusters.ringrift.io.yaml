@@ -5171,8 +5171,8 @@ spec:
                         items:
                           properties:
                             kind:
-                              description: "declared-dead, leadership-lost, fallback\
-                                \ or crashed."
+                              description: "declared-dead, leadership-lost, fallback,\
+                                \ fault or crashed."
                               type: "string"
                             member:
                               description: "The affected member."

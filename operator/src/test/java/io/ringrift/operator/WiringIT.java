@@ -229,7 +229,7 @@ class WiringIT {
                         .agent(1)
                         .overrideStatus(Map.of(
                                 "/peers", JsonArray.of(cluster.nodes.agent(1).peer(peer, state)))),
-                "demo-1 considers " + peer + " dead");
+                "demo-1 considers " + peer + " suspected or failed");
     }
 
     private static Fault queried(String query, String evidence) {

@@ -34,7 +34,7 @@ public record SoakStatus(
     /** One incident. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Entry(
-            @JsonPropertyDescription("declared-dead, leadership-lost, fallback or crashed.")
+            @JsonPropertyDescription("declared-dead, leadership-lost, fallback, fault or crashed.")
             String kind,
 
             @JsonPropertyDescription("The affected member.") String member,

@@ -128,7 +128,7 @@ record Plan(
         BudgetPlan budget = DisruptionPlanner.budget(disruptions);
         RollProgress roll = budget.roll().progress();
         boolean quiet = !next.phase().isUnderWay() && next.phase() != Phase.DEGRADED;
-        Decision decision = quiet && roll.underWay() ? next.saying(roll.sentence()) : next;
+        Decision decision = quiet && roll.underWay() && !cluster.wantsStop() ? next.saying(roll.sentence()) : next;
         RolloutStatus rollout = RolloutAnnotation.recorded(
                 cluster,
                 decision,

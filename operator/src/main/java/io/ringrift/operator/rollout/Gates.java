@@ -177,7 +177,8 @@ final class Gates {
         reports.forEach((node, report) -> report.notAlive().stream()
                 .filter(reports::containsKey)
                 .sorted()
-                .forEach(victim -> wrong.add(node, "considers", "consider", victim + " dead, but it answers")));
+                .forEach(victim ->
+                        wrong.add(node, "considers", "consider", victim + " suspected or failed, but it answers")));
         return wrong.gate(Name.NO_FALSE_FAILURE, Verdict.FAIL);
     }
 }

@@ -53,6 +53,18 @@ class StopTest {
         assertThat(Duration.between(began, operator.world.now).toMinutes()).isEqualTo(minutes);
     }
 
+    @Test
+    void aStopIsNotCalledARoll() {
+        run(4, 5, QUICK + VOLUMES + "work: {finishWithin: 10m}");
+        operator.world.start("demo-0", Duration.ofMinutes(1));
+        fields += ", agent: {image: newer}";
+        edit(4, 0);
+        operator.until(() -> {
+            assertThat(operator.status().rollout().message()).doesNotContain("Rolling pods");
+            return operator.world.pods.isEmpty();
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 4})
     void aStateWithoutVolumesKeepsItsVotersUntilItIsGivenUp(int stage) {
