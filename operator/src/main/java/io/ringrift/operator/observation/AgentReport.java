@@ -79,6 +79,18 @@ public record AgentReport(
         return Stream.concat(fallbacks.stream(), ofMembers).toList();
     }
 
+    /** Its Raft peer's links, with what the membership adds to that evidence. */
+    public Optional<RaftLinks> links() {
+        return raft.flatMap(RaftPeer::links).map(links -> links.withAlone(isAlone()));
+    }
+
+    /** Whether it holds no other member to be alive. */
+    public boolean isAlone() {
+        return view.entrySet().stream()
+                .noneMatch(member ->
+                        !member.getKey().equals(nodeId) && member.getValue().equals("ALIVE"));
+    }
+
     /** Whether it runs the configuration of that generation. */
     public boolean runs(long wanted) {
         return generation.isPresent() && generation.getAsLong() == wanted;

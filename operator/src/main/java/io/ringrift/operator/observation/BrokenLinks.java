@@ -14,12 +14,18 @@ import java.util.stream.Stream;
 /**
  * The directions in which Raft does not get through between voters that run. Gates, conditions, rolls and the budget all
  * go by this. Pure.
+ *
+ * @param byIsolation each link ends at a voter that hears nobody on any port, so that nothing points to Raft's port
  */
-public record BrokenLinks(List<Link> links, boolean loopback) {
+public record BrokenLinks(List<Link> links, boolean loopback, boolean byIsolation) {
     public static final BrokenLinks NONE = new BrokenLinks(List.of(), false);
 
     public BrokenLinks {
         links = List.copyOf(links);
+    }
+
+    public BrokenLinks(List<Link> links, boolean loopback) {
+        this(links, loopback, false);
     }
 
     /** One direction between two voters. */
@@ -43,7 +49,13 @@ public record BrokenLinks(List<Link> links, boolean loopback) {
                         .sorted()
                         .forEach(to -> broken.add(new Link(
                                 from, to, evidence.getOrDefault(to, own).port()))));
-        return new BrokenLinks(broken, evidence.values().stream().anyMatch(RaftLinks::loopback));
+        boolean loopback = evidence.values().stream().anyMatch(RaftLinks::loopback);
+        List<String> alone = evidence.keySet().stream()
+                .filter(voter -> evidence.get(voter).alone())
+                .toList();
+        boolean byIsolation = !broken.isEmpty()
+                && broken.stream().allMatch(link -> alone.stream().anyMatch(link::touches));
+        return new BrokenLinks(broken, loopback, byIsolation && !loopback);
     }
 
     public boolean isEmpty() {
@@ -56,20 +68,37 @@ public record BrokenLinks(List<Link> links, boolean loopback) {
                 .map(link -> Integer.toString(link.port()))
                 .distinct()
                 .collect(Collectors.joining(" and "));
-        String directions = links.stream()
+        if (byIsolation) {
+            return "DNS or the network fails " + directions();
+        }
+        String cause = loopback
+                ? "This machine is too busy, or an agent is frozen: Raft's probes time out"
+                : "Raft traffic is blocked";
+        return cause + " on TCP " + ports + " " + directions();
+    }
+
+    public String directions() {
+        return links.stream()
                 .collect(Collectors.groupingBy(
                         Link::from, TreeMap::new, Collectors.mapping(Link::to, Collectors.joining(" and "))))
                 .entrySet()
                 .stream()
                 .map(from -> "from " + from.getKey() + " to " + from.getValue())
                 .collect(Collectors.joining(", "));
-        String cause = loopback
-                ? "This machine is too busy, or an agent is frozen: Raft's probes time out"
-                : "Raft traffic is blocked";
-        return cause + " on TCP " + ports + " " + directions;
+    }
+
+    /** A voter that has just returned looks like this too, until the others have reached it again. */
+    public boolean areAllOneWay() {
+        return links.stream()
+                .noneMatch(link -> links.stream()
+                        .anyMatch(back ->
+                                back.from().equals(link.to()) && back.to().equals(link.from())));
     }
 
     public String remedy() {
+        if (byIsolation) {
+            return "Check DNS first.";
+        }
         return loopback
                 ? "Free some CPU, or use --replicas 1."
                 : "Open that port between all voters, in both directions.";

@@ -259,12 +259,23 @@ public record ClusterObservation(
         Set<String> withLog = new TreeSet<>();
         for (AgentReport report : reports()) {
             Optional<AgentReport.RaftPeer> peer = report.raft().filter(any -> isPresent(report.nodeId()));
-            peer.flatMap(AgentReport.RaftPeer::links).ifPresent(links -> evidence.put(report.nodeId(), links));
+            peer.flatMap(_ -> report.links()).ifPresent(links -> evidence.put(report.nodeId(), links));
             if (peer.filter(known -> known.appliedIndex().isPresent()).isPresent()) {
                 withLog.add(report.nodeId());
             }
         }
         return BrokenLinks.of(evidence, withLog);
+    }
+
+    /** The members that hear no other agent, although another one runs. */
+    public List<String> isolated() {
+        List<AgentReport> reports = reports();
+        return reports.size() < 2
+                ? List.of()
+                : reports.stream()
+                        .filter(AgentReport::isAlone)
+                        .map(AgentReport::nodeId)
+                        .toList();
     }
 
     /** Raft groups whose replicated state went with all disks, as agents say that wait for somebody to note it. */

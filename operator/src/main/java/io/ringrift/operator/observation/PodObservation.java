@@ -41,6 +41,7 @@ import java.util.stream.Stream;
  * @param dataInEmptyDir Raft's log is lost with it
  * @param limitedAgent empty unless its agent runs, and has a CPU limit
  * @param proxy what a service mesh has put into it
+ * @param pinningClaims its claims, while the scheduler says that a volume keeps it from some nodes
  */
 @RecordBuilder
 public record PodObservation(
@@ -63,7 +64,8 @@ public record PodObservation(
         boolean dataInEmptyDir,
         Optional<LimitedAgent> limitedAgent,
         Optional<Mesh.Proxy> proxy,
-        WorkloadState workload)
+        WorkloadState workload,
+        List<String> pinningClaims)
         implements PodObservationBuilder.With {
     /**
      * The annotation that is changed on a pod so that its kubelet looks at the pod's volumes at once, not within a minute
@@ -105,7 +107,8 @@ public record PodObservation(
                 PodAgent.hasDataInEmptyDir(pod.getSpec()),
                 LimitedAgent.of(pod),
                 Mesh.proxy(annotations),
-                WorkloadState.of(pod));
+                WorkloadState.of(pod),
+                VolumeAffinity.claims(pod));
     }
 
     /**

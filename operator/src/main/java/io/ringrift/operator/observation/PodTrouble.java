@@ -20,6 +20,9 @@ import java.util.stream.Stream;
 final class PodTrouble {
     private static final int LONGEST_WORDS = 300;
 
+    /** Java ends the agent with this code, and Kubernetes calls it only an error. */
+    private static final int AGENT_OUT_OF_MEMORY = 3;
+
     private static final Set<String> IMAGE =
             Set.of("ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "ImageInspectError");
 
@@ -34,6 +37,7 @@ final class PodTrouble {
             return Optional.empty();
         }
         return unscheduled(pod)
+                .map(condition -> "not scheduled" + because(withoutPreemption(condition.getMessage())))
                 .or(() -> containers(pod)
                         .flatMap(container -> of(container, pod).stream())
                         .findFirst());
@@ -48,13 +52,13 @@ final class PodTrouble {
                         pod.getStatus().getContainerStatuses().stream());
     }
 
-    private static Optional<String> unscheduled(Pod pod) {
-        List<PodCondition> conditions = pod.getStatus().getConditions();
+    static Optional<PodCondition> unscheduled(Pod pod) {
+        List<PodCondition> conditions =
+                pod.getStatus() == null ? List.of() : pod.getStatus().getConditions();
         return conditions.stream()
                 .filter(condition ->
                         "PodScheduled".equals(condition.getType()) && "False".equals(condition.getStatus()))
-                .findFirst()
-                .map(condition -> "not scheduled" + because(withoutPreemption(condition.getMessage())));
+                .findFirst();
     }
 
     /** What follows says of each node once more that evicting others would not help. */
@@ -97,10 +101,13 @@ final class PodTrouble {
                 .map(ContainerState::getTerminated)
                 .filter(end -> end.getExitCode() != 0 || container.getRestartCount() > 0)
                 .findFirst()
-                .map(end -> "container " + container.getName() + " terminated" + how(end));
+                .map(end -> "container " + container.getName() + " terminated" + how(container, end));
     }
 
-    private static String how(ContainerStateTerminated end) {
+    private static String how(ContainerStatus container, ContainerStateTerminated end) {
+        if (PodAgent.CONTAINER.equals(container.getName()) && end.getExitCode() == AGENT_OUT_OF_MEMORY) {
+            return " with exit code " + end.getExitCode() + " (out of memory)";
+        }
         String reason = end.getReason() == null || end.getReason().equals("Error") ? "" : " (" + end.getReason() + ")";
         return " with exit code " + end.getExitCode() + reason + because(end.getMessage());
     }

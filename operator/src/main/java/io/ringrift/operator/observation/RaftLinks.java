@@ -9,10 +9,11 @@ import java.util.Set;
  * @param reached they answer; at a leader, they also replicate
  * @param unreached they have not done so for ten seconds
  * @param loopback all voters run on one machine, so no firewall is to blame
+ * @param alone its agent hears no other agent on any port
  */
-public record RaftLinks(int port, Set<String> reached, Set<String> unreached, boolean loopback) {
+public record RaftLinks(int port, Set<String> reached, Set<String> unreached, boolean loopback, boolean alone) {
     public RaftLinks(int port, Set<String> reached, Set<String> unreached) {
-        this(port, reached, unreached, false);
+        this(port, reached, unreached, false, false);
     }
 
     public RaftLinks {
@@ -21,6 +22,10 @@ public record RaftLinks(int port, Set<String> reached, Set<String> unreached, bo
     }
 
     public RaftLinks overLoopback() {
-        return new RaftLinks(port, reached, unreached, true);
+        return new RaftLinks(port, reached, unreached, true, alone);
+    }
+
+    RaftLinks withAlone(boolean isAlone) {
+        return new RaftLinks(port, reached, unreached, loopback, isAlone);
     }
 }

@@ -130,6 +130,12 @@ final class Requeue {
         boolean starting = seen.members().stream()
                 .map(seen.pods()::get)
                 .anyMatch(pod -> pod == null || (!pod.ready() && !pod.agentRan()));
-        return starting ? Optional.of(seen.troubles().isEmpty() ? FOR_PODS : FOR_OBSTACLES) : Optional.empty();
+        if (starting) {
+            return Optional.of(seen.troubles().isEmpty() ? FOR_PODS : FOR_OBSTACLES);
+        }
+        // An isolated agent reports nothing new, so only time tells that it is not about to join.
+        return seen.readyPods() < seen.podCount() && !seen.isolated().isEmpty()
+                ? Optional.of(FOR_OBSTACLES)
+                : Optional.empty();
     }
 }

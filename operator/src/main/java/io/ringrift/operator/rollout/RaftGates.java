@@ -86,7 +86,9 @@ final class RaftGates {
         voters.forEach((node, raft) -> raft.links().ifPresent(links -> evidence.put(node, links)));
         BrokenLinks broken = BrokenLinks.of(evidence, withLog(voters));
         if (!broken.isEmpty()) {
-            return Gate.fail(Name.VOTERS_CAUGHT_UP, broken.describe());
+            return Gate.fail(
+                    Name.VOTERS_CAUGHT_UP,
+                    broken.describe() + (broken.areAllOneWay() ? ", or a voter is still starting" : ""));
         }
         var problems = new SharedProblems();
         voters.forEach((node, raft) -> {

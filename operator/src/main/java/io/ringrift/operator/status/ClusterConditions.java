@@ -14,6 +14,7 @@ import io.ringrift.operator.podupdate.Placement;
 import io.ringrift.operator.podupdate.RollProgress;
 import io.ringrift.operator.rollout.Assignment;
 import io.ringrift.operator.rollout.UnreachableMembers;
+import io.ringrift.operator.status.pods.LostVolume;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,7 +118,13 @@ final class ClusterConditions {
         if (facts.decision().phase() == Phase.DEGRADED) {
             troubles.add(new Reason("RolloutFailed", sentence(facts.decision().message())));
         }
-        startTroubles().ifPresent(words -> troubles.add(new Reason("PodsDoNotStart", words)));
+        startTroubles()
+                .ifPresent(words -> troubles.add(new Reason(
+                        "PodsDoNotStart",
+                        words
+                                + LostVolume.advice(facts.cluster(), seen, raftDecides())
+                                        .map(advice -> " " + advice)
+                                        .orElse(""))));
         List<String> failed = inState("FAILED");
         if (!failed.isEmpty()) {
             troubles.add(new Reason(
@@ -217,7 +224,7 @@ final class ClusterConditions {
                     "All " + facts.replicas() + " members are ready in stage " + facts.stage() + "; "
                             + leadershipSentence(seen));
         } else {
-            conditions.put(READY, false, pending.getFirst().word(), all(pending));
+            conditions.put(READY, false, pending.getFirst().word(), Isolation.explain(facts, all(pending)));
         }
         Phase phase = facts.decision().phase();
         if (!blocked && phase.isUnderWay()) {
@@ -239,7 +246,7 @@ final class ClusterConditions {
                     : slowedDown.or(() -> leaderless).orElse("No problems detected.");
             conditions.put(DEGRADED, false, "AsExpected", message);
         } else {
-            conditions.put(DEGRADED, true, troubles.getFirst().word(), all(troubles));
+            conditions.put(DEGRADED, true, troubles.getFirst().word(), Isolation.explain(facts, all(troubles)));
         }
     }
 

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The condition of the voters' Raft peers: false where one does not run, or does not reach another. Nothing is missing then, until too many others go as well. */
@@ -24,32 +25,39 @@ final class VotersCondition {
             conditions.keep(TYPE);
             return;
         }
-        idle(seen)
+        boolean lasts = conditions.lasts(TYPE, PATIENCE);
+        idle(seen, lasts)
                 .ifPresentOrElse(
-                        words -> conditions.put(
-                                TYPE, conditions.lasts(TYPE, PATIENCE) ? false : null, "NotRunning", words),
+                        words -> conditions.put(TYPE, lasts ? false : null, "NotRunning", words),
                         () -> conditions.put(TYPE, true, "AllRun", "Raft is running on every reachable voter."));
     }
 
     /** Where Raft has not run for a while, and why. */
     static Optional<String> lasting(Conditions conditions, ClusterObservation seen) {
-        return idle(seen).filter(words -> conditions.lasts(TYPE, PATIENCE));
+        return idle(seen, true).filter(words -> conditions.lasts(TYPE, PATIENCE));
     }
 
-    private static Optional<String> idle(ClusterObservation seen) {
-        return Stream.of(disconnected(seen.brokenLinks()), notRunning(seen))
+    private static Optional<String> idle(ClusterObservation seen, boolean lasts) {
+        return Stream.of(disconnected(seen.brokenLinks(), lasts), notRunning(seen))
                 .flatMap(Optional::stream)
                 .reduce((first, second) -> first + " " + second);
     }
 
-    private static Optional<String> disconnected(BrokenLinks broken) {
+    private static Optional<String> disconnected(BrokenLinks broken, boolean lasts) {
+        if (!lasts && !broken.isEmpty() && broken.areAllOneWay()) {
+            return Optional.of("Waiting for Raft to connect " + broken.directions() + ".");
+        }
         return broken.isEmpty()
                 ? Optional.empty()
                 : Optional.of(broken.describe() + ", so the loss of a voter may leave no leader. " + broken.remedy());
     }
 
     private static Optional<String> notRunning(ClusterObservation seen) {
-        Map<String, String> reasons = seen.idleVoters();
+        Map<String, String> reasons = new TreeMap<>(seen.idleVoters());
+        if (seen.brokenLinks().byIsolation()) {
+            // These would say that Raft has no leader, only because they do not hear it.
+            seen.isolated().forEach(reasons::remove);
+        }
         return reasons.isEmpty()
                 ? Optional.empty()
                 : Optional.of("Raft is not running on "

@@ -131,7 +131,8 @@ public final class Reports {
                 false,
                 Optional.empty(),
                 Optional.empty(),
-                new WorkloadState(true, ready, Optional.empty()));
+                new WorkloadState(true, ready, Optional.empty()),
+                List.of());
     }
 
     /** A pod that was deleted and has not ended yet. */

@@ -702,6 +702,22 @@ class StatusReportTest {
     }
 
     @Test
+    void oneVoterThatHearsNoOtherPointsToDnsInsteadOfRaftsPort() {
+        List<AgentReport> voters = Reports.blocked("0>2", "1>2").reports();
+        var seen = three(voters.get(0), voters.get(1), voters.get(2).withView(Map.of("demo-2", "ALIVE")));
+
+        RingRiftClusterStatus first = report(cluster("{stage: 4}", null), seen, NOW, rest(4, 1));
+        RingRiftClusterStatus later = report(cluster("{stage: 4}", first), seen, NOW.plusSeconds(60), rest(4, 1));
+
+        assertThat(condition(first, "VotersRunning").getMessage())
+                .isEqualTo("Waiting for Raft to connect from demo-0 to demo-2, from demo-1 to demo-2.");
+        assertThat(condition(later, "Degraded").getReason()).isEqualTo("VotersNotRunning");
+        assertThat(condition(later, "Degraded").getMessage())
+                .startsWith("demo-2 cannot reach any other agent. If this persists, check DNS")
+                .doesNotContain("4321", "Open");
+    }
+
+    @Test
     void anInitContainerThatDoesNotEndIsNamed() {
         PodObservation pod = waiting("""
                 status:

@@ -206,7 +206,7 @@ public final class RolloutPlanner {
                         .filter(peer -> Set.of("SUSPECTED", "FAILED").contains(peer.getValue()))
                         .map(Map.Entry::getKey)
                         .collect(Collectors.toUnmodifiableSet()),
-                report.raft().map(RolloutPlanner::raft));
+                report.raft().map(peer -> raft(peer.withLinks(report.links()))));
     }
 
     /** Empty where the agent has words for them that this operator does not know. */
