@@ -6,7 +6,7 @@ set -euo pipefail
 ROOT=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 CACHE=${RINGRIFT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/ringrift}         # outlives `make clean`: container storage, tools
 KUBE=$ROOT/e2e/kube/kube
-KIND_VERSION=v0.31.0
+KIND_VERSION=v0.31.0 KIND_NODE=kindest/node:v1.34.3             # The notes of each release of kind list its nodes.
 MVNW=$ROOT/mvnw MAVEN=
 KUBE_HOME=${RINGRIFT_KUBE_HOME:-${XDG_CACHE_HOME:-$HOME/.cache}/ringrift-kube}
 VERSION=$(sed -n 's#.*<version>\(.*\)</version>.*#\1#p' "$ROOT/pom.xml" | head -n 1)
@@ -69,7 +69,12 @@ use_download() {                                                # use_download T
   directories=$("$ROOT/hack/download" "$@") && export PATH=$directories:$PATH
 }
 
+download_url() { local base=${RINGRIFT_DOWNLOAD_MIRROR:-https://}; echo "${base%/}/${1//+/%2B}"; }
+
 stop_downloads() { export RINGRIFT_DOWNLOAD_LIST=/dev/null; }
+
+# Compiling a tool takes minutes, so it waits until the download has been tried, and not only listed.
+may_compile() { [ "${RINGRIFT_DOWNLOAD_LIST:-/dev/null}" = /dev/null ]; }
 
 # An earlier download comes before the package managers, which would only fail again.
 use_cached() { (stop_downloads; use_download "$@") && use_download "$@"; }
@@ -202,7 +207,7 @@ unpack_operator() {
 
 find_clients() {                                                # puts a kubectl and a helm on the PATH that fit the cluster
   if [ -x "$KUBE_HOME/bin/kubectl" ] && [ -x "$KUBE_HOME/bin/helm" ]; then export PATH=$KUBE_HOME/bin:$PATH; return; fi
-  clients_are_current || get_clients have helm
+  get_clients have helm
 }
 
 # The tests need Helm 4, whichever Helm the machine has.
@@ -210,18 +215,17 @@ use_clients() { get_clients has_helm4; }
 has_helm4() { [[ $(helm version --short 2>/dev/null) = v4* ]]; }
 
 get_clients() {                                                 # get_clients COMMAND...: the command says whether the machine's Helm will do
-  local directory missing=()
+  local missing=()
   kubectl_is_current || missing+=(kubectl)
   "$@" || missing+=(helm)
-  if [ ${#missing[@]} -gt 0 ] && use_cached "${missing[@]}"; then return; fi
-  if directory=$("$KUBE" clients); then export PATH=$directory:$PATH; return; fi
-  [ ${#missing[@]} = 0 ] || use_download "${missing[@]}" ||
+  [ ${#missing[@]} = 0 ] || use_cached "${missing[@]}" || use_kube_clients --no-compile || use_download "${missing[@]}" ||
+    { may_compile && use_kube_clients; } ||
     die "could not get ${missing[*]}. Install Helm 4 (https://helm.sh/docs/intro/install) and kubectl 1.29 or later (https://kubernetes.io/docs/tasks/tools)"
 }
 
-has_go() { "$ROOT/hack/plugin" probe 2>/dev/null; }
+use_kube_clients() { local directory; directory=$("$KUBE" clients "$@") && export PATH=$directory:$PATH; }
 
-clients_are_current() { have helm && kubectl_is_current; }
+has_go() { "$ROOT/hack/plugin" probe 2>/dev/null; }
 
 kubectl_is_current() {
   have kubectl || return 1

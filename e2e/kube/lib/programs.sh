@@ -30,12 +30,15 @@ can_run_here() {
 
 makers_release() { "$HERE/../../hack/download" "$@"; }          # makers_release TOOL...: prints their directories
 
+needed_go() { sed -n 's/^go //p' "${GO_MODULE:-$HERE}/go.mod"; }
+
 installed_go() {                                                # puts a Go that is new enough on the PATH
-  local dir v
+  local dir v oldest
   for dir in '' /usr/local/go/bin /usr/lib/go/bin "$HOME/go/bin"; do
     [ -z "$dir" ] || PATH=$dir:$PATH
     v=$(go env GOVERSION 2>/dev/null) || continue
-    [ "$(printf '%s\n' "$OLDEST_GO" "${v#go}" | sort -V | head -n 1)" = "$OLDEST_GO" ] && return 0
+    if [[ $(go env GOTOOLCHAIN) = *auto ]]; then oldest=$OLDEST_GO; else oldest=$(needed_go); fi
+    [ "$(printf '%s\n' "$oldest" "${v#go}" | sort -V | head -n 1)" = "$oldest" ] && return 0
   done
   return 1
 }
@@ -44,7 +47,7 @@ find_go() {                                                     # the same, but 
   local directory
   ! installed_go || return 0
   if directory=$(makers_release go); then PATH=$directory:$PATH; unset GOROOT; return; fi
-  die "needs Go $OLDEST_GO or newer on the PATH (it then fetches $(sed -n 's/^go //p' "$HERE/go.mod") by itself). Debian 12's package is too old: take it from https://go.dev/dl, unpack to /usr/local/go"
+  die "needs Go $(needed_go) or newer on the PATH, or at least $OLDEST_GO with GOTOOLCHAIN=auto. Debian 12's package is too old: take it from https://go.dev/dl, unpack to /usr/local/go"
 }
 
 build_flags() {                                                 # one a line

@@ -50,7 +50,8 @@ download() { get_released || die "could not download etcd and Kubernetes, from c
 clients() {
   if [ -x "$BIN/kubectl" ] && [ -x "$BIN/helm" ]; then echo "$BIN"; return; fi
   if from_conda "$HOME_DIR/clients" kubernetes-client kubernetes-helm; then echo "$HOME_DIR/clients/bin"; return; fi
-  installed_go || die "found neither conda nor Go to get kubectl and helm with"
+  [ "${1:-}" != --no-compile ] || return 1
+  installed_go || die "found neither conda nor Go $(needed_go) to get kubectl and helm with"
   mkdir -p "$BIN"
   say "building kubectl and helm from Go modules: two or three minutes, once"
   go_build k8s.io/kubernetes/cmd/kubectl helm.sh/helm/v4/cmd/helm

@@ -10,6 +10,8 @@ value_of() {                                                    # value_of OPTIO
   return 1
 }
 
+version() { cat "$HOME/$name.version" 2>/dev/null || echo "$1"; }
+
 ! grep -qsxF "$name ${1:-}" "$HOME/failing" || { echo "$name $1 is broken" >&2; exit 1; }
 
 case "$name ${1:-}" in
@@ -23,7 +25,8 @@ case "$name ${1:-}" in
       echo jar >"$module/target/ringrift-$module.jar"
     done ;;
   'docker info') [ ! -f "$HOME/podman" ] || echo "${3:-}" | sed 's/{{.Host.BuildahVersion}}/1.28.2/; s/{{.Host.Arch}}/arm64/' ;;
-  'docker load' | 'docker tag') ;;
+  'docker load' | 'docker tag' | 'docker pull') ;;
+  'docker image') cat "$HOME/base" 2>/dev/null || true ;;
   'docker version') if [ -f "$HOME/podman" ]; then echo linux/linux/; else echo linux/arm64; fi ;;
   'docker push')
     [ "$2" != --digestfile ] || printf 'sha256:1%063d' 0 >"$3"
@@ -39,7 +42,9 @@ case "$name ${1:-}" in
   'kind export') touch "$(value_of --kubeconfig "$@")" ;;
   'kind load') [ -f "$3" ] ;;
   'kind delete') rm -f "$HOME/containers" "$HOME/stopped" ;;
-  'go env') echo go1.26.8 ;;
+  'kind version') version 'kind v0.31.0' ;;
+  'helm version') version v4.0.0 ;;
+  'go env') if [ "$2" = GOTOOLCHAIN ]; then cat "$HOME/toolchain" 2>/dev/null || echo auto; else version go1.26.8; fi ;;
   'go install') mkdir -p "$GOBIN"; ln -s "$0" "$GOBIN/kind" ;;
   'go build') touch "$(value_of -o "$@")" ;;
   'micromamba create')

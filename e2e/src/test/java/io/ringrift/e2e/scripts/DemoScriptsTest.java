@@ -88,8 +88,14 @@ class DemoScriptsTest {
 
         Files.createDirectories(clone.resolve("clients/kubectl"));
         Files.createDirectories(clone.resolve("e2e"));
-        for (String path :
-                List.of("hack", "e2e/kube", "images", "pom.xml", "Dockerfile.agent", "Dockerfile.operator")) {
+        for (String path : List.of(
+                "hack",
+                "e2e/kube",
+                "clients/kubectl/go.mod",
+                "images",
+                "pom.xml",
+                "Dockerfile.agent",
+                "Dockerfile.operator")) {
             Command.run(
                             "cp",
                             "-R",
@@ -207,7 +213,7 @@ class DemoScriptsTest {
     void downloadsOnlyWhatIsMissingAndOnlyOnce() throws IOException {
         install("docker", "mvn", "kubectl");
         removeGo();
-        releases.publish(Files.readString(Path.of("src/test/resources/scripts/stand-in.sh")));
+        publishTools();
 
         assertThat(run("hack/demo", "up").ok()).contains("The cluster keeps running");
         run("hack/demo", "down").ok();
@@ -291,6 +297,71 @@ class DemoScriptsTest {
                 .hasSize(2);
     }
 
+    @ParameterizedTest
+    @CsvSource({"v3.9.4, --reuse-values", "v3.13.3+gc8b9489, --reuse-values", "v3.14.0, --reset-then-reuse-values"})
+    void printsAHelmCommandThatKeepsTheValues(String helm, String option) throws IOException {
+        install("docker", "mvn", "helm");
+        Files.writeString(home.resolve("helm.version"), helm);
+
+        assertThat(run("hack/push", "").ok()).contains(" " + option + " ");
+    }
+
+    @Test
+    void rebuildsOnANewBaseImageAndOnlyWarnsIfItCannotPull() throws IOException {
+        install("docker", "mvn");
+        run("hack/push", "").ok();
+        Files.writeString(home.resolve("base"), "patched");
+        run("hack/push", "").ok();
+        assertThat(calls("docker build")).hasSize(4);
+
+        Files.writeString(home.resolve("failing"), "docker pull");
+        Command.Result offline = run("hack/push", "");
+
+        assertThat(offline.ok()).contains("Pushed");
+        assertThat(offline.err()).contains("Warning: could not pull", "docker pull is broken");
+        assertThat(calls("docker build")).hasSize(4);
+    }
+
+    @Test
+    void prefersInstalledToolsAndThenDownloadsToCompiling() throws IOException {
+        install("docker", "go", "kubectl", "helm");
+        publishTools();
+        assertThat(run("hack/client", "helm").ok()).startsWith(bin.toString());
+
+        Files.writeString(home.resolve("helm.version"), "v3.19.0");
+        run("hack/probe", "downloads", "helm", "demo-cluster").ok();
+
+        assertThat(releases.downloads()).hasSize(2).allMatch(path -> path.matches(".*/(helm|kind)-[^/]*"));
+        assertThat(calls("go ")).allMatch(call -> call.startsWith("go env"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"go1.25.3, local, 1", "go1.25.3, auto, 0", "go1.26.0, local, 0"})
+    void downloadsGoIfTheInstalledOneCannotBuildThePlugin(String version, String toolchain, int downloads)
+            throws IOException {
+        install("go");
+        replaceGo("\"$HOME/bin/go\" \"$@\"");
+        Files.writeString(home.resolve("go.version"), version);
+        Files.writeString(home.resolve("toolchain"), toolchain);
+        publishTools();
+
+        run("hack/probe", "go").ok();
+
+        assertThat(releases.downloads()).hasSize(downloads);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"v0.31.0, true", "v0.24.0, false"})
+    void pinsTheNodeUnlessKindIsOlder(String version, boolean pinned) throws IOException {
+        install("docker", "kind");
+        Files.writeString(home.resolve("kind.version"), "kind " + version + " go1.25.5 darwin/arm64");
+
+        run("hack/cluster", "up", "demo").ok();
+
+        assertThat(calls("kind create").getFirst().contains("--image kindest/node:v1.34."))
+                .isEqualTo(pinned);
+    }
+
     @Test
     void takesPlatformAndDigestFromPodman() throws IOException {
         install("docker", "mvn");
@@ -335,9 +406,17 @@ class DemoScriptsTest {
         assertThat(result.err()).contains("RINGRIFT_KUBE_VERSION is '1.28'", "from 1.29 on");
     }
 
-    /** The scripts also look for Go in its usual directories, where this machine may have it. */
+    private void publishTools() throws IOException {
+        releases.publish(Files.readString(Path.of("src/test/resources/scripts/stand-in.sh")));
+    }
+
     private void removeGo() throws IOException {
-        Files.writeString(home.resolve("old-bash"), "go() { return 127; }\n", StandardOpenOption.APPEND);
+        replaceGo("return 127");
+    }
+
+    /** The scripts also look for Go in its usual directories, where this machine may have it. */
+    private void replaceGo(String command) throws IOException {
+        Files.writeString(home.resolve("old-bash"), "go() { " + command + "; }\n", StandardOpenOption.APPEND);
     }
 
     private void giveACluster() throws IOException {
@@ -360,8 +439,8 @@ class DemoScriptsTest {
                 Files.writeString(bin.resolve(name), script), PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    private Command.Result run(String script, String argument) {
-        return Command.run(
+    private Command.Result run(String script, String... arguments) {
+        Stream<String> command = Stream.of(
                 "env",
                 "-i",
                 "HOME=" + home,
@@ -372,8 +451,8 @@ class DemoScriptsTest {
                 "DOCKER_DEFAULT_PLATFORM=" + platform,
                 "BASH_ENV=" + home.resolve("old-bash"),
                 "JAVA_HOME=" + System.getProperty("java.home"),
-                clone.resolve(script).toString(),
-                argument);
+                clone.resolve(script).toString());
+        return Command.run(Stream.concat(command, Stream.of(arguments)).toArray(String[]::new));
     }
 
     private String failure(String script, String argument) {
