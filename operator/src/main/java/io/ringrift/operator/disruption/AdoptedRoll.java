@@ -9,6 +9,7 @@ import io.ringrift.operator.injection.LegacyPartition;
 import io.ringrift.operator.injection.RemovalConsent;
 import io.ringrift.operator.injection.RootAgent;
 import io.ringrift.operator.injection.StuckPods;
+import io.ringrift.operator.injection.UnknownStrategy;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.VolumeRestore;
 import io.ringrift.operator.observation.HeldWork;
@@ -154,8 +155,13 @@ final class AdoptedRoll {
         String name = "StatefulSet " + workload.getMetadata().getName();
         if (!Injection.rolls(workload)) {
             return PodHolds.stateCopy(roll, pod)
-                    .or(() -> Optional.of(Kind.OWNER.because(name
-                            + " has the update strategy OnDelete, so its owner must delete the pods, one at a time")));
+                    .or(
+                            () -> Optional.of(
+                                    Kind.OWNER.because(
+                                            UnknownStrategy.of(workload)
+                                                    .orElse(
+                                                            name
+                                                                    + " has the update strategy OnDelete, so its owner must delete the pods, one at a time"))));
         }
         int partition = Injection.partition(workload);
         String how = roll.members().indexOf(pod.name()) < partition

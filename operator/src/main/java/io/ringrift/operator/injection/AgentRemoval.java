@@ -37,7 +37,8 @@ public record AgentRemoval(String cluster, StatefulSet workload, List<Pod> pods)
         String how = Injection.rolls(workload)
                 ? "Waiting for the rolling update of " + name
                         + (Injection.partition(workload) > 0 ? "; lower its partition to 0." : ".")
-                : name + " has the update strategy OnDelete: delete its pods, one at a time.";
+                : name + " has the update strategy "
+                        + workload.getSpec().getUpdateStrategy().getType() + ": delete its pods, one at a time.";
         return Optional.of(new Transition(false, "RemovingAgent", PREFIX + how));
     }
 

@@ -84,6 +84,11 @@ public final class ForeignWorkload {
                     "OrdinalsNotFromZero",
                     "StatefulSet " + name + " has spec.ordinals.start " + first + ": it must be 0.");
         }
+        // A workload that has the agent keeps it, because its removal would change the template too.
+        Optional<String> strategy = UnknownStrategy.of(workload);
+        if (strategy.isPresent() && !hasAgentOf(cause, workload)) {
+            return new State.NotPossible(UnknownStrategy.REASON, strategy.get() + ".");
+        }
         return new State.Invited(workload);
     }
 

@@ -6,6 +6,7 @@ import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.api.RingRiftPoolStatus;
 import io.ringrift.operator.api.Summary;
+import io.ringrift.operator.injection.UnknownStrategy;
 import io.ringrift.operator.storage.VolumeReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,6 +36,7 @@ public record Health(State state, String reason, String message, State column) {
             "ObjectRefused",
             "HasAgent",
             "OrdinalsNotFromZero",
+            UnknownStrategy.REASON,
             VolumeReport.State.GROWTH_REFUSED.reason(),
             VolumeReport.State.CHANGE_REFUSED.reason(),
             "InvalidSpec",

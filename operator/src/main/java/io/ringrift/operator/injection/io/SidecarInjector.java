@@ -17,6 +17,7 @@ import io.ringrift.operator.injection.ForeignWorkload;
 import io.ringrift.operator.injection.ForeignWorkload.State;
 import io.ringrift.operator.injection.Injection;
 import io.ringrift.operator.injection.StuckPods;
+import io.ringrift.operator.injection.UnknownStrategy;
 import io.ringrift.operator.kube.ObjectWrites;
 import io.ringrift.operator.kube.OneTry;
 import io.ringrift.operator.kube.ResourceWrites;
@@ -176,7 +177,10 @@ public final class SidecarInjector {
     /** Returns why the change was not made. A removal is refused if the owner's containers use one of the agent's volumes. */
     public Optional<Obstacle> apply(Injection change) {
         StatefulSet subject = change instanceof Injection.Apply apply ? apply.wanted() : change.workload();
-        return writes.send(subject, () -> tryAndWrite(change))
+        Optional<String> strategy =
+                change instanceof Injection.CleanUp ? Optional.empty() : UnknownStrategy.of(change.workload());
+        return strategy.map(words -> Obstacle.refused(subject, words))
+                .or(() -> writes.send(subject, () -> tryAndWrite(change)))
                 .map(obstacle -> change instanceof Injection.Remove
                         ? obstacle.prefaced("The agent cannot be removed from StatefulSet " + obstacle.name())
                         : obstacle);
