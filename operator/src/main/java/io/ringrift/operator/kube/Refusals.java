@@ -45,6 +45,8 @@ public final class Refusals {
         return Stream.of(
                         "failed calling webhook",
                         "etcdserver:",
+                        // OpenShift's rule for owners learns of a new CRD only within 30 s.
+                        "cannot find RESTMapping",
                         "the object has been modified",
                         "status unknown for quota")
                 .anyMatch(kubernetesWords::contains);
