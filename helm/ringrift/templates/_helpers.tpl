@@ -55,15 +55,24 @@ app.kubernetes.io/component: operator
 {{- end -}}
 {{- end -}}
 
-{{/* The block under metadata that every object has. Takes root, name, and labels and annotations of the object's own, which win. */}}
+{{/* The block under metadata that every object has. Takes root, name, and labels and annotations of the object's own, which win. Those under defaults lose. */}}
 {{- define "ringrift.metadata" -}}
+{{- $defaults := .defaults | default dict -}}
 name: {{ .name }}
 labels:
-  {{- include "ringrift.joined" (list (include "ringrift.labels" .root | fromYaml) .labels) | nindent 2 }}
-{{- with include "ringrift.joined" (list .root.Values.annotations .annotations) }}
+  {{- include "ringrift.joined" (list $defaults.labels (include "ringrift.labels" .root | fromYaml) .labels) | nindent 2 }}
+{{- with include "ringrift.joined" (list $defaults.annotations .root.Values.annotations .annotations) }}
 annotations:
   {{- . | nindent 2 }}
 {{- end }}
+{{- end -}}
+
+{{/* Keeps the tracers of Datadog and OpenTelemetry, which cost memory, out of the chart's pods. A user's own values win. */}}
+{{- define "ringrift.noTracer" -}}
+labels:
+  admission.datadoghq.com/enabled: "false"
+annotations:
+  instrumentation.opentelemetry.io/inject-java: "false"
 {{- end -}}
 
 {{- define "ringrift.serviceAccountName" -}}
@@ -215,7 +224,7 @@ Where nobody can be asked (`helm template`, GitOps tools, which may well say wha
 - apiGroups: [""]
   resources: [services]
   verbs: [delete]
-# By name only: the operator cannot read secrets that it did not name itself, and sees no lists of them.
+# The operator cannot list Secrets, but this lets it read and change any Secret whose name it knows.
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get, create, patch]

@@ -18,12 +18,13 @@ spec:
   template:
     metadata:
       {{- include "ringrift.checkLabels" (list . "podLabels" (include "ringrift.selectorLabels" . | fromYaml | keys)) }}
+      {{- $noTracer := include "ringrift.noTracer" . | fromYaml }}
       labels:
-        {{- include "ringrift.joined" (list (include "ringrift.labels" . | fromYaml) .Values.podLabels (include "ringrift.selectorLabels" . | fromYaml)) | nindent 8 }}
+        {{- include "ringrift.joined" (list $noTracer.labels (include "ringrift.labels" . | fromYaml) .Values.podLabels (include "ringrift.selectorLabels" . | fromYaml)) | nindent 8 }}
       annotations:
         {{- /* A mesh's proxy would speak its own TLS to the agents' port, where no proxy answers. */}}
         {{- $mesh := dict "traffic.sidecar.istio.io/excludeOutboundPorts" "8770" "config.linkerd.io/skip-outbound-ports" "8770" }}
-        {{- include "ringrift.joined" (list (dict "kubectl.kubernetes.io/default-container" "operator" "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes" "tmp") $mesh .Values.annotations .Values.podAnnotations) | nindent 8 }}
+        {{- include "ringrift.joined" (list (dict "kubectl.kubernetes.io/default-container" "operator" "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes" "tmp") $mesh $noTracer.annotations .Values.annotations .Values.podAnnotations) | nindent 8 }}
     spec:
       serviceAccountName: {{ include "ringrift.serviceAccountName" . }}
       automountServiceAccountToken: true

@@ -4,7 +4,7 @@ Left out where Helm only writes down what it would install: `kubectl apply` woul
 apiVersion: v1
 kind: Pod
 metadata:
-  {{- include "ringrift.metadata" (dict "root" . "name" (printf "%s-test" (include "ringrift.fullname" .)) "annotations" (dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded")) | nindent 2 }}
+  {{- include "ringrift.metadata" (dict "root" . "name" (printf "%s-test" (include "ringrift.fullname" .)) "defaults" (include "ringrift.noTracer" . | fromYaml) "annotations" (dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded")) | nindent 2 }}
   namespace: {{ .Release.Namespace }}
 spec:
   restartPolicy: Never

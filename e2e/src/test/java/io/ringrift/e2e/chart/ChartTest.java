@@ -295,6 +295,21 @@ class ChartTest {
         assertThat(rendered.env("JAVA_TOOL_OPTIONS")).isEqualTo("-Xmx100m");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void podsOptOutOfTracersUnlessTheUserOptsIn(boolean optIn) {
+        String label = "admission.datadoghq.com/enabled";
+        String annotation = "instrumentation.opentelemetry.io/inject-java";
+        var rendered = Rendered.installed(
+                optIn ? "{labels: {%s: 'true'}, annotations: {%s: 'true'}}".formatted(label, annotation) : "");
+
+        for (var pod : List.of(rendered.one("Deployment").at("/spec/template"), rendered.one("Pod"))) {
+            assertThat(pod.at("/metadata/labels").path(label).textValue()).isEqualTo(String.valueOf(optIn));
+            assertThat(pod.at("/metadata/annotations").path(annotation).textValue())
+                    .isEqualTo(String.valueOf(optIn));
+        }
+    }
+
     /** Kustomize, which GitOps tools pass charts through, refuses a key that stands twice; the API server a variable. */
     @ParameterizedTest
     @ValueSource(

@@ -31,6 +31,7 @@ import io.ringrift.operator.secrets.ClusterSecrets;
 import io.ringrift.operator.secrets.pki.ClusterTls;
 import io.ringrift.operator.workload.PodTemplate;
 import io.ringrift.operator.workload.Reloader;
+import io.ringrift.operator.workload.TracerOptOut;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -183,7 +184,7 @@ public final class DesiredBackupJobs {
                         .toList())
                 .build();
         return new PodTemplateSpecBuilder()
-                .withNewMetadataLike(UserMetadata.of(model.spec()).addedTo(new ObjectMeta()))
+                .withNewMetadataLike(UserMetadata.of(model.spec()).addedTo(podDefaults()))
                 // A mesh's proxy would keep the Job from ending.
                 .addToLabels(new TreeMap<>(Map.of(LABEL, model.name(), "sidecar.istio.io/inject", "false")))
                 .addToAnnotations("linkerd.io/inject", "disabled")
@@ -199,6 +200,15 @@ public final class DesiredBackupJobs {
                 .withContainers(container)
                 .withVolumes(volumes)
                 .endSpec()
+                .build();
+    }
+
+    /** Admission policies ask for a name. With that of the members, their users' Services would select this pod too. */
+    private static ObjectMeta podDefaults() {
+        return new ObjectMetaBuilder()
+                .addToLabels("app.kubernetes.io/name", "ringrift-backup")
+                .addToLabels(TracerOptOut.ALL.labels())
+                .addToAnnotations(TracerOptOut.ALL.annotations())
                 .build();
     }
 

@@ -1,5 +1,6 @@
 package io.ringrift.operator.workload;
 
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.ringrift.operator.model.ClusterModel;
@@ -8,12 +9,16 @@ import io.ringrift.operator.storage.StorageOrigin;
 
 /** The pods of a cluster. */
 public final class DesiredStatefulSet {
+    /** A downscaler would stop the pods, and the operator start them again, all night. */
+    private static final String NO_DOWNSCALING = "downscaler/exclude";
 
     private DesiredStatefulSet() {}
 
     public static StatefulSet of(ClusterModel model) {
+        ObjectMeta common = model.metadata(model.name());
         return new StatefulSetBuilder()
-                .withNewMetadataLike(model.metadata(model.name()))
+                .withNewMetadataLike(common)
+                .addToAnnotations(NO_DOWNSCALING, common.getAnnotations().getOrDefault(NO_DOWNSCALING, "true"))
                 .addToAnnotations(StorageOrigin.annotations(model))
                 .addToAnnotations(TemplateAdditions.INHERITED, TemplateAdditions.inherited(model))
                 .addToAnnotations(Reloader.exclusions(model))

@@ -74,7 +74,11 @@ public final class PodTemplate {
         var wanted = new TreeMap<>(common.getAnnotations());
         wanted.putAll(withoutOurs(users.getAnnotations()));
         Map<String, String> annotations = PodAnnotations.with(model, wanted);
-        annotations.put(Labels.TEMPLATE, TemplateDigest.of(model));
+        String digest = TemplateDigest.of(model);
+        annotations.put(Labels.TEMPLATE, digest);
+        TracerOptOut optOut = TracerOptOut.of(model, digest);
+        optOut.labels().forEach(labels::putIfAbsent);
+        optOut.annotations().forEach(annotations::putIfAbsent);
         return new ObjectMetaBuilder(users)
                 .withLabels(labels)
                 .withAnnotations(annotations)
