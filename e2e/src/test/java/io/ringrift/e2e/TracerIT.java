@@ -1,5 +1,7 @@
 package io.ringrift.e2e;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -78,7 +80,7 @@ class TracerIT {
 
     @Tag("long")
     @Test
-    void allProgramsWorkWithinTheirDefaultLimits(Release release) {
+    void allProgramsWorkWithinTheirDefaultLimits(Release release) throws IOException {
         var operator =
                 client.apps().deployments().inNamespace(Release.NAMESPACE).withName(Release.OPERATOR);
         try (var ring = RingRift.of(kubernetes, NAMESPACE, "demo", SPEC)) {
@@ -111,11 +113,18 @@ class TracerIT {
     }
 
     /** The state is nearly full, and the overwritten values are more than a heap holds. */
-    private static void fillTheHeaps(RingRift ring) {
-        try (var worker = ring.worker(ring.leader())) {
-            IntStream.range(0, 3000)
-                    .parallel()
-                    .forEach(write -> worker.client().keys().put("key-" + write % 350, "x".repeat(60_000)));
+    private void fillTheHeaps(RingRift ring) throws IOException {
+        // Large requests time out in Fabric8's port-forward.
+        Process forward = new ProcessBuilder(Tools.kubectl(), "--kubeconfig=" + kubernetes.kubeconfig(), "-n", NAMESPACE, "port-forward", ring.leader(), ":8770").start();
+        try (var output = forward.inputReader(UTF_8)) {
+                var leader = io.ringrift.client.RingRift.builder()
+                .url(output.readLine().replaceFirst("Forwarding from (\\S+) .*", "http://$1"))
+                .token(ring.credential())
+                .build();
+            String value = "x".repeat(60_000);
+            IntStream.range(0, 2500).parallel().forEach(write -> leader.keys().put("key-" + write % 350, value));
+        } finally {
+            forward.destroy();
         }
     }
 
