@@ -344,6 +344,7 @@ apiVersion: "apps/v1"
 kind: "StatefulSet"
 metadata:
   annotations:
+    downscaler/exclude: "true"
     ringrift.io/inherited-additions: "none"
   labels:
     app.kubernetes.io/instance: "demo"
@@ -376,10 +377,12 @@ spec:
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "ringrift-data,ringrift-tmp,ringrift-no-token"
         config.linkerd.io/skip-inbound-ports: "8770,4321"
         config.linkerd.io/skip-outbound-ports: "8770,4321"
+        instrumentation.opentelemetry.io/inject-java: "false"
         ringrift.io/template: "227ebda49a891f94"
         traffic.sidecar.istio.io/excludeInboundPorts: "8770,4321"
         traffic.sidecar.istio.io/excludeOutboundPorts: "8770,4321"
       labels:
+        admission.datadoghq.com/enabled: "false"
         app.kubernetes.io/instance: "demo"
         app.kubernetes.io/managed-by: "ringrift-operator"
         app.kubernetes.io/name: "ringrift"

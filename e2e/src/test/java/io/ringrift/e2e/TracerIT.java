@@ -1,7 +1,6 @@
 package io.ringrift.e2e;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -17,6 +16,7 @@ import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.readiness.Readiness;
 import io.opentelemetry.javaagent.OpenTelemetryAgent;
+import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -68,10 +68,9 @@ class TracerIT {
                                 .addNewContainer()
                                 .withName(image)
                                 .withImage(Release.image(image))
-                                .withCommand(
-                                        "/opt/ringrift/jre/bin/java", "@/opt/ringrift/" + image + ".jvm")
- .addToArgs("-XX:AOTMode=on", "-cp", "/opt/ringrift/ringrift-" + image + ".jar")
- .addToArgs("-Dotel.instrumentation.common.default-enabled=false", "-version")
+                                .withCommand("/opt/ringrift/jre/bin/java", "@/opt/ringrift/" + image + ".jvm")
+                                .addToArgs("-XX:AOTMode=on", "-cp", "/opt/ringrift/ringrift-" + image + ".jar")
+                                .addToArgs("-Dotel.instrumentation.common.default-enabled=false", "-version")
                                 .endContainer()
                                 .build()))
                 .toList()
@@ -115,12 +114,20 @@ class TracerIT {
     /** The state is nearly full, and the overwritten values are more than a heap holds. */
     private void fillTheHeaps(RingRift ring) throws IOException {
         // Large requests time out in Fabric8's port-forward.
-        Process forward = new ProcessBuilder(Tools.kubectl(), "--kubeconfig=" + kubernetes.kubeconfig(), "-n", NAMESPACE, "port-forward", ring.leader(), ":8770").start();
+        Process forward = new ProcessBuilder(
+                        Tools.kubectl(),
+                        "--kubeconfig=" + kubernetes.kubeconfig(),
+                        "-n",
+                        NAMESPACE,
+                        "port-forward",
+                        ring.leader(),
+                        ":8770")
+                .start();
         try (var output = forward.inputReader(UTF_8)) {
-                var leader = io.ringrift.client.RingRift.builder()
-                .url(output.readLine().replaceFirst("Forwarding from (\\S+) .*", "http://$1"))
-                .token(ring.credential())
-                .build();
+            var leader = io.ringrift.client.RingRift.builder()
+                    .url(output.readLine().replaceFirst("Forwarding from (\\S+) .*", "http://$1"))
+                    .token(ring.credential())
+                    .build();
             String value = "x".repeat(60_000);
             IntStream.range(0, 2500).parallel().forEach(write -> leader.keys().put("key-" + write % 350, value));
         } finally {
