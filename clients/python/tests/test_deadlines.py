@@ -101,16 +101,17 @@ def test_a_lock_of_30_seconds_is_renewed_in_time_and_lost_before_it_can_expire(
 def test_the_whole_wait_for_a_lock_is_spent_in_its_queue(wait: float, is_older: bool, held: list[float]) -> None:
     clock, waits, owners = Clock(), [], set()
 
-    async def agent(method: str, path: str, body: dict[str, Any], **_: Any) -> None:
+    async def agent(method: str, path: str, body: dict[str, Any], timeout: float, **_: Any) -> None:
         if is_older and "wait_ms" in body:
             raise InvalidRequest("No.", details={"unknown": ["wait_ms"]})
         owners.add(body["owner"])
         waits.append(body.get("wait_seconds", body.get("wait_ms", 0) / 1000))
+        assert timeout == pytest.approx(waits[-1] + 7, abs=0.001), "retry_for begins after the wait"
         await asyncio.sleep(waits[-1])
         raise Locked("No.")
 
     with pytest.raises(Locked):
-        clock.run(AsyncClient().lock("a", wait=wait).acquire(), agent)
+        clock.run(AsyncClient().lock("a", wait=wait, retry_for=7).acquire(), agent)
     assert (waits, clock.now, len(owners)) == (held, sum(held), 1)
 
 

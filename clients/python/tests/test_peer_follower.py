@@ -21,6 +21,7 @@ class Handler(BaseHTTPRequestHandler):
     server: ScriptedAgent
 
     def do_POST(self) -> None:
+        self.server.credentials.add(self.headers["Authorization"])
         answer: queue.Queue[tuple[int, Any]] = queue.Queue()
         self.server.requests.put((json.loads(self.rfile.read(int(self.headers["Content-Length"]))), answer))
         status, document = answer.get()
@@ -36,6 +37,7 @@ class ScriptedAgent(ThreadingHTTPServer):
     def __init__(self) -> None:
         super().__init__(("127.0.0.1", 0), Handler)
         self.url = f"http://127.0.0.1:{self.server_port}"
+        self.credentials: set[str | None] = set()
         self.requests: queue.Queue[tuple[Any, queue.Queue[tuple[int, Any]]]] = queue.Queue()
 
     def answer(self, status: int, document: Any) -> Any:
@@ -58,11 +60,16 @@ def agent() -> Iterator[ScriptedAgent]:
 
 @pytest.fixture
 def lists(agent: ScriptedAgent) -> Iterator[Iterator[list[Peer]]]:
-    with Client(agent.url) as client:
+    with Client(agent.url, token="secret") as client:
+        # A list that never comes would otherwise hang the test.
+        watchdog = threading.Timer(50, client.close)
+        watchdog.daemon = True
+        watchdog.start()
         threading.Thread(target=agent.lists, args=("ab",)).start()
         peers = client.peers()
         assert next(peers) == [Peer("a", "h", is_self=True), Peer("b", "h")]
         yield peers
+        watchdog.cancel()
 
 
 def test_a_slow_reader_stays_a_peer_and_gets_the_newest_list(agent: ScriptedAgent, lists: Iterator[list[Peer]]) -> None:
@@ -70,6 +77,8 @@ def test_a_slow_reader_stays_a_peer_and_gets_the_newest_list(agent: ScriptedAgen
 
     assert [request["version"] for request in requests] == ["ab", "a", "abc"]
     assert len({request["follower"] for request in requests}) == 1
+    assert all(request["until_disconnect"] for request in requests)
+    assert agent.credentials == {"Bearer secret"}
     assert len(next(lists)) == 3
 
 

@@ -29,6 +29,7 @@ import io.ringrift.operator.testing.FakeQueue;
 import io.ringrift.operator.testing.KubeApi;
 import io.ringrift.operator.testing.SharedKubeApi;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -279,6 +280,7 @@ class PoolsIT {
                 .toList();
     }
 
+    @Tag("smoke")
     @Test
     void aPoolFinishesItsJobBeforeItsClusterStopsAndReturnsWithIt() {
         create("fixed", "cluster: demo, replicas: 2, " + TEMPLATE);
@@ -292,6 +294,12 @@ class PoolsIT {
         cluster.edit("{replicas: 0}");
         awaitReason("fixed", "ScalingIn");
         cluster.awaitMessage("PodsUpdated", "keep the queue running", busy);
+        Instant deadline = Instant.parse(cluster.status().stop().since()).plus(Duration.ofHours(1));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(status("fixed").draining())
+                        .filteredOn(pod -> pod.pod().equals(busy))
+                        .extracting(DrainingPod::deadline)
+                        .containsExactly(deadline.toString()));
         assertThat(cluster.workload().get().getSpec().getReplicas()).isEqualTo(3);
 
         queue.finish(busy);

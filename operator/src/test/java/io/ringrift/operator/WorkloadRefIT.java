@@ -74,6 +74,26 @@ class WorkloadRefIT {
         }
     }
 
+    @Tag("smoke")
+    @Test
+    void theAgentIsAddedOnlyOnceWhatItMountsExists() {
+        var inTheWay = client.resource("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: early-runtime}")
+                .inNamespace(namespace);
+        inTheWay.create();
+        apply("early", 1, "main", "app:1");
+        invite("early", "\"early\"");
+        try (var cluster =
+                new TestCluster(client, namespace, "early").create("{stage: 0, workloadRef: {name: early}}")) {
+            cluster.awaitMessage("ObjectsApplied", "early-runtime");
+            assertThat(containers("early")).containsExactly("main");
+
+            inTheWay.delete();
+            // The objects of others are not watched, so an edit saves the wait for the next try.
+            cluster.edit("{rollout: {soak: 1m}}");
+            await().atMost(PATIENCE).until(() -> containers("early"), List.of("ringrift-agent", "main")::equals);
+        }
+    }
+
     @Test
     void neitherFightsWithWhatTheOwnerAppliesLaterNorOutlivesTheResource() {
         try (var cluster =

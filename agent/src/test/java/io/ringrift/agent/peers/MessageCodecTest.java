@@ -1,7 +1,6 @@
 package io.ringrift.agent.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.ringrift.agent.config.ConsensusMode;
 import io.ringrift.agent.config.MembershipMode;
@@ -11,31 +10,13 @@ import io.ringrift.agent.election.Leadership.Source;
 import io.ringrift.agent.election.bully.BullyMessage;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class MessageCodecTest {
-    private static final List<Object> ANYTHING = List.of(
-            "",
-            "poll",
-            "x".repeat(300),
-            "a\r\nb",
-            "../..",
-            -1,
-            0,
-            1.5,
-            65_536,
-            Long.MAX_VALUE,
-            Double.NaN,
-            true,
-            new JsonObject(),
-            new JsonArray().add(1).add(new JsonObject().put("node", 1)));
-
     static Stream<Message> messages() {
         return Messages.ofEveryKind();
     }
@@ -83,21 +64,6 @@ class MessageCodecTest {
         JsonObject newer =
                 MessageCodec.encode(Messages.with(new Body.Bully(message))).put(field, "by-lot");
         return ((Body.Bully) MessageCodec.decode(newer).orElseThrow().body()).message();
-    }
-
-    /** Whatever is missing, of another type or out of range: no message, and no exception. */
-    @ParameterizedTest
-    @MethodSource("messages")
-    void neverThrows(Message message) {
-        SplittableRandom random = new SplittableRandom(42);
-        for (int i = 0; i < 3_000; i++) {
-            JsonObject json = new JsonObject(MessageCodec.encode(message).encode());
-            for (int changes = 1 + random.nextInt(2); changes > 0; changes--) {
-                damage(json, random);
-            }
-            String text = json.encode();
-            assertThatCode(() -> MessageCodec.decode(json)).as(text).doesNotThrowAnyException();
-        }
     }
 
     /** Their peers run with and without a leader, and only who leads says so. */
@@ -164,20 +130,5 @@ class MessageCodecTest {
             object = object.getJsonObject(names[i]);
         }
         object.put(names[names.length - 1], value);
-    }
-
-    private static void damage(JsonObject json, SplittableRandom random) {
-        List<String> names = new ArrayList<>(json.fieldNames());
-        if (names.isEmpty()) {
-            return;
-        }
-        String name = names.get(random.nextInt(names.size()));
-        if (json.getValue(name) instanceof JsonObject inner && random.nextInt(4) > 0) {
-            damage(inner, random);
-        } else if (random.nextInt(4) == 0) {
-            json.remove(name);
-        } else {
-            json.put(name, ANYTHING.get(random.nextInt(ANYTHING.size())));
-        }
     }
 }

@@ -21,6 +21,7 @@ class JavaPeersIT {
     private static final Map<String, String> SWIM = Map.of("RINGRIFT_MEMBERSHIP_MODE", "swim");
     private static final Duration PATIENCE = AgentCluster.PATIENCE;
     private static final Duration QUICKLY = Duration.ofSeconds(2);
+    private static final Duration TOLERATED_PAUSE = Duration.ofSeconds(2);
 
     /** Follows in this JVM, and keeps every list. */
     private static final class Follower implements AutoCloseable {
@@ -123,7 +124,7 @@ class JavaPeersIT {
     private static void pause(long pid, Follower... unaffected) throws Exception {
         List<Integer> before = Stream.of(unaffected).map(it -> it.lists.size()).toList();
         signal("STOP", pid);
-        Thread.sleep(2_000);
+        Thread.sleep(TOLERATED_PAUSE);
         signal("CONT", pid);
         await().during(Duration.ofSeconds(4))
                 .untilAsserted(() ->

@@ -31,7 +31,7 @@ class PeersTest {
 
     PeersTest() throws IOException {
         agent = new StubAgent(asked -> asked.method().equals("DELETE") ? Answer.ok("{}") : nextAnswer());
-        client = new RingRift.Builder(Map.of()).url(agent.url()).build();
+        client = new RingRift.Builder(Map.of()).url(agent.url()).token("secret").build();
         stream = client.peers();
     }
 
@@ -78,6 +78,10 @@ class PeersTest {
         Iterator<List<Peer>> lists = afterTheFirstList();
         answers.addAll(List.of(listing(60, "a"), listing(60, "a", "b", "c")));
         await().untilAsserted(() -> assertThat(versionsSent()).containsExactly("", "ab", "a", "abc"));
+        assertThat(agent.asked()).allSatisfy(asked -> {
+            assertThat(asked.credential()).contains("Bearer secret");
+            assertThat(asked.body().path("until_disconnect").asBoolean()).isTrue();
+        });
 
         assertThat(lists.next()).hasSize(3);
 
@@ -95,6 +99,14 @@ class PeersTest {
         answers.addAll(List.of(Answer.refused(503, "OVERLOADED"), listing(60, "a", "b")));
         assertThat(lists.next()).hasSize(2);
         assertThat(versionsSent()).startsWith("", "ab", "ab", "", "");
+    }
+
+    @Test
+    void anAnswerAfterTheAgentsTimeoutIsOutOfDate() {
+        Iterator<List<Peer>> lists = afterTheFirstList();
+        answers.addAll(List.of(listing(0, "a", "b"), listing(60, "a")));
+
+        assertThat(lists.next()).isEmpty();
     }
 
     @ParameterizedTest

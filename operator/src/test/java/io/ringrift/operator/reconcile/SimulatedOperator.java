@@ -50,6 +50,7 @@ import io.ringrift.operator.storage.VolumeReport;
 import io.ringrift.operator.validation.AcceptedSpec;
 import io.ringrift.operator.work.WorkProtection;
 import io.ringrift.operator.workload.DesiredStatefulSet;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -66,6 +67,11 @@ import java.util.stream.Stream;
 
 /** Applies the operator's plans to a simulated cluster. It fails if a pod goes before the deadline of its job. */
 final class SimulatedOperator implements DisruptionPlan.Effects {
+    private static final Outcome APPLIED = new Outcome(
+            new ObjectActor.Result(null, null, VolumeReport.CURRENT, List.of(), Optional.empty()),
+            Optional.empty(),
+            Optional.empty());
+
     final RingRiftCluster cluster;
     final SimulatedCluster world;
     final List<String> events = new ArrayList<>();
@@ -89,6 +95,9 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
 
     /** What deployment tools would be told after the last step. */
     Supplier<Health> health;
+
+    /** When the last plan wants the next step, apart from what acting on the pods adds. */
+    Supplier<Optional<Duration>> recheck;
 
     private boolean watching;
 
@@ -155,6 +164,7 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
         Observation observed = observe();
         Plan plan = Plan.decide(observed);
         record(plan.status());
+        recheck = () -> Requeue.after(observed, plan, APPLIED, cluster, world.now);
         ClusterModel model = observed.model();
         if (slow) {
             world.replicate();

@@ -15,6 +15,7 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,8 @@ import java.util.Optional;
 final class ClockedRoutes {
     private final Replica replica = new Replica();
     final List<Route> routes = new StateRoutes(state()).table();
+    final MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+    final List<StateRequest> asked = new ArrayList<>();
 
     /** The value of every variable in a path. */
     String name = "x";
@@ -51,9 +54,9 @@ final class ClockedRoutes {
         MultiMap none = MultiMap.caseInsensitiveMultiMap();
         Object checked = route.body().check(none, Buffer.buffer(body.replace('\'', '"')));
         var request = new Request(
-                Map.of("id", name, "name", name),
+                Map.of("id", name, "name", name, "key", name, "type", name),
                 none,
-                none,
+                headers,
                 checked,
                 "127.0.0.1",
                 Future::succeededFuture,
@@ -72,8 +75,8 @@ final class ClockedRoutes {
         return (StateApi) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {StateApi.class}, (_, method, arguments) -> {
                     assertThat(method.getName()).isEqualTo("ask");
-                    return Future.succeededFuture(
-                            replica.ask((StateRequest) arguments[0]).encode());
+                    asked.add((StateRequest) arguments[0]);
+                    return Future.succeededFuture(replica.ask(asked.getLast()).encode());
                 });
     }
 }

@@ -1,0 +1,161 @@
+package io.ringrift.operator.podupdate.io;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import io.ringrift.operator.agents.AgentDocument;
+import io.ringrift.operator.agents.AgentEndpoint;
+import io.ringrift.operator.agents.AgentSync;
+import io.ringrift.operator.model.Clusters;
+import io.ringrift.operator.observation.ClusterObservation;
+import io.ringrift.operator.podupdate.RollPod;
+import io.ringrift.operator.podupdate.RollStep;
+import io.ringrift.operator.podupdate.RollView;
+import io.ringrift.operator.podupdate.Standings;
+import io.ringrift.operator.testing.KubeApi;
+import io.ringrift.operator.testing.SharedKubeApi;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The requests that one step of a roll makes. The roller gives up on a slow answer, so each test may start over. */
+@Tag("smoke")
+@ExtendWith(SharedKubeApi.class)
+class PodRollerIT {
+    private static final ResourceID CLUSTER = new ResourceID("demo", "n");
+    private static final List<String> MEMBERS = List.of("a", "b", "c");
+
+    private final Vertx vertx = Vertx.vertx();
+    private final AgentSync agents = new AgentSync(vertx, Duration.ofSeconds(2));
+    private final Set<String> orders = ConcurrentHashMap.newKeySet();
+    private KubernetesClient client;
+    private PodRoller roller;
+
+    @BeforeEach
+    void start(KubeApi api) {
+        client = api.client();
+        roller = new PodRoller(client, agents, InstantSource.fixed(Instant.EPOCH));
+        agents.setEventHandler(event -> {});
+        agents.start();
+        agents.follow(
+                CLUSTER,
+                List.of(agent("a", "leader", 9, 8), agent("b", "follower", 7, 6), agent("c", "listener", 5, 4)),
+                Set.of(),
+                Optional.empty(),
+                Map.of("a", new AgentDocument("token", 1, Map.of())));
+    }
+
+    @AfterEach
+    void stop() {
+        agents.stop();
+        vertx.close().toCompletionStage().toCompletableFuture().join();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"none, 3, c was evicted", "b, 1, b is already deleted"})
+    void aBatchIsEvictedUpToTheFirstRefusal(String missing, int evicted, String doing, KubeApi api) {
+        await().untilAsserted(() -> {
+            String namespace = api.newNamespace();
+            var cluster = new ResourceID("demo", namespace);
+            List<RollPod> batch = MEMBERS.stream()
+                    .map(name -> name.equals(missing) ? pod(name) : create(namespace, name))
+                    .toList();
+            RollView view = view(4, batch.stream());
+
+            var outcome = roller.roll(cluster, view, new RollStep.Evict(batch, "why"), view.progress(), news -> {});
+
+            List<String> gone = batch.stream().limit(evicted).map(RollPod::uid).toList();
+            assertThat(client.pods().inNamespace(namespace).list().getItems())
+                    .filteredOn(Pod::isMarkedForDeletion)
+                    .extracting(pod -> pod.getMetadata().getUid())
+                    .isEqualTo(gone);
+            assertThat(roller.memory(cluster, view).evicted()).hasSameElementsAs(gone);
+            assertThat(outcome.progress().doing()).contains(doing);
+            assertThat(outcome.recheck().isPresent()).isEqualTo(evicted < batch.size());
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, /leader/transfer", "3, /raft/transfer", "4, /raft/transfer"})
+    void theLeaderHandsOverByTheProtocolThatDecides(int stage, String route) {
+        RollView view = view(stage, Stream.of(pod("a")));
+
+        await().until(() -> {
+            roller.roll(CLUSTER, view, new RollStep.HandOver(pod("a"), "b"), view.progress(), news -> {});
+            return !orders.isEmpty();
+        });
+
+        assertThat(orders).containsExactly("a " + route + " {\"to\":\"b\"}");
+        assertThat(roller.memory(CLUSTER, view).handOverAsked()).contains(Instant.EPOCH);
+    }
+
+    @Test
+    void whatTheVotersHaveAppliedIsComparedWithWhatTheLeaderHasCommitted() {
+        RollView view = view(4, MEMBERS.stream().map(PodRollerIT::pod));
+
+        await().untilAsserted(() -> assertThat(roller.standings(CLUSTER, view))
+                .isEqualTo(new Standings(OptionalLong.of(9), Map.of("a", 8L, "b", 6L), Set.of("a", "b"))));
+    }
+
+    private AgentEndpoint agent(String name, String role, long committed, long applied) {
+        JsonObject raft = JsonObject.of(
+                "role", role, "commit_index", committed, "applied_index", applied, "voters", List.of("a", "b"));
+        JsonObject status = JsonObject.of("node_id", name, "config", JsonObject.of("generation", 1));
+        int port = vertx.createHttpServer()
+                .requestHandler(request -> request.body().onSuccess(body -> {
+                    if (request.method().equals(HttpMethod.POST)) {
+                        orders.add(name + " " + request.path() + " " + body);
+                    }
+                    request.response().end(request.path().equals("/raft/status") ? raft.encode() : status.encode());
+                }))
+                .listen(0, "127.0.0.1")
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join()
+                .actualPort();
+        return new AgentEndpoint(name, name, "127.0.0.1", port);
+    }
+
+    private RollPod create(String namespace, String name) {
+        var stored = client.resource("""
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: %s}
+                spec: {nodeName: node, containers: [{name: w, image: worker}]}
+                """.formatted(name)).inNamespace(namespace).create();
+        return pod(name).withUid(stored.getMetadata().getUid());
+    }
+
+    private static RollPod pod(String name) {
+        return new RollPod(name, name, true, false, Optional.of(Instant.EPOCH), true, true, true);
+    }
+
+    private static RollView view(int stage, Stream<RollPod> pods) {
+        var seen = new ClusterObservation(MEMBERS, Map.of(), Map.of());
+        return RollView.of(Clusters.model("{stage: 4}"), Optional.empty(), Stream.of(), seen, stage, Optional.empty())
+                .withPods(pods.collect(Collectors.toMap(RollPod::name, pod -> pod)))
+                .withElectors(Set.copyOf(MEMBERS))
+                .withLeader(Optional.of("a"));
+    }
+}
