@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"slices"
+	"time"
 
 	"ringrift.io/kubectl-ringrift/internal/cluster"
 	"ringrift.io/kubectl-ringrift/internal/text"
@@ -15,7 +16,8 @@ func (e *examination) isolation() {
 
 // connectedAgents leaves out those that are down, stopping, isolated or still joining. They would make every port look blocked.
 func (e *examination) connectedAgents() []*cluster.Agent {
-	established := slices.ContainsFunc(e.answered, func(agent *cluster.Agent) bool { return !agent.IsNew() })
+	// In a cluster that has just started, nobody remembers an earlier run of a new agent.
+	established := slices.ContainsFunc(e.answered, func(agent *cluster.Agent) bool { return agent.Status.UptimeSeconds > time.Minute.Seconds() })
 	connected := slices.DeleteFunc(slices.Clone(e.answered), func(agent *cluster.Agent) bool {
 		pod := e.pod(agent.Member)
 		return pod.Ending || slices.Contains(e.isolated, agent.Member) || (agent.IsNew() && (established || !pod.AgentReady))
