@@ -1,5 +1,6 @@
 package io.ringrift.e2e;
 
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -75,6 +76,14 @@ final class Faults {
                 done
                 [ -n "$found" ]
                 """.formatted(pod.getMetadata().getName(), name);
+    }
+
+    /** Takes 256 MiB in the container's control group. Beyond its limit, the kernel kills the container's own process first. */
+    void exhaustMemory(String node, ContainerStatus container) {
+        onNode(node, """
+                stat=$(find /sys/fs/cgroup -path "*/${1#*://}/memory.stat" 2>/dev/null | grep -m 1 .)
+                sh -c 'echo $$ >"$0" && exec dd if=/dev/zero of=/dev/null bs=256M count=1' "${stat%/*}/cgroup.procs" || [ $? = 137 ]
+                """, container.getContainerID());
     }
 
     /** Lets the kubelet of the pod's node work again. */
