@@ -312,7 +312,7 @@ class PoolsIT {
                 .delete();
         await().atMost(PATIENCE).until(() -> cluster.workload().get().getSpec().getReplicas() == 0);
         awaitReason("fixed", "ClusterStopped");
-        assertThat(status("fixed").rollout()).isEqualTo("Complete");
+        await().atMost(PATIENCE).until(() -> status("fixed").rollout(), "Complete"::equals);
 
         List.of(0, 1, 2).forEach(cluster.nodes::delete);
         cluster.edit("{replicas: 3}");
