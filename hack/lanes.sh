@@ -116,7 +116,7 @@ lane_simulations() {
 
 # Fuzzing, Raft groups and servers under load take most of the unit tests' time, which make test does not have.
 SLOW_UNIT_TESTS=$(printf '**/%s.java,' '*PropertyTest' '*ArchitectureTest' agent/{ratis,sim,state/backup}/'**/*Test' \
-  {client/Worker,WaitList,StateTime,HostileHttp,EventStreams,TlsServer,ManyAgents,ManyClusters,SlowHandshake,IncrementalCompiler,QuickRoll,Majorities}Test)
+  {client/Worker,WaitList,StateTime,HostileHttp,EventStreams,TlsServer,ManyAgents,ManyClusters,SlowHandshake,IncrementalCompiler,QuickRoll,Majorities,VoterComparison,DemoScripts}Test)
 lane_unit() { junit simulation surefire:test -pl clients/java,agent,operator,e2e "-Dsurefire.excludes=$SLOW_UNIT_TESTS$PROPERTY_TESTS,**/chart/*"; }
 lane_unit_slow() { junit simulation surefire:test -pl clients/java,agent,operator,e2e "-Dsurefire.includes=${SLOW_UNIT_TESTS%,}"; }
 lane_spring_boot() { "$ROOT/hack/java-client" sample package "${CLASSPATHS[@]}"; "$ROOT/hack/lint" sample; }
