@@ -14,7 +14,6 @@ import io.ringrift.operator.podupdate.Placement;
 import io.ringrift.operator.podupdate.RollProgress;
 import io.ringrift.operator.rollout.Assignment;
 import io.ringrift.operator.rollout.UnreachableMembers;
-import io.ringrift.operator.status.pods.LostVolume;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

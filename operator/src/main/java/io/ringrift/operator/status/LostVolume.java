@@ -1,4 +1,4 @@
-package io.ringrift.operator.status.pods;
+package io.ringrift.operator.status;
 
 import io.ringrift.operator.api.RingRiftCluster;
 import io.ringrift.operator.api.RingRiftClusterStatus;
@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Says how to replace a pod whose volume may have gone with its node. Only a person knows that, so nothing is deleted. Pure. */
-public final class LostVolume {
+final class LostVolume {
     private LostVolume() {}
 
     /** Covers one pod at a time, so that the majority is checked again before the next claim goes. */
-    public static Optional<String> advice(RingRiftCluster cluster, ClusterObservation seen, boolean raftDecides) {
+    static Optional<String> advice(RingRiftCluster cluster, ClusterObservation seen, boolean raftDecides) {
         return seen.members().stream()
                 .map(seen.pods()::get)
                 .filter(pod -> pod != null && !pod.pinningClaims().isEmpty())

@@ -1,4 +1,4 @@
-package io.ringrift.operator.status.pods;
+package io.ringrift.operator.status;
 
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
