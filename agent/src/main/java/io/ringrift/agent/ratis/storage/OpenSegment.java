@@ -38,7 +38,7 @@ final class OpenSegment {
             if (end.isEmpty()) {
                 return;
             }
-            if (end.getAsInt() > written && !isWhole(content, start, end.getAsInt())) {
+            if (end.getAsInt() > written && isHalfWritten(content, start, end.getAsInt(), written)) {
                 try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                     channel.truncate(start);
                     channel.force(true);
@@ -64,13 +64,16 @@ final class OpenSegment {
         return OptionalInt.empty();
     }
 
-    /** A checksum may end with zeros as well. */
-    private static boolean isWhole(ByteBuffer content, int start, int end) {
+    /** A checksum may end with zeros as well. One that is wrong before those zeros means damage. */
+    private static boolean isHalfWritten(ByteBuffer content, int start, int end, int written) {
         if (end > content.limit()) {
-            return false;
+            return true;
         }
         CRC32C checksum = new CRC32C();
         checksum.update(content.slice(start, end - CHECKSUM - start));
-        return (int) checksum.getValue() == content.getInt(end - CHECKSUM);
+        int firstWrong = ByteBuffer.allocate(CHECKSUM)
+                .putInt(0, (int) checksum.getValue())
+                .mismatch(content.slice(end - CHECKSUM, CHECKSUM));
+        return firstWrong >= 0 && end - CHECKSUM + firstWrong >= written;
     }
 }

@@ -16,6 +16,8 @@ import io.ringrift.agent.state.model.Answer;
 import io.ringrift.agent.state.model.Command;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -23,12 +25,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A voter that was killed in the middle of a large entry starts again, and one whose log is damaged does not. */
 class OpenSegmentTest {
     private static final int LARGE = 200_000;
+    private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
 
     /** How much longer than what is in it Ratis makes the file. */
     private static final int PREALLOCATED = 1 << 20;
@@ -79,6 +83,49 @@ class OpenSegmentTest {
                 host.close();
             }
             assertThat(Files.size(segment)).isEqualTo(damaged.length + PREALLOCATED);
+        }
+    }
+
+    /** One checksum in 256 ends with a zero, which looks like the preallocated rest of the file. */
+    @Test
+    void aDamagedLastEntryWhoseChecksumEndsWithZeroIsKept() throws IOException {
+        byte[] damaged = segmentWhoseChecksumEndsWithZero();
+        damaged[HEADER.length + 1] ^= 1;
+        Path segment = root.resolve("segment");
+        leave(segment, damaged, damaged.length);
+
+        OpenSegment.cutHalfWritten(segment);
+
+        assertThat(segment).hasSize(damaged.length + PREALLOCATED);
+    }
+
+    @Test
+    void anEntryIsCutWhereverItsWriteEnded() throws IOException {
+        byte[] whole = segmentWhoseChecksumEndsWithZero();
+        Path segment = root.resolve("segment");
+        for (int written = HEADER.length + 1; written <= whole.length; written++) {
+            leave(segment, whole, written);
+
+            OpenSegment.cutHalfWritten(segment);
+
+            assertThat(segment)
+                    .as("after %d bytes", written)
+                    .hasSize(written < whole.length - 1 ? HEADER.length : whole.length + PREALLOCATED);
+        }
+    }
+
+    private static byte[] segmentWhoseChecksumEndsWithZero() {
+        for (int value = 0; ; value++) {
+            byte[] entry = ByteBuffer.allocate(5).put((byte) 4).putInt(value).array();
+            CRC32C checksum = new CRC32C();
+            checksum.update(entry);
+            if (Long.numberOfTrailingZeros(checksum.getValue()) == Byte.SIZE) {
+                return ByteBuffer.allocate(HEADER.length + entry.length + Integer.BYTES)
+                        .put(HEADER)
+                        .put(entry)
+                        .putInt((int) checksum.getValue())
+                        .array();
+            }
         }
     }
 
