@@ -154,14 +154,10 @@ final class AdoptedRoll {
         }
         String name = "StatefulSet " + workload.getMetadata().getName();
         if (!Injection.rolls(workload)) {
-            return PodHolds.stateCopy(roll, pod)
-                    .or(
-                            () -> Optional.of(
-                                    Kind.OWNER.because(
-                                            UnknownStrategy.of(workload)
-                                                    .orElse(
-                                                            name
-                                                                    + " has the update strategy OnDelete, so its owner must delete the pods, one at a time"))));
+            String reason = UnknownStrategy.of(workload)
+                    .orElse(name
+                            + " has the update strategy OnDelete, so its owner must delete the pods, one at a time");
+            return PodHolds.stateCopy(roll, pod).or(() -> Optional.of(Kind.OWNER.because(reason)));
         }
         int partition = Injection.partition(workload);
         String how = roll.members().indexOf(pod.name()) < partition

@@ -53,7 +53,7 @@ final class LostVolume {
         // A StatefulSet creates only its own claims again, and one of several may be intact.
         if (claims.size() > 1 || !claim.endsWith("-" + pod.name())) {
             return safe + "Of the claims " + String.join(", ", claims)
-                    + ", replace only those on that node, which loses" + " your own data in them. Then run `"
+                    + ", replace only those on that node, which loses your own data in them. Then run `"
                     + deletePod + "`.";
         }
         return safe
