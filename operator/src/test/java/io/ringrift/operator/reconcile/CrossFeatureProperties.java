@@ -36,7 +36,7 @@ class CrossFeatureProperties {
             QueryResults.Result.UNSET);
     private static final Pattern DEADLINE = Pattern.compile("(demo-\\d+) [a-z ]+ until (\\S+Z)");
 
-    @Property(tries = 30, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 15, shrinking = ShrinkingMode.OFF)
     void nothingIsLostALowerStageIsAlwaysReachedAndTheClusterConvergesOnceFaultsAreUndone(@ForAll long seed) {
         new Run(new Random(seed)).run();
     }

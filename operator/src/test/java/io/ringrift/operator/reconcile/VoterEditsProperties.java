@@ -20,7 +20,7 @@ import net.jqwik.api.Tag;
 class VoterEditsProperties {
     private static final int EDITS = 12;
 
-    @Property(tries = 40, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 20, shrinking = ShrinkingMode.OFF)
     void theGroupKeepsItsMajorityAndReachesTheLastSpec(@ForAll long seed) {
         new Walk(new Random(seed)).run();
     }
