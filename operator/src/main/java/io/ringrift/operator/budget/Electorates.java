@@ -69,11 +69,7 @@ public final class Electorates {
     }
 
     private static boolean isAbsent(String elector, boolean raft, ClusterObservation seen) {
-        return !seen.isPresent(elector)
-                || (raft
-                        && seen.report(elector)
-                                .filter(report -> isOutsideTheGroup(elector, report))
-                                .isPresent());
+        return !seen.isPresent(elector) || (raft && isOutsideTheGroup(elector, seen));
     }
 
     /** A voter stays ready if its workload's volume refuses writes, so that the workload can still be updated. */
@@ -87,8 +83,11 @@ public final class Electorates {
     }
 
     /** A newcomer has the log before it votes, and until then its leader cannot hand over. */
-    private static boolean isOutsideTheGroup(String elector, AgentReport report) {
-        return report.raft()
+    private static boolean isOutsideTheGroup(String elector, ClusterObservation seen) {
+        // A new pod can be ready before it has answered the operator.
+        return seen.report(elector)
+                .flatMap(AgentReport::raft)
+                .or(seen::raftLeader)
                 .filter(peer -> peer.appliedIndex().isEmpty() || !peer.voters().contains(elector))
                 .isPresent();
     }

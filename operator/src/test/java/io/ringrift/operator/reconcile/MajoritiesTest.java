@@ -47,6 +47,22 @@ class MajoritiesTest {
     }
 
     @Test
+    void aVoterWithANewDiskCountsOnlyOnceItIsInTheGroup() {
+        start(4, 5, "");
+        assertThat(operator.evict("demo-2")).isTrue();
+
+        operator.until(() -> {
+            boolean back = operator.world.logs.contains("demo-2");
+            assertThat(back || !operator.mayEvict("demo-0"))
+                    .as("demo-0 is kept")
+                    .isTrue();
+            return back;
+        });
+
+        operator.until(() -> operator.mayEvict("demo-0"));
+    }
+
+    @Test
     void theShadowOfASuspendedStateKeepsBothMajorities() {
         start(4, 7, "");
         operator.edit(spec(2, 7, "consensus: {shadow: true}"));
