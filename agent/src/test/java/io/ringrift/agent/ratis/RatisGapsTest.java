@@ -30,6 +30,7 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -39,6 +40,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rare cases that Ratis 3.3.0 gets wrong by itself. Each begins with ten uncommitted entries of term 1. */
 class RatisGapsTest {
@@ -54,13 +57,17 @@ class RatisGapsTest {
 
     @BeforeEach
     void start() throws Exception {
-        follower = new LoneFollower(root);
-        leader = follower.peer(NOW).newRaftServerRpc(follower.server);
+        open();
         for (int index = 0; index < ENTRIES; index++) {
             follower.server
                     .appendEntriesAsync(LoneFollower.append(BEFORE, 1, index, 1))
                     .get(30, TimeUnit.SECONDS);
         }
+    }
+
+    private void open() throws IOException {
+        follower = new LoneFollower(root);
+        leader = follower.peer(NOW).newRaftServerRpc(follower.server);
         log = follower.division().getRaftLog();
     }
 
@@ -90,6 +97,49 @@ class RatisGapsTest {
         for (long index = 0; index <= SNAPSHOT; index++) {
             assertThat(log.getTermIndex(index)).as("entry %d", index).isNull();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 4})
+    void aRequestFromTheStartOfTheLogCommitsOnlyItsOwnEntries(int shared) throws IOException {
+        AppendEntriesRequestProto.Builder request = heartbeatFromStart();
+        for (int index = 0; index < shared; index++) {
+            request.addEntries(log.get(index));
+        }
+
+        await().atMost(RealPeers.PATIENCE)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> leader.appendEntries(request.build()).getResult() == AppendResult.SUCCESS);
+
+        assertThat(log.getLastCommittedIndex()).isEqualTo(shared - 1);
+        append(LoneFollower.append(NOW, 3, shared, 1), shared);
+    }
+
+    @Test
+    void aFirstEntryThatAnEarlierVersionCommittedWronglyIsReplacedAfterARestart() throws Exception {
+        // Up to 0.8.0, Ratis got the requests unchanged.
+        follower.server.appendEntriesAsync(firstEntry(BEFORE, 2)).get(30, TimeUnit.SECONDS);
+        follower.server.appendEntriesAsync(heartbeatFromStart().build()).get(30, TimeUnit.SECONDS);
+        await().atMost(RealPeers.PATIENCE)
+                .until(() -> follower.division().getInfo().getLastAppliedIndex() == 0);
+        stop();
+        assertThat(root).isDirectoryRecursivelyContaining("glob:**/snapshot.2_0");
+        open();
+
+        append(firstEntry(NOW, 3), 0);
+        append(LoneFollower.append(NOW, 3, 1, 3), 1);
+    }
+
+    /** The leader of term 3 has committed a whole log, and has not found an entry that the follower shares. */
+    private static AppendEntriesRequestProto.Builder heartbeatFromStart() {
+        return LoneFollower.append(NOW, 3, 0, 0).toBuilder().clearEntries().setLeaderCommit(ENTRIES);
+    }
+
+    /** A leader begins its term with the list of voters. */
+    private AppendEntriesRequestProto firstEntry(String sender, long term) throws IOException {
+        return LoneFollower.append(sender, term, 0, 0).toBuilder()
+                .setEntries(0, LogProtoUtils.toLogEntryProto(follower.division().getRaftConf(), term, 0))
+                .build();
     }
 
     @Test

@@ -70,6 +70,10 @@ public final class SnapshotKeeper {
         directory = new GroupDirectory(storage.getStorageDir().getRoot().toPath());
         directory.tidy();
         files.init(storage);
+        // Up to 0.8.0, a snapshot could keep a first entry that was never committed. That entry only lists the voters.
+        if (files.newestFirst().stream().allMatch(snapshot -> snapshot.getIndex() == 0) && followsInLog(-1)) {
+            files.keep(0);
+        }
         directory.syncAtStart();
     }
 

@@ -5,6 +5,7 @@ import io.ringrift.agent.raft.failover.AdaptiveElectionTimeout;
 import io.ringrift.agent.raft.health.VoterHealth;
 import io.ringrift.agent.ratis.health.HealthMonitor;
 import io.ringrift.agent.ratis.health.PeerProbes;
+import io.ringrift.agent.ratis.log.CommitLimit;
 import io.ringrift.agent.ratis.log.LogBeforeSnapshot;
 import io.ringrift.agent.ratis.log.StoredEntries;
 import io.ringrift.agent.ratis.log.TermSync;
@@ -342,7 +343,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
         }
         long own = health().own().map(VoterHealth::encode).orElse(0L);
         RaftServer.Division division = division(request.getServerRequest());
-        return server.appendEntriesAsync(request).thenApply(reply -> {
+        return server.appendEntriesAsync(CommitLimit.apply(request)).thenApply(reply -> {
             // If this request has raised the term, the reply still has the old one.
             terms.syncIfNew(division, Math.max(reply.getTerm(), request.getLeaderTerm()));
             return withExtraFields(reply, extension, own);
