@@ -41,7 +41,8 @@ public record DisruptionPlan(
 
     /** The actions that a plan consists of. */
     public interface Effects {
-        void inject(Injection change);
+        /** Returns false if the change is refused. Otherwise it is stored, or the next plan repeats it. */
+        boolean inject(Injection change);
 
         /** Starts or stops polling the queue, and keeps the cordons of these drains meanwhile. */
         void drain(DrainPlan drains, boolean watchQueue);
@@ -60,13 +61,15 @@ public record DisruptionPlan(
 
     /** Takes the actions in their order. A node drain comes first, and its eviction voids the steps that counted on that pod. */
     public void applyTo(Effects effects) {
-        injection.ifPresent(effects::inject);
+        boolean changing = injection.map(effects::inject).orElse(false);
         effects.drain(drains, watchQueue);
         if (!effects.vacate(drains.vacate())) {
             effects.roll(step);
             update.ifPresent(effects::updateAgent);
         }
         effects.annotate(annotations);
-        stuck.ifPresent(effects::evictStuck);
+        // A pod that is evicted now could return with the template that is being replaced.
+        stuck.map(pods -> changing ? new StuckPods(List.of(), pods.crashing()) : pods)
+                .ifPresent(effects::evictStuck);
     }
 }

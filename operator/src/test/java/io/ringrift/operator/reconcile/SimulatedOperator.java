@@ -335,8 +335,9 @@ final class SimulatedOperator implements DisruptionPlan.Effects {
     }
 
     @Override
-    public void inject(Injection change) {
+    public boolean inject(Injection change) {
         world.adopted.orElseThrow().apply(change);
+        return true;
     }
 
     @Override

@@ -67,11 +67,13 @@ public record DisruptionActor(
         }
 
         @Override
-        public void inject(Injection change) {
+        public boolean inject(Injection change) {
             obstacle = injector.apply(change);
             if (obstacle.filter(Obstacle::isRefused).isPresent()) {
                 progress = progress.doing("the new template was refused; see the condition TemplateAccepted");
+                return false;
             }
+            return true;
         }
 
         @Override
