@@ -16,7 +16,7 @@ import pytest
 
 import ringrift
 
-from .agents import ROOT, until
+from .agents import ROOT, Cluster, until
 from .programs import RINGRIFT, working
 
 
@@ -209,12 +209,16 @@ def test_following_waits_for_the_start_and_goes_through_retries(client, programs
     assert (client.work.logs(item), list(client.work.follow_logs(item, attempt=1))) == ("try 2", ["try 1"])
 
 
-def test_attempts_are_counted_by_type(client, cluster, work_type):
-    _, worker = run_once(client, work_type, "false")
-    worker.wait(60)
+def test_attempts_are_counted_by_type(environment, monkeypatch, tmp_path, work_type):
+    # The metrics name only 100 types, and the shared agent may have seen more.
+    with Cluster(tmp_path, 1).running() as own:
+        monkeypatch.setenv("RINGRIFT_URL", own.urls)
+        with ringrift.Client() as client:
+            _, worker = run_once(client, work_type, "false")
+        worker.wait(60)
 
-    with urllib.request.urlopen(f"{cluster.urls}/metrics") as response:
-        metrics = response.read().decode()
+        with urllib.request.urlopen(f"{own.urls}/metrics") as response:
+            metrics = response.read().decode()
     assert f'ringrift_work_attempts_total{{outcome="failed",type="{work_type}"}} 1.0' in metrics
     assert f'ringrift_work_run_seconds_count{{type="{work_type}"}} 1' in metrics
 
