@@ -190,7 +190,8 @@ class Watch:
             if self._may_be_running and not self.tenure.is_confirmed(now):
                 log.warning(
                     "This process stalled for %.1f s, and could not confirm its leadership. "
-                    "It was paused, or a call held the GIL or blocked the event loop.",
+                    "It was paused, a call held the GIL or blocked the event loop, "
+                    "or its container needs a higher CPU request or limit.",
                     now - since,
                 )
         return None if self.tenure.superseded else self.tenure.epoch(now)

@@ -29,7 +29,8 @@ _MOMENT_SECONDS = 0.1
 # Even a single attempt needs time for its answer.
 _SHORTEST_RETRY = 0.5
 _STALLED = (
-    "It was not renewed in time, because the process was paused, or a call blocked the event loop or held the GIL. "
+    "It was not renewed in time, because the process was paused or had no CPU, "
+    "or a call blocked the event loop or held the GIL. "
     "Increase ttl, or in async code run blocking calls with asyncio.to_thread."
 )
 # The locks that are held inside a `with`, by process, cluster and name.

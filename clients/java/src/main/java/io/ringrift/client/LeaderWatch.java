@@ -97,7 +97,8 @@ final class LeaderWatch {
                 Log.write(
                         Level.WARNING,
                         "The JVM stalled for " + TimeUnit.NANOSECONDS.toMillis(now - since)
-                                + " ms, and could not confirm its leadership. It was paused, or collected garbage.");
+                                + " ms, and could not confirm its leadership. It was paused, it collected garbage,"
+                                + " or its container needs a higher CPU request or limit.");
             }
         }
         return now;
