@@ -32,6 +32,8 @@ spec:
         - name: app
           image: {{ .Values.image }}
           ports: [{containerPort: 8080}]
+          # Without a request, a saturated node gives this container 2 % of its pod's CPU time, and the agent the rest.
+          resources: {requests: {cpu: 100m}}
           readinessProbe:
             httpGet: {path: /, port: 8080}
             periodSeconds: 2

@@ -1,5 +1,6 @@
 package io.ringrift.e2e;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -119,9 +120,6 @@ class QuickReleaseIT {
         String values = "version=v0,replicas=" + REPLICAS + ",image=" + image;
         helm(DEPLOYMENT, values, "--wait");
         helm(CLUSTER, values + ",soak=0s,stage=" + stage, "--wait");
-        await("the first leader")
-                .atMost(PATIENCE)
-                .until(() -> !starting("leads", callerLog()).isEmpty());
     }
 
     /** Takes the cluster to that stage, and starts a soak that a release must not end. */
@@ -138,6 +136,11 @@ class QuickReleaseIT {
                             && !soakStart().isEmpty();
                 });
         helm(CLUSTER, "soak=1h", "--wait");
+        // Raft replaces a leader that does not vote. Its successor's start must not count against the next roll.
+        await("the leader's function")
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(starting("leads", callerLog())).endsWith("leads " + ring.leader()));
         if (hasState()) {
             try (Worker worker = ring.worker("web-ring-0")) {
                 worker.client().keys().put("kept", 42);
