@@ -3,6 +3,7 @@ package io.ringrift.agent.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringrift.agent.Directories;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -122,7 +123,8 @@ class RestoredVolumesIT {
     private void grantLocksAndRestore() throws IOException {
         for (AgentProcess agent : agents) {
             agent.signal("STOP");
-            copy(agent.directory().resolve("data"), agent.directory().resolve("copy"));
+            Directories.copy(
+                    agent.directory().resolve("data"), agent.directory().resolve("copy"));
             agent.signal("CONT");
         }
         takeHigherToken();
@@ -134,7 +136,8 @@ class RestoredVolumesIT {
         for (AgentProcess agent : agents) {
             agent.kill();
             agent.loseDisk();
-            copy(agent.directory().resolve("copy"), agent.directory().resolve("data"));
+            Directories.copy(
+                    agent.directory().resolve("copy"), agent.directory().resolve("data"));
         }
     }
 
@@ -166,13 +169,5 @@ class RestoredVolumesIT {
                 .getLong("token");
         assertThat(next).isGreaterThan(token);
         token = next;
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (var files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
-        }
     }
 }

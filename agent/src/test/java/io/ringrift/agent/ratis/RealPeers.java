@@ -91,6 +91,12 @@ public final class RealPeers implements AutoCloseable {
                 .orElseThrow();
     }
 
+    void awaitCaughtUp(PeerId leader, PeerId follower) {
+        await().atMost(PATIENCE)
+                .until(() ->
+                        peers.get(leader).report().followers().get(follower).behind() == 0);
+    }
+
     /** Begins an epoch and has this command applied under it. */
     public void write(PeerId leader, Command command) throws Exception {
         Peer peer = peers.get(leader);

@@ -19,7 +19,7 @@ import org.apache.ratis.server.RaftServer;
 
 /**
  * Applies the agent's rules to votes and pre-votes in both directions. The rules only delay or drop messages, as a
- * network may, so Raft's safety does not depend on them. Thread-safe.
+ * network may, so Raft's safety does not depend on them. {@link StartingVoter} is the one exception. Thread-safe.
  */
 final class Votes {
     private static final String EARLY = "vote refused: the leader has not timed out yet";
@@ -93,7 +93,7 @@ final class Votes {
         }
     }
 
-    private CompletableFuture<RequestVoteReplyProto> askForVote(RequestVoteRequestProto request) {
+    private CompletableFuture<RequestVoteReplyProto> askForVote(RequestVoteRequestProto request) throws IOException {
         leader.entered(request.getCandidateTerm());
         backoff.election(request.getCandidateTerm(), System.nanoTime());
         return send(ExtraField.LEASE.add(request, leases.ownMillis())).thenApply(reply -> {
@@ -108,9 +108,9 @@ final class Votes {
         });
     }
 
-    private CompletableFuture<RequestVoteReplyProto> send(RequestVoteRequestProto request) {
+    private CompletableFuture<RequestVoteReplyProto> send(RequestVoteRequestProto request) throws IOException {
         long asked = System.nanoTime();
-        Sent sent = new Sent(request, network.apply(request));
+        Sent sent = new Sent(request, StartingVoter.grantIfSafe(server, request, network.apply(request)));
         var _ = sent.reply.thenRun(() -> backoff.answered(asked, System.nanoTime()));
         unanswered.add(sent);
         return sent.reply.whenComplete((reply, failure) -> unanswered.remove(sent));
