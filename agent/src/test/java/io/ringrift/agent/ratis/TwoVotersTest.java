@@ -36,10 +36,11 @@ class TwoVotersTest {
         leader = group.awaitLeader();
         second = VOTERS.get((VOTERS.indexOf(leader) + 1) % 3);
         third = VOTERS.get((VOTERS.indexOf(leader) + 2) % 3);
-        group.write(leader, new Command.PutKey("kept", new byte[1], OptionalLong.empty()));
         assertThat(group.peers.get(leader).reconfigure(VOTERS, List.of(leader, second)))
                 .succeedsWithin(PATIENCE);
         group.peers.remove(third).close();
+        // Once this is applied, the leader has also stored the new list of voters.
+        group.write(leader, new Command.PutKey("kept", new byte[1], OptionalLong.empty()));
         group.awaitCaughtUp(leader, second);
     }
 
@@ -50,10 +51,7 @@ class TwoVotersTest {
 
     @Test
     void theLastVoterLeadsAfterARestartDuringTheRemovalOfTheOther() throws IOException {
-        try (var proxy = new OneWayProxy()) {
-            group.peers.get(leader).addresses(proxy.before(second, group));
-            removeTheSecondVoterAndStop();
-        }
+        stopDuringTheRemovalOfTheSecondVoter();
 
         resume(leader, second);
 
@@ -67,7 +65,7 @@ class TwoVotersTest {
         Path disk = group.directory(leader).root();
         Path earlier = root.resolve("earlier");
         Directories.copy(disk, earlier);
-        removeTheSecondVoterAndStop();
+        stopDuringTheRemovalOfTheSecondVoter();
         FileUtils.deleteFully(disk);
         Directories.copy(earlier, disk);
 
@@ -90,11 +88,14 @@ class TwoVotersTest {
                 .until(() -> group.peers.get(leader).report().term() == term);
     }
 
-    private void removeTheSecondVoterAndStop() {
-        group.peers.get(leader).reconfigure(List.of(leader, second), List.of(leader));
-        await().atMost(PATIENCE)
-                .until(() -> group.peers.get(second).report().voters().equals(List.of(leader)));
-        group.close();
+    private void stopDuringTheRemovalOfTheSecondVoter() {
+        try (var proxy = new OneWayProxy()) {
+            group.peers.get(leader).addresses(proxy.before(second, group));
+            group.peers.get(leader).reconfigure(List.of(leader, second), List.of(leader));
+            await().atMost(PATIENCE)
+                    .until(() -> group.peers.get(second).report().voters().equals(List.of(leader)));
+            group.close();
+        }
     }
 
     private void resume(PeerId... voters) throws IOException {
