@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -107,9 +106,7 @@ class RatisGapsTest {
             request.addEntries(log.get(index));
         }
 
-        await().atMost(RealPeers.PATIENCE)
-                .ignoreExceptionsInstanceOf(IOException.class)
-                .until(() -> leader.appendEntries(request.build()).getResult() == AppendResult.SUCCESS);
+        sendUntilCommitted(request.build(), shared - 1);
 
         assertThat(log.getLastCommittedIndex()).isEqualTo(shared - 1);
         append(LoneFollower.append(NOW, 3, shared, 1), shared);
@@ -216,14 +213,19 @@ class RatisGapsTest {
 
     /** The follower has to store the entry, and to apply everything up to it. */
     private void append(AppendEntriesRequestProto entry, long index) throws IOException {
-        AppendEntriesRequestProto committed =
-                entry.toBuilder().setLeaderCommit(index).build();
+        sendUntilCommitted(entry.toBuilder().setLeaderCommit(index).build(), index);
+        RaftServer.Division division = follower.division();
+        await().atMost(RealPeers.PATIENCE).until(() -> division.getInfo().getLastAppliedIndex() == index);
+        assertThat(log.get(index)).isEqualTo(entry.getEntriesList().getLast());
+        assertThat(log.getFlushIndex()).isEqualTo(index);
+    }
+
+    /** After a late reply, the follower refuses the repeated request, but still reports its commit index. */
+    private void sendUntilCommitted(AppendEntriesRequestProto request, long index) throws IOException {
         RaftServer.Division division = follower.division();
         await().atMost(RealPeers.PATIENCE)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .failFast("the peer has closed", () -> !division.getInfo().isAlive())
-                .until(() -> leader.appendEntries(committed).getResult() == AppendResult.SUCCESS);
-        await().atMost(RealPeers.PATIENCE).until(() -> division.getInfo().getLastAppliedIndex() == index);
-        assertThat(log.getFlushIndex()).isEqualTo(index);
+                .until(() -> leader.appendEntries(request), reply -> reply.getFollowerCommit() >= index);
     }
 }
