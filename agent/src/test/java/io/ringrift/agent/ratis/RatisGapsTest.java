@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RatisGapsTest {
     private static final int ENTRIES = 10;
     private static final long SNAPSHOT = 5;
+    private static final String REPLACEMENT = "n-3.00000001";
 
     @TempDir
     private Path root;
@@ -125,6 +126,30 @@ class RatisGapsTest {
 
         append(firstEntry(NOW, 3), 0);
         append(LoneFollower.append(NOW, 3, 1, 3), 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void aChangeOfVotersTakesEffectAlthoughItReplacesEntries(int shared) throws IOException {
+        RaftServer.Division division = follower.division();
+        LogEntryProto unchanged = LogProtoUtils.toLogEntryProto(division.getRaftConf(), 3L, shared);
+        LogEntryProto.Builder changed = unchanged.toBuilder().setIndex(shared + 1);
+        changed.getConfigurationEntryBuilder().getPeersBuilderList().stream()
+                .filter(voter -> voter.getId().toStringUtf8().equals(BEFORE))
+                .forEach(voter -> voter.setId(ByteString.copyFromUtf8(REPLACEMENT)));
+        AppendEntriesRequestProto request = LoneFollower.append(NOW, 3, shared, 1).toBuilder()
+                .setEntries(0, unchanged)
+                .addEntries(changed)
+                .setLeaderCommit(shared + 1)
+                .build();
+
+        // One reply is enough, because a repeated request would hide the fault.
+        sendUntilCommitted(request, RaftLog.INVALID_LOG_INDEX);
+
+        assertThat(division.getRaftConf().getCurrentPeers())
+                .extracting(voter -> voter.getId().toString())
+                .containsExactlyInAnyOrder(LoneFollower.SELF, NOW, REPLACEMENT);
+        append(request, shared + 1);
     }
 
     /** The leader of term 3 has committed a whole log, and has not found an entry that the follower shares. */

@@ -9,6 +9,7 @@ import io.ringrift.agent.ratis.log.CommitLimit;
 import io.ringrift.agent.ratis.log.LogBeforeSnapshot;
 import io.ringrift.agent.ratis.log.StoredEntries;
 import io.ringrift.agent.ratis.log.TermSync;
+import io.ringrift.agent.ratis.log.TruncatingAppend;
 import io.ringrift.agent.time.Durations;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -343,7 +344,7 @@ final class PeerRpc implements RaftServerRpc, PeerVersions, PeerWrites, PeerProb
         }
         long own = health().own().map(VoterHealth::encode).orElse(0L);
         RaftServer.Division division = division(request.getServerRequest());
-        return server.appendEntriesAsync(CommitLimit.apply(request)).thenApply(reply -> {
+        return TruncatingAppend.append(division, CommitLimit.apply(request)).thenApply(reply -> {
             // If this request has raised the term, the reply still has the old one.
             terms.syncIfNew(division, Math.max(reply.getTerm(), request.getLeaderTerm()));
             return withExtraFields(reply, extension, own);
