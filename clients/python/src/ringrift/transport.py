@@ -22,6 +22,7 @@ from urllib.parse import quote, urlencode
 import aiohttp
 import yarl
 
+from .abandoned_claims import ClaimAwareResponse
 from .answers import has_no_code, is_agents, quoted
 from .endpoints import Endpoints
 from .errors import (
@@ -300,7 +301,10 @@ class Transport:
                 limit=0, keepalive_timeout=_IDLE_SECONDS, ssl=tls or True, resolver=resolver
             )
             session = aiohttp.ClientSession(
-                connector=connector, cookie_jar=aiohttp.DummyCookieJar(), headers={"Content-Type": "application/json"}
+                connector=connector,
+                cookie_jar=aiohttp.DummyCookieJar(),
+                headers={"Content-Type": "application/json"},
+                response_class=ClaimAwareResponse,
             )
             # aiohttp would repeat PUT and DELETE by itself, even those that have no Idempotency-Key.
             session._retry_connection = False
