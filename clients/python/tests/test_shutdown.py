@@ -128,27 +128,30 @@ def test_work_goes_on_while_its_agent_restarts(tmp_path: Path) -> None:
             assert client.work.wait(item.work_id, 60).result == 1
 
 
-def test_work_that_is_granted_while_its_worker_stops_returns_at_no_cost(client, cluster, work_type):
+@pytest.mark.agents
+def test_work_that_is_granted_while_its_worker_stops_returns_at_no_cost(tmp_path):
     def claim_waits():
         with urllib.request.urlopen(f"{cluster.urls}/metrics") as metrics:
             return re.search(rb"^ringrift_state_waiting\S* [1-9]", metrics.read(), re.MULTILINE)
 
     async def submit_during_a_stop(turns):
-        async with ringrift.AsyncClient() as stopping:
-            stopping.worker(f"{work_type}-{turns}")(lambda work: None)
+        async with ringrift.AsyncClient(cluster.urls, token=TOKEN) as stopping:
+            stopping.worker(f"job-{turns}")(lambda work: None)
             async with stopping.start_worker():
                 await asyncio.to_thread(until, "a waiting claim", claim_waits)
                 stopping.stop()
                 for _ in range(turns):
                     await asyncio.sleep(0)
                 # These calls block the event loop, so the agent's answer arrives in exactly this turn of the stop.
-                item = client.work.submit(f"{work_type}-{turns}", heartbeat_seconds=600)
+                item = client.work.submit(f"job-{turns}", heartbeat_seconds=600)
                 until("the end of its wait", lambda: not claim_waits())
                 return item.work_id
 
-    ids = [asyncio.run(submit_during_a_stop(turns)) for turns in range(10)]
+    # The metric would also count the requests of other tests, so this has an agent of its own.
+    with Cluster(tmp_path, 1).running() as cluster, ringrift.Client(cluster.urls, token=TOKEN) as client:
+        ids = [asyncio.run(submit_during_a_stop(turns)) for turns in range(10)]
+        until("their return", lambda: all(client.work.get(one).status == "pending" for one in ids), 30)
+        items = [client.work.get(one) for one in ids]
 
-    until("their return", lambda: all(client.work.get(one).status == "pending" for one in ids), 30)
-    items = [client.work.get(one) for one in ids]
     assert {item.attempts for item in items} == {0}
     assert {item.last_attempt for item in items} == {0, 1}, "the stop must come after some grants, and before others"
