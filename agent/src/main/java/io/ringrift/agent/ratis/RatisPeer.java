@@ -16,6 +16,7 @@ import io.ringrift.agent.raft.failover.ElectionBackoff;
 import io.ringrift.agent.raft.failover.FormerLeases;
 import io.ringrift.agent.raft.failover.PreVoteTieBreak;
 import io.ringrift.agent.ratis.corrections.OutsideLock;
+import io.ringrift.agent.ratis.corrections.SelfClose;
 import io.ringrift.agent.ratis.health.HealthMonitor;
 import io.ringrift.agent.ratis.health.PeerProbes;
 import io.ringrift.agent.ratis.leader.Followers;
@@ -87,6 +88,7 @@ final class RatisPeer implements Peer {
     private final RaftPeerId self;
     private final RaftGroupId group;
     private final RaftServer server;
+    private final RaftServer.Division ownDivision;
     private final ReadConfirmer reads;
     private final PeerReporter reporter;
     private final VoterKinds voterKinds;
@@ -152,6 +154,7 @@ final class RatisPeer implements Peer {
         boolean founder = plan.founders().contains(plan.self());
         List<RaftPeer> first = founder ? peers(plan.founders()) : List.of();
         server = builder.setGroup(RaftGroup.valueOf(group, first)).build();
+        ownDivision = server.getDivision(group);
         reporter = new PeerReporter(server, group, machine, followers, leases, health);
         voterKinds = new VoterKinds(server, group, machine);
         try {
@@ -435,7 +438,7 @@ final class RatisPeer implements Peer {
     public void close() {
         health.close();
         try {
-            server.close();
+            SelfClose.closeAndWait(ownDivision);
         } catch (IOException notWell) {
             log.log(Level.WARNING, "[Raft] Failed to close the peer: {0}", notWell.toString());
         }

@@ -26,6 +26,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.apache.ratis.server.RaftServer;
 
 /** Three real peers on real sockets, which have founded a group. */
 public final class RealPeers implements AutoCloseable {
@@ -38,6 +39,7 @@ public final class RealPeers implements AutoCloseable {
     private final Path root;
     private final Function<PeerId, LongSupplier> clocks;
     final Map<PeerId, Address> addresses = new HashMap<>();
+    final Map<PeerId, RaftServer.Division> divisions = new HashMap<>();
     volatile Slowdown slowdown = Slowdown.NONE;
     private long epoch;
 
@@ -70,7 +72,12 @@ public final class RealPeers implements AutoCloseable {
                         Sockets.plain(),
                         new EntryClock(clocks.apply(voter), System::nanoTime),
                         cpuTime -> slowdown.timeFor(cpuTime),
-                        PeerHooks.NONE),
+                        new PeerHooks() {
+                            @Override
+                            public void started(RaftServer.Division division) {
+                                divisions.put(voter, division);
+                            }
+                        }),
                 addresses,
                 () -> {},
                 why -> {});
