@@ -236,11 +236,14 @@ class AsyncLock:
         return await ask(math.ceil(seconds), wait_seconds=math.ceil(seconds))
 
     async def _give_up(self, owner: str) -> None:
-        """The lock may have been granted to a request whose answer nobody waits for."""
+        """The lock may be granted to a request whose answer nobody waits for."""
         with suppress(RingRiftError):
-            held = await self._transport.request("GET", self._path, timeout=2.0)
-            if held.get("owner") == owner:
-                await self._ask("release", {"owner": owner, "token": held["token"]}, timeout=2.0)
+            held = {}
+            with suppress(NotFound):
+                held = await self._transport.request("GET", self._path, timeout=2.0)
+            if held.get("owner") != owner:  # The read may have overtaken the grant, but a second request shares it.
+                held = await self._ask("acquire", {"owner": owner, "ttl_seconds": 1}, timeout=2.0)
+            await self._ask("release", {"owner": owner, "token": held["token"]}, timeout=2.0)
 
     async def _keep(self) -> None:
         self._report_loss(await self._renew_until_lost())

@@ -10,16 +10,21 @@ final class Delivery {
     final How how;
     final StateRequest request;
     final byte[] encoded;
+    final Lanes.Kind lane;
     final Duration latest;
     final Promise<byte[]> answer = Promise.promise();
     /** An attempt may have been applied: the request must not be called "not applied" any more. */
     boolean uncertain;
 
-    /** @param latest when trying again ends, whatever the reason */
-    Delivery(How how, StateRequest request, Duration latest) {
+    /**
+     * @param isCalled whether the leader has told a waiting request to ask now
+     * @param latest when trying again ends, whatever the reason
+     */
+    Delivery(How how, boolean isCalled, StateRequest request, Duration latest) {
         this.how = how;
         this.request = request;
         this.encoded = request.encode();
+        this.lane = Lanes.Kind.of(how, isCalled, request.command(), encoded.length);
         this.latest = latest;
     }
 }

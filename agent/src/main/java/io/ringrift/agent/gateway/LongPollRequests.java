@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
@@ -31,13 +30,18 @@ final class LongPollRequests {
     private final Supplier<Duration> patience;
     private final Waiters waiters;
     private final RemoteLongPolls remoteLongPolls;
-    private final BiFunction<How, StateRequest, Future<byte[]>> ask;
+    private final Sender sender;
     private final LeaderOutage news = new LeaderOutage();
+
+    /** Brings a request to whoever leads, under a number of its own. */
+    interface Sender {
+        /** @param isCalled whether the leader has told the waiting request to ask now */
+        Future<byte[]> send(How how, boolean isCalled, StateRequest request);
+    }
 
     /**
      * @param course where requests go now
      * @param patience for how long it is news that nobody leads
-     * @param ask brings a request to whoever leads, under a number of its own
      */
     LongPollRequests(
             Vertx vertx,
@@ -46,14 +50,14 @@ final class LongPollRequests {
             Supplier<Duration> patience,
             Waiters waiters,
             RemoteLongPolls remoteLongPolls,
-            BiFunction<How, StateRequest, Future<byte[]>> ask) {
+            Sender sender) {
         this.vertx = vertx;
         this.clock = clock;
         this.course = course;
         this.patience = patience;
         this.waiters = waiters;
         this.remoteLongPolls = remoteLongPolls;
-        this.ask = ask;
+        this.sender = sender;
     }
 
     /** Is to hear of leaders that come and go. */
@@ -71,15 +75,24 @@ final class LongPollRequests {
         return prospect(request, until, client)
                 .compose(longPollResult -> switch (longPollResult) {
                     case LongPollResult.Answered(byte[] answer) -> last(answer, request);
-                    case LongPollResult.Open _, LongPollResult.Ask _
-                    when client.isComplete() -> Future.succeededFuture(NOTHING);
+                    case LongPollResult.Open _, LongPollResult.Ask _ when client.isComplete() -> giveUpTurn(request);
                     case LongPollResult.Open() when clock.get().compareTo(until) < 0 -> await(request, until, client);
                     case LongPollResult.Ask _, LongPollResult.Open _ ->
-                        ask.apply(How.COMMITTED, request).compose(answer -> awaitMore(answer, request, until, client));
+                        sender.send(How.COMMITTED, clock.get().compareTo(until) < 0, request)
+                                .compose(answer -> awaitMore(answer, request, until, client));
                 })
                 .recover(failure -> failure instanceof RemoteLongPolls.EarlierVersion
-                        ? ask.apply(How.AWAITED, request).compose(answer -> awaitMore(answer, request, until, client))
+                        ? sender.send(How.AWAITED, false, request)
+                                .compose(answer -> awaitMore(answer, request, until, client))
                         : Future.failedFuture(failure));
+    }
+
+    /** The leader may be keeping a free lock for a client that has gone. A wait of no length ends that. */
+    private Future<byte[]> giveUpTurn(StateRequest request) {
+        if (request.command() instanceof Command.AcquireLock) {
+            prospect(request, clock.get(), Receiver.NEVER);
+        }
+        return Future.succeededFuture(NOTHING);
     }
 
     /**
@@ -87,7 +100,7 @@ final class LongPollRequests {
      * leader would refuse a whole batch of waiting requests with this one in it.
      */
     private void read(StateRequest request, Duration until, Future<Void> client, Promise<byte[]> result) {
-        ask.apply(How.COMMITTED, request)
+        sender.send(How.COMMITTED, false, request)
                 .onFailure(result::fail)
                 .onSuccess(answer -> follow(request, answer, until, client, result));
     }
@@ -159,8 +172,9 @@ final class LongPollRequests {
      */
     private Future<byte[]> last(byte[] answer, StateRequest request) {
         return request.once().orElse(null) instanceof StateRequest.Once.Key key
-                ? ask.apply(
+                ? sender.send(
                         How.COMMITTED,
+                        false,
                         new StateRequest(Optional.of(key.withoutWaiting()), request.epoch(), request.command()))
                 : Future.succeededFuture(answer);
     }

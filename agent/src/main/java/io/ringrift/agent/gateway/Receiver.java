@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 
 /** Answers requests with what this node has, its log where it leads, and hands nothing on. On one event loop only. */
 final class Receiver {
-    private static final Future<Void> NEVER = Promise.<Void>promise().future();
+    static final Future<Void> NEVER = Promise.<Void>promise().future();
 
     private final Vertx vertx;
     private final StateLog log;

@@ -12,7 +12,6 @@ import io.ringrift.agent.gateway.reads.ReadBarrier;
 import io.ringrift.agent.gateway.restore.RestoreGate;
 import io.ringrift.agent.http.message.ApiException;
 import io.ringrift.agent.http.message.ErrorCode;
-import io.ringrift.agent.http.validation.Body;
 import io.ringrift.agent.membership.Address;
 import io.ringrift.agent.peers.PeerTransport;
 import io.ringrift.agent.state.StateLog;
@@ -37,14 +36,11 @@ import io.vertx.core.internal.ContextInternal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Brings requests on the replicated state to whoever leads: into the log here, or to another agent, which hands it on to nobody. While the
@@ -53,21 +49,15 @@ import java.util.stream.Stream;
  */
 public final class StateGateway implements StateApi {
     /** Messages to one other agent: a few, because many requests share one. */
-    public static final PeerTransport.Limits LIMITS = new PeerTransport.Limits(64, 16, 17 << 20);
+    public static final PeerTransport.Limits LIMITS = new PeerTransport.Limits(64, 24, 17 << 20);
 
     private static final long TRY_AGAIN_MILLIS = 10;
     private static final Duration REMOTE_WAIT = Duration.ofMillis(300);
-    private static final int MESSAGES = 4;
-    private static final int WAITING_MESSAGES = 4;
-    private static final int LARGE_MESSAGES = 2;
-    /** The leader lets a large message wait this long before it reads it. */
-    private static final Duration LARGE_WAIT = Duration.ofSeconds(2);
 
     private final Vertx vertx;
     private final Supplier<AgentView> view;
     private final Supplier<Duration> clock;
     private final StateLog log;
-    private final PeerTransport transport;
     private final Attempts attempts;
     /** Of claims and of requests that wait: theirs stay open for longer, and must not keep the answers of others from being forgotten. */
     private final Attempts waitingAttempts;
@@ -90,9 +80,7 @@ public final class StateGateway implements StateApi {
     private final Admission admission;
     private final Receiver here;
     private final StateLimitUpdater limits;
-    private final Map<Address, Lane> lanes = new HashMap<>();
-    private final Map<Address, Lane> waitingLanes = new HashMap<>();
-    private final Map<Address, Lane> largeLanes = new HashMap<>();
+    private final Lanes lanes;
     private List<Delivery> held = new ArrayList<>();
     private boolean scheduled;
 
@@ -113,7 +101,7 @@ public final class StateGateway implements StateApi {
         this.view = view;
         this.clock = clock;
         this.log = log;
-        this.transport = transport;
+        this.lanes = new Lanes(transport, (address, why) -> backoff.failed(address, why, clock.get()));
         this.attempts = new Attempts(instance);
         this.waitingAttempts = new Attempts(instance + "-w");
         this.startupGrace = new StartupGrace(view.get().nodeId());
@@ -130,8 +118,8 @@ public final class StateGateway implements StateApi {
                 leaderWaitTimeout::now,
                 waiters,
                 remoteLongPolls,
-                (how, request) -> round(how, request, waitingAttempts));
-        this.untaken = new UndeliveredClaims(vertx, clock, request -> deliver(How.COMMITTED, request));
+                (how, isCalled, request) -> round(how, isCalled, request, waitingAttempts));
+        this.untaken = new UndeliveredClaims(vertx, clock, request -> deliver(How.COMMITTED, false, request));
         this.intake = new Intake(vertx, log);
         this.answers = new AnswerLimit(vertx, clock, log);
         this.results = new LargeResults(log);
@@ -147,13 +135,13 @@ public final class StateGateway implements StateApi {
 
     @Override
     public Future<byte[]> ask(StateRequest request) {
-        return round(How.COMMITTED, request, attempts);
+        return round(How.COMMITTED, false, request, attempts);
     }
 
     @Override
     public Future<byte[]> ask(StateRequest request, Duration patience, Future<Void> client) {
         Future<byte[]> answer = patience.isZero()
-                ? round(How.COMMITTED, request, waitingAttempts)
+                ? round(How.COMMITTED, false, request, waitingAttempts)
                 : patient.await(request, clock.get().plus(patience), client).recover(StateGateway::refused);
         // With a key of his, a client that has gone may still ask for the answer.
         return request.command() instanceof Command.ClaimWork claim
@@ -227,9 +215,9 @@ public final class StateGateway implements StateApi {
     }
 
     /** Under a number of its own, also where whoever waits asks again: no attempt of an earlier round, which comes late, is granted anything. */
-    private Future<byte[]> round(How how, StateRequest request, Attempts numbers) {
+    private Future<byte[]> round(How how, boolean isCalled, StateRequest request, Attempts numbers) {
         StateRequest numbered = withKey(request, numbers);
-        return deliver(how, numbered).transform((answer, failure) -> {
+        return deliver(how, isCalled, numbered).transform((answer, failure) -> {
             if (failure == null) {
                 settle(numbered, numbers);
                 return Future.succeededFuture(answer);
@@ -238,7 +226,7 @@ public final class StateGateway implements StateApi {
             return request.older()
                     .filter(same ->
                             failure instanceof ApiException refused && refused.code() == ErrorCode.UPGRADE_PENDING)
-                    .map(same -> round(how, same, numbers))
+                    .map(same -> round(how, isCalled, same, numbers))
                     .orElseGet(() -> Future.failedFuture(failure));
         });
     }
@@ -255,8 +243,8 @@ public final class StateGateway implements StateApi {
 
     // ---- to the leader
 
-    private Future<byte[]> deliver(How how, StateRequest request) {
-        Delivery delivery = new Delivery(how, request, clock.get().plus(LeaderWaitTimeout.LONGEST));
+    private Future<byte[]> deliver(How how, boolean isCalled, StateRequest request) {
+        Delivery delivery = new Delivery(how, isCalled, request, clock.get().plus(LeaderWaitTimeout.LONGEST));
         attempt(delivery);
         return delivery.answer.future();
     }
@@ -271,12 +259,7 @@ public final class StateGateway implements StateApi {
         Course now = course();
         if (now instanceof Course.Here || now instanceof Course.There) {
             Predicate<Address> former = address -> !now.equals(new Course.There(address));
-            Stream.of(lanes, waitingLanes, largeLanes)
-                    .flatMap(of -> of.entrySet().stream())
-                    .filter(lane -> former.test(lane.getKey()))
-                    .map(Map.Entry::getValue)
-                    .toList()
-                    .forEach(Lane::abandon);
+            lanes.abandonIf(former);
             remoteLongPolls.abandonIf(former);
         }
     }
@@ -313,7 +296,7 @@ public final class StateGateway implements StateApi {
 
     private Future<byte[]> forward(Address to, Delivery delivery) {
         counters.forwarded.increment();
-        Future<byte[]> sent = send(to, new Item(delivery.how, delivery.encoded));
+        Future<byte[]> sent = lanes.send(to, delivery.lane, new Item(delivery.how, delivery.encoded));
         if (delivery.how == How.COMMITTED) {
             leaderFinder.watch(sent);
         }
@@ -327,28 +310,6 @@ public final class StateGateway implements StateApi {
                         Kind.UPGRADE_PENDING,
                         "Raft's leader runs an earlier version, which does not support this request."))
                 : Future.succeededFuture(answer);
-    }
-
-    /** Large requests have a lane of their own, so that no heartbeat shares their message or waits behind it. */
-    private Future<byte[]> send(Address to, Item item) {
-        if (item.how() == How.AWAITED) {
-            return lane(waitingLanes, to, WAITING_MESSAGES, REMOTE_WAIT).send(item);
-        }
-        return item.request().length > Body.MEDIUM_BYTES
-                ? lane(largeLanes, to, LARGE_MESSAGES, LARGE_WAIT).send(item)
-                : lane(lanes, to, MESSAGES, Duration.ZERO).send(item);
-    }
-
-    private Lane lane(Map<Address, Lane> of, Address to, int messages, Duration wait) {
-        return of.computeIfAbsent(
-                to,
-                address -> new Lane(
-                        transport,
-                        address,
-                        messages,
-                        wait,
-                        () -> of.remove(address),
-                        why -> backoff.failed(address, why, clock.get())));
     }
 
     private void answered(Delivery delivery, byte[] answer) {
@@ -457,7 +418,8 @@ public final class StateGateway implements StateApi {
         Future<byte[]> answer = Future.failedFuture(
                 new StateLogException(Kind.NO_QUORUM, "Cannot forward the request: no voter is known."));
         for (Address holder : holders) {
-            answer = answer.recover(failed -> answers.retried(until, () -> send(holder, item)));
+            answer = answer.recover(
+                    failed -> answers.retried(until, () -> lanes.send(holder, Lanes.Kind.ORDINARY, item)));
         }
         return answer.recover(StateGateway::refused);
     }

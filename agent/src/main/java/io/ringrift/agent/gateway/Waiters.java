@@ -102,6 +102,7 @@ final class Waiters {
                             ? join(wanted.get(told.size()), gone)
                             : Future.succeededFuture(now));
         }
+        wanted.forEach(one -> waiting.waitsUntil(one.request().command(), one.until()));
         return told;
     }
 

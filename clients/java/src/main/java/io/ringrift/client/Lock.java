@@ -79,13 +79,23 @@ public final class Lock implements AutoCloseable {
                     return Optional.empty();
                 }
             } catch (CancellationException interrupted) {
-                // It may have been granted to a request whose answer nobody waits for.
-                Interrupts.deferred(() -> new Locks(api.with(Patience.of(LAST_WORDS)))
-                        .get(name)
-                        .filter(held -> held.owner().equals(owner))
-                        .ifPresent(held -> release(api, held)));
+                Interrupts.deferred(() -> giveUp(api, name, owner));
                 throw interrupted;
             }
+        }
+    }
+
+    /** The lock may be granted to a request whose answer nobody waits for. */
+    private static void giveUp(Api api, String name, String owner) {
+        try {
+            Locks locks = new Locks(api.with(Patience.of(LAST_WORDS)));
+            // The read may overtake the grant, but a second request shares it.
+            Lease held = locks.get(name)
+                    .filter(present -> present.owner().equals(owner))
+                    .orElseGet(() -> locks.acquire(name, owner, Duration.ofSeconds(1), Duration.ZERO));
+            release(api, held);
+        } catch (RingRiftException notGranted) {
+            Log.write(Level.DEBUG, "Stopped waiting for the lock " + name + ": " + notGranted.getMessage());
         }
     }
 

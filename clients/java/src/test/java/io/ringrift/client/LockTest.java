@@ -155,8 +155,11 @@ class LockTest {
         CountDownLatch waiting = new CountDownLatch(1);
         AtomicReference<String> owner = new AtomicReference<>();
         try (StubAgent agent = new StubAgent(question -> {
-            if (!question.target().endsWith("/acquire")) {
-                return heldBy(owner.get());
+            // A read would come before the grant, and a second request for the lock comes behind it.
+            if (waiting.getCount() == 0) {
+                return question.method().equals("GET")
+                        ? StubAgent.Answer.refused(404, "NOT_FOUND")
+                        : heldBy(owner.get());
             }
             owner.set(question.body().path("owner").asText());
             waiting.countDown();

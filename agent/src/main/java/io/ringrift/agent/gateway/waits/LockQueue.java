@@ -1,6 +1,7 @@
 package io.ringrift.agent.gateway.waits;
 
 import io.ringrift.agent.state.model.Command;
+import io.ringrift.agent.time.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,8 +23,11 @@ final class LockQueue<T> {
     /** How long a free lock is kept for the one who was told to ask for it. */
     static final Duration TO_ASK = Duration.ofSeconds(1);
 
-    /** How long a free lock is kept for those whose wait has just ended, since they may ask again. */
+    /** How long a free lock is kept for those who are between two requests. */
     static final Duration TO_RETURN = Duration.ofMillis(250);
+
+    /** Both end this long after the owner's wait is over, because it has most likely left. */
+    static final Duration AFTER_WAIT = Duration.ofMillis(50);
 
     /**
      * A free lock is not kept for an owner that has waited for less, or short waits that give up would leave it idle
@@ -52,6 +56,7 @@ final class LockQueue<T> {
         private final List<T> requests = new ArrayList<>();
         private final Duration since;
         private Duration emptySince = Duration.ZERO;
+        private Duration until = Duration.ZERO;
         private boolean called;
 
         Place(Duration since) {
@@ -72,6 +77,9 @@ final class LockQueue<T> {
         private boolean counts(Place place, Duration now) {
             if (!place.requests.isEmpty()) {
                 return true;
+            }
+            if (!isWithin(AFTER_WAIT, Durations.max(place.until, place.emptySince), now)) {
+                return false;
             }
             // The bound on the free time stops a stream of short waits from keeping the lock free for ever.
             return place.called
@@ -95,6 +103,13 @@ final class LockQueue<T> {
                 .add(who);
         active.add(request.name());
         size++;
+    }
+
+    /** Notes when the owner's newest request ends. */
+    void waitsUntil(Command.AcquireLock request, Duration until) {
+        Optional.ofNullable(lines.get(request.name()))
+                .map(line -> line.places.get(Owner.of(request)))
+                .ifPresent(place -> place.until = until);
     }
 
     /** The lock was acquired, renewed or released, or it has expired. */

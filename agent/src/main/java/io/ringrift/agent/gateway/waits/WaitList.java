@@ -38,6 +38,13 @@ public final class WaitList<T> {
         }
     }
 
+    /** Notes when the sender's newest request ends, also if it was not added. */
+    public void waitsUntil(Command command, Duration until) {
+        if (command instanceof Command.AcquireLock acquire) {
+            locks.waitsUntil(acquire, until);
+        }
+    }
+
     public Optional<Feed<T>> feedOf(Command command) {
         return feeds.stream().filter(feed -> feed.serves(command)).findFirst();
     }

@@ -17,7 +17,10 @@ class LockQueueTest {
     }
 
     private void waits(String... owners) {
-        Stream.of(owners).forEach(owner -> queue.add(by(owner), owner, now));
+        Stream.of(owners).forEach(owner -> {
+            queue.add(by(owner), owner, now);
+            queue.waitsUntil(by(owner), now.plusSeconds(20));
+        });
     }
 
     private List<String> callForFreeLock() {
@@ -59,7 +62,9 @@ class LockQueueTest {
     void oneWhoIsCalledAndDoesNotAskLosesTheTurn() {
         waits("a", "b");
         callForFreeLock();
-        now = now.plus(LockQueue.TO_ASK);
+        now = now.plus(LockQueue.TO_ASK.dividedBy(2));
+        assertThat(callForFreeLock()).isEmpty();
+        now = now.plus(LockQueue.TO_ASK.dividedBy(2));
         assertThat(callForFreeLock()).containsExactly("b");
     }
 
@@ -79,6 +84,29 @@ class LockQueueTest {
         waits("a", "b", "c");
         now = now.plusMillis(900);
         queue.remove("a"::equals, now);
+        assertThat(callForFreeLock()).containsExactly("b");
+
+        queue.granted(by("b"));
+        waits("a");
+        assertThat(callForFreeLock()).containsExactly("a");
+    }
+
+    @Test
+    void aTurnEndsSoonAfterTheWaitOfTheOneWhoWasCalled() {
+        waits("a", "b");
+        queue.waitsUntil(by("a"), now.plusMillis(1));
+        assertThat(callForFreeLock()).containsExactly("a");
+        now = now.plusMillis(1).plus(LockQueue.AFTER_WAIT);
+        assertThat(callForFreeLock()).containsExactly("b");
+    }
+
+    @Test
+    void aLongWaitThatIsOverKeepsItsPlaceButNotTheLock() {
+        waits("a", "b", "c");
+        now = now.plusSeconds(20);
+        queue.remove("a"::equals, now);
+        assertThat(callForFreeLock()).isEmpty();
+        now = now.plus(LockQueue.AFTER_WAIT);
         assertThat(callForFreeLock()).containsExactly("b");
 
         queue.granted(by("b"));
