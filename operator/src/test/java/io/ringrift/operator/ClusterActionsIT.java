@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.ringrift.operator.api.LeaderNeeds;
+import io.ringrift.operator.api.RingRiftClusterStatus;
 import io.ringrift.operator.model.Labels;
 import io.ringrift.operator.model.PodAgent;
 import io.ringrift.operator.storage.MissingPods;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -158,6 +160,34 @@ class ClusterActionsIT {
     }
 
     @Test
+    void aNewImageReachesAVoterThatMustStayInPlace() {
+        run(3, RAFT);
+        IntStream.range(0, 3).forEach(ordinal -> cluster.nodes.containers(ordinal, true, true));
+        cluster.nodes.agents().forEach(agent -> agent.holdState("1-a"));
+        cluster.nodes.agent(0).tellOfState("1-a");
+        cluster.awaitStatus("a queue in use", RingRiftClusterStatus::hasUsedQueue);
+        cluster.edit("{consensus: {mode: bully}}");
+        cluster.awaitCondition("QueueSuspended", "True");
+        skip(Duration.ofMinutes(1));
+
+        cluster.edit("{agent: {image: repaired}}");
+        awaitAgentInTemplate("repaired");
+        observeTemplate("first", "second");
+
+        cluster.awaitEvent("AgentUpdated", "restarts in place with repaired");
+        int updated = await().until(
+                        () -> IntStream.range(0, 3)
+                                .filter(ordinal -> agentImage("demo-" + ordinal).equals("repaired"))
+                                .boxed()
+                                .toList(),
+                        ordinals -> ordinals.size() == 1)
+                .getFirst();
+        // Older kubelets do not restart a sidecar whose image has changed.
+        skip(Duration.ofSeconds(15));
+        await("the request to exit").until(() -> cluster.nodes.agent(updated).restarts() > 0);
+    }
+
+    @Test
     void aCorrectedAgentReachesAnAdoptedPodThatWasNeverReady() {
         adopt("workloadRef: {name: demo}, agent: {image: typo}");
         awaitAgentInTemplate("typo");
@@ -180,7 +210,7 @@ class ClusterActionsIT {
     }
 
     @Test
-    void aScaleInWaitsForAJob() {
+    void aScaleInWaitsForAJobUntilItsDeadline() {
         run(4, RAFT + ", work: {finishWithin: 10m}");
         queue.give("demo-3", "train-7");
 
@@ -188,6 +218,12 @@ class ClusterActionsIT {
         cluster.awaitMessage("PodsUpdated", "demo-3 may finish work item train-7");
         awaitCordon("demo-3");
         assertThat(cluster.workload().require().getSpec().getReplicas()).isEqualTo(4);
+
+        // Agents report a job's age. A job that seemed to have begun after the skip would get its full time.
+        queue.give("demo-3", "train-7", Duration.ofMinutes(12));
+        skip(Duration.ofMinutes(11));
+        await().until(() -> cluster.workload().require().getSpec().getReplicas() == 3);
+        cluster.awaitEvent("WorkInterrupted", "train-7");
     }
 
     @Test
@@ -316,6 +352,10 @@ class ClusterActionsIT {
                                 .getSpec())
                         .filter(agent -> agent.getImage().equals(image))
                         .isPresent());
+    }
+
+    private String agentImage(String pod) {
+        return PodAgent.in(cluster.pod(pod).require().getSpec()).orElseThrow().getImage();
     }
 
     private void awaitCordon(String pod) {

@@ -39,6 +39,7 @@ public final class FakeAgent implements AutoCloseable {
     private final AtomicLong requests = new AtomicLong();
     private final AtomicInteger pushes = new AtomicInteger();
     private final AtomicInteger drains = new AtomicInteger();
+    private final AtomicInteger restarts = new AtomicInteger();
     private volatile long generation;
     private volatile Map<String, String> keys;
     private volatile Optional<String> leader = Optional.empty();
@@ -174,6 +175,11 @@ public final class FakeAgent implements AutoCloseable {
         return drains.get();
     }
 
+    /** How often it was asked to exit for a restart. */
+    public int restarts() {
+        return restarts.get();
+    }
+
     /** From now on its status has these values, by their JSON pointers. */
     public void overrideStatus(Map<String, Object> values) {
         overrides = values;
@@ -225,6 +231,7 @@ public final class FakeAgent implements AutoCloseable {
             case "POST /raft/transfer", "POST /leader/transfer" ->
                 request.body().onSuccess(body -> handOver(request, body));
             case "POST /drain" -> drain(request);
+            case "POST /restart" -> restart(request);
             case "PUT /config" -> request.body().onSuccess(body -> configure(request, body));
             default -> {
                 if (!request.path().startsWith("/work") && !request.path().startsWith("/members/")) {
@@ -330,6 +337,13 @@ public final class FakeAgent implements AutoCloseable {
         if (mayChange(request)) {
             drains.incrementAndGet();
             FakeAnswers.ok(request, leadership().putNull("address").put("is_self", false));
+        }
+    }
+
+    private void restart(HttpServerRequest request) {
+        if (mayChange(request)) {
+            restarts.incrementAndGet();
+            request.response().setStatusCode(202).end("{}");
         }
     }
 

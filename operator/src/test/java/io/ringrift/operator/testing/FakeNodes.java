@@ -145,8 +145,7 @@ public final class FakeNodes implements AutoCloseable {
                 : JsonObject.of("name", "w", "state", JsonObject.of("waiting", JsonObject.of()));
         patchStatus(
                 cluster + "-" + ordinal,
-                JsonObject.of("initContainerStatuses", JsonArray.of(running("ringrift-agent", true)))
-                        .put("containerStatuses", JsonArray.of(workload)));
+                JsonObject.of("containerStatuses", JsonArray.of(running("ringrift-agent", true), workload)));
     }
 
     /** Ends the pod as the kubelet does when it has used too much disk. */

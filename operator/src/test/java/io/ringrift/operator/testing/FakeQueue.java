@@ -37,8 +37,12 @@ public final class FakeQueue {
     }
 
     /** From now on the node holds that item, which it has started a minute ago. */
-    public synchronized void give(String node, String item) {
-        held.put(node, new Item(item, Instant.now().minusSeconds(60)));
+    public void give(String node, String item) {
+        give(node, item, Duration.ofMinutes(1));
+    }
+
+    public synchronized void give(String node, String item, Duration age) {
+        held.put(node, new Item(item, Instant.now().minus(age)));
     }
 
     public synchronized void finish(String node) {
