@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -49,6 +50,9 @@ final class LoneFollower implements AutoCloseable {
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 1));
 
     final RaftServer server;
+    /** The log syncs only while this is complete. */
+    volatile CompletableFuture<Void> disk = CompletableFuture.completedFuture(null);
+
     private final EntryClock clock = new EntryClock(System::currentTimeMillis, System::nanoTime);
     private final InetSocketAddress at;
     private final Path root;
@@ -62,12 +66,17 @@ final class LoneFollower implements AutoCloseable {
         List<RaftPeer> peers = Stream.of(SELF, BEFORE, NOW)
                 .map(id -> RaftPeer.newBuilder().setId(id).setAddress(id).build())
                 .toList();
+        PeerHooks hooks = new PeerHooks() {
+            @Override
+            public void beforeSync() {
+                disk.join();
+            }
+        };
         server = RaftServer.newBuilder()
                 .setServerId(peers.getFirst().getId())
                 .setProperties(RaftSettings.of(RaftTimes.of(RaftProfile.DEFAULT), root))
                 .setParameters(parameters)
-                .setStateMachine(
-                        new PeerStateMachine(clock, () -> {}, failure -> {}, index -> {}, () -> {}, PeerHooks.NONE))
+                .setStateMachine(new PeerStateMachine(clock, () -> {}, failure -> {}, index -> {}, () -> {}, hooks))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setGroup(RaftGroup.valueOf(GROUP, peers))
                 .build();
@@ -131,6 +140,7 @@ final class LoneFollower implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        disk.complete(null);
         server.close();
     }
 }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -101,6 +102,20 @@ class RatisGapsTest {
         for (long index = 0; index <= SNAPSHOT; index++) {
             assertThat(log.getTermIndex(index)).as("entry %d", index).isNull();
         }
+    }
+
+    @Test
+    void aFollowerReportsNoCommitOfAnEntryThatIsNotOnItsDisk() throws IOException {
+        follower.disk = new CompletableFuture<>();
+        var _ = follower.server.appendEntriesAsync(LoneFollower.append(BEFORE, 1, ENTRIES, 1));
+        await().atMost(RealPeers.PATIENCE).until(() -> log.getNextIndex() > ENTRIES);
+        AppendEntriesRequestProto heartbeat = LoneFollower.append(NOW, 3, ENTRIES + 1, 1).toBuilder()
+                .clearEntries()
+                .setLeaderCommit(ENTRIES)
+                .build();
+
+        assertThat(sendUntilCommitted(heartbeat, ENTRIES - 1).getFollowerCommit())
+                .isEqualTo(ENTRIES - 1);
     }
 
     @Test

@@ -23,7 +23,15 @@ final class StoredEntries {
      * @return fails if the disk hangs; the leader then sends the entries once more
      */
     static CompletableFuture<AppendEntriesReplyProto> whenStored(AppendEntriesReplyProto reply, RaftLog log) {
-        return whenStored(reply, log, DiskStall.LIMIT.toMillis());
+        return whenStored(withStoredCommit(reply, log), log, DiskStall.LIMIT.toMillis());
+    }
+
+    /** Ratis commits only what is on the disk, but may answer with the leader's index. {@link MatchIndex} relies on it. */
+    private static AppendEntriesReplyProto withStoredCommit(AppendEntriesReplyProto reply, RaftLog log) {
+        long committed = log.getLastCommittedIndex();
+        return reply.getFollowerCommit() > committed
+                ? reply.toBuilder().setFollowerCommit(committed).build()
+                : reply;
     }
 
     private static CompletableFuture<AppendEntriesReplyProto> whenStored(
