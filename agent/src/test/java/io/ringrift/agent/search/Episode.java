@@ -77,6 +77,7 @@ final class Episode {
             }
             case "profile" -> operator.setProfile(step.word(1));
             case "compact" -> workload.compact();
+            case "write" -> workload.writeOnce();
             case "push" -> operator.push(who(step.word(1)));
             case "handover" -> handOver(step.word(1));
             case "transfer" ->
@@ -90,6 +91,7 @@ final class Episode {
             case "cut" -> network.cut(who(step.word(1)), who(step.word(2)));
             case "delay" -> network.delay(who(step.word(1)), who(step.word(2)), step.number(3));
             case "isolate" -> network.cutBothWays(who(step.word(1)), cluster.members());
+            case "flaky" -> network.makeFlaky(who(step.word(1)), cluster.members());
             case "split" -> split(who(step.word(1)));
             case "mend" -> network.mend(whoOrAll(step, 1));
             case "trap" -> arm(step);

@@ -19,6 +19,8 @@ final class Generator {
     private static final String BULLY = "election claim:bully promise:bully announce:bully";
     private static final String REPLICATION = "entry entry entry stored beat forward result";
     private static final String BACKGROUND = "heartbeat hello poll gossip relay other";
+    private static final String FAULTS = "none kill kill kill disk disk disk disk restart all network network flap flap"
+            + " sync handover handover handover handover voters voters rollback";
 
     private final SplittableRandom random;
     private final List<String> steps = new ArrayList<>();
@@ -28,7 +30,9 @@ final class Generator {
     private boolean founded;
     private boolean recovering;
     private boolean holdsLateMessage;
+    private boolean idle;
     private String victim = "from";
+    private String operation = "none";
 
     private Generator(long seed) {
         random = new SplittableRandom(seed);
@@ -42,7 +46,7 @@ final class Generator {
     private String generate() {
         add("members " + members.length());
         add("clients " + pick("none none lead keys keys keys keys keys,locks keys,locks,lead"));
-        add("pause " + pick("60 200 200 500"), "snapshots " + pick("6 12 12 1000"));
+        add("pause " + pick("60 200 200 500"), "snapshots " + pick("6 12 12 1000 1000"));
         // Long timeouts are cheap, and a busy machine disturbs them least.
         add("profile " + pick("default default default steady patient throttled throttled throttled"));
         voters = pick("0 012 012 012 012 012 " + members);
@@ -77,6 +81,7 @@ final class Generator {
     private void round() {
         boolean releases = holdsLateMessage;
         conditions();
+        operation = "none";
         if (chance(12)) {
             loseMajority();
         } else if (chance(stage == Stage.RAFT ? 20 : stage.raftRuns() ? 55 : 70)) {
@@ -106,18 +111,25 @@ final class Generator {
         if (chance(25)) {
             add("slow all 0", "slow " + pick("leader follower all all") + " " + pick("5 20 60"));
         }
-        if (founded && chance(12)) {
+        boolean slowFollower = founded && chance(20);
+        if (slowFollower) {
             add("slow follower " + pick("1500 4000"));
         }
-        if (chance(30)) {
+        // A disk that is attached over the network suffers together with it.
+        if (chance(slowFollower ? 70 : 10)) {
+            add("flaky " + pick("follower all all"));
+        }
+        idle = chance(30);
+        if (idle) {
             add("idle");
         }
     }
 
     private void raftOperation() {
-        switch (voters.length() == 1
+        operation = voters.length() == 1
                 ? "voters"
-                : pick("voters voters voters disk disk restart handover lag lag depose depose")) {
+                : pick("voters voters voters disk disk disk restart handover lag lag write write write");
+        switch (operation) {
             case "voters" -> {
                 String before = voters;
                 chooseVoters();
@@ -144,7 +156,13 @@ final class Generator {
                 trap(CATCHING_UP);
                 add("mend", "up");
             }
-            default -> trap(chance(80) ? REPLICATION : BACKGROUND);
+            default -> {
+                trap(chance(80) ? REPLICATION : BACKGROUND);
+                // Later requests would make up for what becomes of this one.
+                if (idle) {
+                    add("write");
+                }
+            }
         }
     }
 
@@ -241,7 +259,7 @@ final class Generator {
         String nth = message.equals("joint") || message.equals("final") ? pick("1 1 2 3 3") : pick("1 1 1 2");
         String timing = pick("before before after after after late");
         holdsLateMessage |= timing.equals("late");
-        String target = pick("from from from to to to third link link pair all none");
+        String target = pick("from from from to to to third link link link pair all none");
         victim = List.of("from", "to", "third").contains(target) ? target : pick("from to");
         add(String.join(" ", "trap", message, nth, timing, target));
     }
@@ -274,15 +292,21 @@ final class Generator {
     }
 
     private void fault(String who) {
-        switch (pick(
-                "none kill kill kill disk disk disk disk disk restart all network network sync handover handover handover voters voters rollback")) {
+        // What has begun an operation often happens again while that is under way.
+        switch (chance(35) ? operation : pick(FAULTS)) {
             case "kill" -> add("kill " + who);
             case "disk" -> add(pick("wipe wipe replace") + " " + who, "up");
             case "restart" -> add("restart " + who);
             case "all" -> add("kill all", "up");
             case "network" -> networkFault(who, pick("from to third all"));
             case "sync" -> add("slow " + who + " " + pick("300 2500"));
-            case "handover" -> add(stage.raftRuns() ? "handover follower" : "transfer other");
+            case "flap" -> add("isolate " + who, "sleep " + pick("100 300 1200"), "mend " + who);
+            case "handover" -> {
+                // Whoever wants a handover asks again if nothing happens.
+                for (int tries = random.nextInt(1, 8); tries > 0; tries--) {
+                    add(stage.raftRuns() ? "handover follower" : "transfer other", "sleep 200");
+                }
+            }
             case "voters" -> {
                 // The manual forbids this during a recovery, and the founders must agree on who they are.
                 if (founded && !recovering) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -15,6 +16,7 @@ final class Network {
     private final Journal journal;
     private final Set<Link> cuts = ConcurrentHashMap.newKeySet();
     private final Map<Link, Integer> delays = new ConcurrentHashMap<>();
+    private final Set<Link> flaky = ConcurrentHashMap.newKeySet();
     private final AtomicInteger releases = new AtomicInteger();
     private volatile List<Link.Layer> layers = List.of(Link.Layer.RAFT);
     private volatile Optional<Trap> trap = Optional.empty();
@@ -44,6 +46,17 @@ final class Network {
         links(senders, receivers).forEach(link -> delays.put(link, millis));
     }
 
+    /** On these links, some of Raft's frames break their connection. */
+    void makeFlaky(List<Integer> some, List<Integer> others) {
+        flaky.addAll(links(some, others));
+        flaky.addAll(links(others, some));
+    }
+
+    boolean breaksConnection(Link link) {
+        int percent = isCut(link) ? 50 : flaky.contains(link) ? 10 : 0;
+        return ThreadLocalRandom.current().nextInt(100) < percent;
+    }
+
     private List<Link> links(List<Integer> senders, List<Integer> receivers) {
         List<Link> links = new ArrayList<>();
         for (int from : senders) {
@@ -60,6 +73,7 @@ final class Network {
     void mend(List<Integer> nodes) {
         Predicate<Link> among = link -> nodes.contains(link.from()) && nodes.contains(link.to());
         cuts.removeIf(among);
+        flaky.removeIf(among);
         delays.keySet().removeIf(among);
     }
 

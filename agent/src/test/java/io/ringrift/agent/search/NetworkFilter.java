@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -112,7 +111,7 @@ final class NetworkFilter implements MessageFilter {
     /** As with TCP, a frame on a cut link comes late or its connection breaks, but no frame is skipped. */
     private void passFrame(String fromPeer, MessageKind kind, String details) throws IOException {
         Link link = new Link(Link.Layer.RAFT, Cluster.nodeOf(fromPeer), run.node());
-        boolean breaks = network.isCut(link) && ThreadLocalRandom.current().nextBoolean();
+        boolean breaks = network.breaksConnection(link);
         Network.Passage passage = network.enter(link, kind, details);
         long patience = passage.trapped() && !ANSWERS.contains(kind) ? Long.MAX_VALUE : RAFT_BREAKS_AFTER;
         boolean arrived =

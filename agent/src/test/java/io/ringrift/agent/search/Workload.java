@@ -95,6 +95,11 @@ final class Workload {
         return keys.request(node, has(Client.KEYS));
     }
 
+    /** Sends one request to Raft's leader, also while the clients are idle. */
+    void writeOnce() {
+        cluster.raftLeader().ifPresent(leader -> Thread.ofPlatform().daemon().start(() -> isServedAt(leader.node())));
+    }
+
     /** Has the leader purge its log, so that a follower that is away needs a snapshot. It keeps the log behind two. */
     void compact() {
         for (int snapshots = 0; snapshots < 2; snapshots++) {
