@@ -19,6 +19,7 @@ T = TypeVar("T")
 
 ROOT = Path(__file__).resolve().parents[3]
 JAR = Path(os.environ.get("RINGRIFT_AGENT_JAR", ROOT / "agent/target/ringrift-agent.jar"))
+JAVA = str(Path(os.environ["JAVA_HOME"], "bin/java") if "JAVA_HOME" in os.environ else shutil.which("java"))
 # The jar of each release, oldest first. hack/python names them if the clone has their commits.
 RELEASED_JARS = {
     name: os.environ.get(f"RINGRIFT_RELEASED_{name}_JAR")
@@ -93,9 +94,8 @@ class Agent:
         self._process: subprocess.Popen[bytes] | None = None
 
     def start(self) -> None:
-        java = Path(os.environ["JAVA_HOME"]) / "bin/java" if "JAVA_HOME" in os.environ else shutil.which("java")
         flags = ["-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", *_class_cache_flags(self._jar)]
-        command = [str(java), *flags, "-jar", str(self._jar)]
+        command = [JAVA, *flags, "-jar", str(self._jar)]
         with self.log.open("ab") as log:
             self._process = subprocess.Popen(command, env=self._environment, stdout=log, stderr=subprocess.STDOUT)
 

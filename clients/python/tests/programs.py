@@ -17,7 +17,7 @@ import pytest
 import ringrift
 from ringrift.worker import Worker
 
-from .agents import until
+from .agents import JAVA, ROOT, until
 
 RINGRIFT = (sys.executable, "-m", "ringrift")
 
@@ -104,6 +104,14 @@ class Programs:
             program.kill()
             program.wait()
             print(program.output())
+
+
+def java_command(source: str, directory: Path) -> list[str]:
+    """Runs this source with the Java client that hack/build has made."""
+    (file := directory / "Program.java").write_text(source)
+    target = ROOT / "clients/java/target"
+    libraries = f"{target / 'ringrift-client.jar'}{os.pathsep}{(target / 'classpath').read_text().strip()}"
+    return [JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", libraries, str(file)]
 
 
 def process_state(pid: int) -> str:

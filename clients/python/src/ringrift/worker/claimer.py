@@ -10,6 +10,8 @@ import uuid
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
+from itertools import compress
+from operator import not_
 from typing import Any
 
 from ..errors import ApiError, Forbidden, Internal, InvalidRequest, LimitExceeded, RingRiftError, UpgradePending
@@ -20,6 +22,7 @@ from .backoff import Backoff
 from .claim import Claim
 from .outcome import Outcome
 from .results import ResultBatcher
+from .suspects import Suspects
 
 log = logging.getLogger("ringrift")
 
@@ -48,6 +51,7 @@ class Claimer:
     running: Callable[[str], int]
     halted: asyncio.Future[Any]
     batcher: ResultBatcher
+    suspects: Suspects
 
     def __post_init__(self) -> None:
         self._backoffs = {work_type: Backoff() for work_type in sorted(self.types)}
@@ -78,11 +82,19 @@ class Claimer:
 
     async def claim(self, most: int, wait_seconds: int) -> list[Claim]:
         """Claims up to `most` items. If all types rest, it only tells the agent so, for the pending reason."""
-        if failing := self._failing():
+        most = 1 if self.suspects.are_pending else most
+        if skips := self.suspects.skips_last_attempts:
+            resting = [name for name, backoff in self._backoffs.items() if backoff.rest(time.monotonic())]
+            claims = await self._ask_holding_back(sorted(self._backoffs.keys() - resting), resting, most, 0)
+        elif failing := self._failing():
             claims = await self._claim_while_failing(failing, most, wait_seconds)
         else:
             claims = await self._ask(list(self._backoffs), most, wait_seconds)
-        return await self._without_spared(claims) if self._failing() else claims
+        claims = await self._without_spared(claims) if self._failing() else claims
+        admitted = self.suspects.admit_claimed([claim.item for claim in claims], skips)
+        if not all(admitted):
+            await asyncio.gather(*(claim.release(NOT_BEGUN) for claim in compress(claims, map(not_, admitted))))
+        return list(compress(claims, admitted))
 
     def _failing(self) -> list[str]:
         return [work_type for work_type, backoff in self._backoffs.items() if backoff.is_failing]

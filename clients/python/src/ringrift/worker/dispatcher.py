@@ -26,6 +26,7 @@ from .execution import CLEANUP_SECONDS, Handler
 from .journal import fail_abandoned
 from .monitor import Monitor
 from .results import ResultBatcher
+from .suspects import Suspects, is_suspect
 
 log = logging.getLogger("ringrift")
 
@@ -33,6 +34,8 @@ _CLAIM_WAIT_SECONDS = 20
 _LONGEST_PAUSE_SECONDS = 15.0
 # A resting worker tells the agent so this often, for the pending reason.
 _REST_NOTICE_SECONDS = 10.0
+# While last attempts are skipped, a claim cannot wait at the agent, because it has to change when the suspect ends.
+_POLL_SECONDS = 1.0
 # With the default grace of 25 s and the clean-up, this ends a shutdown within the 30 s that Kubernetes gives a pod.
 _REPORT_SECONDS = 3.0
 
@@ -78,6 +81,7 @@ class Worker:
         self._joins = max_items is None
         self._pause = 0.0
         self._prefetch = prefetch.Prefetch(at_once)
+        self._suspects = Suspects()
         self._stopping = False
 
     def stop(self) -> None:
@@ -111,7 +115,7 @@ class Worker:
             lambda document: claimer.claim_of(document).release(NOT_BEGUN),
         )
         claimer: Claimer = Claimer(
-            self._request, self._node_id, list(self._handlers), self._running, self._halted, batcher
+            self._request, self._node_id, list(self._handlers), self._running, self._halted, batcher, self._suspects
         )
         async with (
             self._transport.kept_open(),
@@ -157,10 +161,10 @@ class Worker:
                 await self._changed.wait()
             elif await self._fill(claimer, free):
                 continue
-            elif rest := claimer.rest():
+            elif rest := claimer.rest() or (_POLL_SECONDS if self._suspects.skips_last_attempts else 0):
                 with suppress(asyncio.TimeoutError):
                     await asyncio.wait_for(self._changed.wait(), min(rest, _REST_NOTICE_SECONDS))
-            elif self._idle_left() <= 0:
+            elif self._idle_left() <= 0 and not self._suspects.are_pending:
                 log.info("No work received for %g s.", self._max_idle)
                 return
 
@@ -186,6 +190,8 @@ class Worker:
         if not claims:
             self._prefetch.reset()
         for claim in claims:
+            if self._at_once > 1 and is_suspect(claim.item):
+                log.info("Work %s has lost its worker before, so no such retry runs beside it.", claim.item.work_id)
             task = asyncio.create_task(self._work(claimer))
             self._under_way[task] = self._attempt(claim, claimer)
             task.add_done_callback(self._forget)
@@ -216,10 +222,15 @@ class Worker:
             if document is None:
                 self._prefetch.reset()
                 return
-            self._under_way[task] = self._attempt(claimer.claim_of(document), claimer)
+            self._suspects.ended(attempt.item)
+            if not self._suspects.admit_next((claim := claimer.claim_of(document)).item):
+                await claim.release(NOT_BEGUN)
+                return
+            self._under_way[task] = self._attempt(claim, claimer)
 
     def _next_types(self, claimer: Claimer) -> Sequence[str]:
-        return claimer.healthy_types() if self._joins and not self._stopping and not self._stuck() else ()
+        joins = self._joins and not self._stopping and not self._suspects.skips_last_attempts
+        return claimer.healthy_types() if joins and not self._stuck() else ()
 
     async def _take_slot(self, item: WorkItem) -> bool:
         """Waits for a running item to end, but not for long, because other workers may be free."""
@@ -247,6 +258,7 @@ class Worker:
 
     def _forget(self, task: asyncio.Task[None]) -> None:
         attempt = self._under_way.pop(task)
+        self._suspects.ended(attempt.item)
         self._idle_since = time.monotonic()
         self._changed.set()
         if not task.cancelled() and (error := task.exception()) is not None:

@@ -19,6 +19,7 @@ final class Claimer {
     private static final Duration FAILING_WAIT = Duration.ofSeconds(2);
     private static final Duration OBSERVE_EVERY = Duration.ofMillis(500);
     private static final Duration ANSWER_TIME = Duration.ofSeconds(1);
+    private static final Duration SUSPECT_POLL = Duration.ofSeconds(1);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
     /** Not endless, because an endless request would wait out {@code UPGRADE_PENDING} instead of falling back. */
     private static final Patience WITH_FALLBACK = Patience.of(Duration.ofSeconds(30));
@@ -28,6 +29,7 @@ final class Claimer {
     private final Api api;
     private final Map<String, Backoff> backoffs;
     private final ToLongFunction<String> running;
+    private final Suspects suspects = new Suspects();
 
     private volatile boolean stopped;
     private volatile long lastRequestNanos = System.nanoTime();
@@ -59,18 +61,48 @@ final class Claimer {
                 : Duration.ZERO;
     }
 
-    Set<String> healthyTypes() {
-        return types(backoff -> !backoff.isFailing());
+    /** What may be claimed together with a result. */
+    Set<String> nextTypes() {
+        return suspects.skipsLastAttempts() ? Set.of() : types(backoff -> !backoff.isFailing());
+    }
+
+    /** Returns whether an item that came with a result may run. Otherwise it is released. */
+    boolean admitNext(WorkItem item) {
+        if (suspects.admitNext(item)) {
+            return true;
+        }
+        release(item);
+        return false;
+    }
+
+    void ended(WorkItem item) {
+        suspects.ended(item);
     }
 
     /** Waits for a while, and returns up to so many items. For use by one thread. */
     List<WorkItem> claim(int places) throws InterruptedException {
         Thread.sleep(pause.toMillis());
-        int most = Math.min(MAX_CLAIM, places);
-        return withoutSpared(
-                types(Backoff::isFailing).isEmpty()
-                        ? request(api, backoffs.keySet(), most, LONGEST_WAIT, Map.of())
-                        : claimWhileFailing(most));
+        int most = suspects.arePending() ? 1 : Math.min(MAX_CLAIM, places);
+        boolean skips = suspects.skipsLastAttempts();
+        List<WorkItem> claimed = withoutSpared(claim(most, skips));
+        List<WorkItem> admitted = suspects.admitClaimed(claimed, skips);
+        if (admitted.size() < claimed.size()) {
+            claimed.stream().filter(item -> !admitted.contains(item)).forEach(this::release);
+        }
+        // While last attempts are skipped, a claim cannot wait at the agent, because it has to change when that ends.
+        if (admitted.isEmpty()) {
+            suspects.awaitEndOfSkipping(SUSPECT_POLL);
+        }
+        return admitted;
+    }
+
+    private List<WorkItem> claim(int most, boolean skipsLastAttempts) throws InterruptedException {
+        if (skipsLastAttempts) {
+            return holdBack(types(backoff -> !rests(backoff)), types(Claimer::rests), most, Duration.ZERO);
+        }
+        return types(Backoff::isFailing).isEmpty()
+                ? request(api, backoffs.keySet(), most, LONGEST_WAIT, Map.of())
+                : claimWhileFailing(most);
     }
 
     /**

@@ -168,7 +168,7 @@ public final class Worker implements AutoCloseable {
 
     /** What to claim with a result: nothing while the worker is being closed, and no type that fails here. */
     Set<String> nextTypes() {
-        return stopping || separate ? Set.of() : claimer.healthyTypes();
+        return stopping || separate ? Set.of() : claimer.nextTypes();
     }
 
     Claimer claimer() {
@@ -280,6 +280,9 @@ public final class Worker implements AutoCloseable {
     }
 
     private void begin(WorkItem item) {
+        if (atOnce > 1 && Suspects.isSuspect(item)) {
+            Log.write(Level.INFO, item.label() + " has lost its worker before, so no such retry runs beside it.");
+        }
         int slot;
         synchronized (takenSlots) {
             slot = takenSlots.nextClearBit(0);
@@ -315,7 +318,8 @@ public final class Worker implements AutoCloseable {
         ExecutorService thread = slotThreads.computeIfAbsent(
                 slot, any -> Executors.newSingleThreadExecutor(jobs -> Threads.daemon("ringrift-slot-" + slot, jobs)));
         try {
-            Optional<Attempt> next = attempt.run(thread).map(item -> attempt(item, slot));
+            Optional<Attempt> next =
+                    attempt.run(thread).filter(claimer::admitNext).map(item -> attempt(item, slot));
             next.ifPresent(following -> underWay.put(following, Thread.currentThread()));
             return next;
         } finally {
@@ -324,6 +328,7 @@ public final class Worker implements AutoCloseable {
                 slotThreads.remove(slot);
                 thread.shutdown();
             }
+            claimer.ended(attempt.item());
             underWay.remove(attempt);
         }
     }
