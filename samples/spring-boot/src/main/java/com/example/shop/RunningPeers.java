@@ -22,7 +22,16 @@ class RunningPeers {
 
     @EventListener(ApplicationReadyEvent.class)
     void join() {
-        new Thread(() -> lists.forEach(peers -> current = peers), "peers").start();
+        new Thread(this::follow, "peers").start();
+    }
+
+    private void follow() {
+        try {
+            lists.forEach(peers -> current = peers);
+        } finally {
+            // The others take over this pod's share as soon as the stream ends.
+            current = List.of();
+        }
     }
 
     @EventListener(ContextClosedEvent.class)
