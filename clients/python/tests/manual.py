@@ -23,6 +23,10 @@ def fencing_example() -> str:
     return next(block for block in blocks("locks-and-leaders.md", "python") if "psycopg" in block)
 
 
+def shards_example(page: str, language: str) -> str:
+    return next(block for block in blocks(page, language) if '"shard-' in block)
+
+
 def write_files(directory: Path, files: dict[str, str]) -> None:
     for name, content in files.items():
         (directory / name).parent.mkdir(parents=True, exist_ok=True)
@@ -30,4 +34,5 @@ def write_files(directory: Path, files: dict[str, str]) -> None:
 
 
 if __name__ == "__main__":  # hack/python checks the types of these.
-    write_files(Path(sys.argv[1]), {**server_files(), "fencing.py": fencing_example()})
+    examples = {"fencing.py": fencing_example(), "shards.py": shards_example("peers.md", "python")}
+    write_files(Path(sys.argv[1]), {**server_files(), **examples})

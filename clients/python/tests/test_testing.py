@@ -14,19 +14,20 @@ import ringrift
 from ringrift.testing import run, run_async
 from ringrift.transport import Transport
 
-from .manual import blocks
+from .manual import blocks, shards_example
 from .programs import Programs
 
 
 def test_the_manuals_tests_pass_without_an_agent(tmp_path: Path) -> None:
+    (tmp_path / "shards.py").write_text(shards_example("peers.md", "python"))
     for name, source in zip(
-        ("worker.py", "test_worker.py", "test_leader.py"), blocks("testing.md", "python"), strict=True
+        ("worker.py", "test_worker.py", "test_leader.py", "test_shards.py"), blocks("testing.md", "python"), strict=True
     ):
         (tmp_path / name).write_text(source)
 
     ran = subprocess.run([sys.executable, "-m", "pytest"], cwd=tmp_path, capture_output=True, text=True, timeout=120)
 
-    assert "4 passed" in ran.stdout, ran.stdout
+    assert "5 passed" in ran.stdout, ran.stdout
 
 
 def test_a_job_has_inputs_keys_and_locks() -> None:
