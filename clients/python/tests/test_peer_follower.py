@@ -7,6 +7,7 @@ import queue
 import threading
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -97,7 +98,7 @@ def test_a_silent_agent_empties_the_list_until_it_answers(agent: ScriptedAgent, 
     [
         (403, "FORBIDDEN", ringrift.Forbidden),
         (404, "NOT_FOUND", ringrift.UpgradePending),
-        (429, "TOO_MANY_REQUESTS", ringrift.TooManyRequests),
+        (401, "UNAUTHORIZED", ringrift.Unauthorized),
     ],
 )
 def test_a_refusal_is_raised_after_an_empty_list(
@@ -110,6 +111,21 @@ def test_a_refusal_is_raised_after_an_empty_list(
         next(lists)
 
 
+@pytest.mark.parametrize(
+    ("status", "document"), [(429, {"code": "TOO_MANY_REQUESTS"}), (401, {"code": "UNAUTHORIZED"}), (404, "no route")]
+)
+def test_what_a_worker_outlasts_only_empties_the_list(
+    agent: ScriptedAgent, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, status: int, document: Any
+) -> None:
+    (token := tmp_path / "token").write_text("secret")
+    monkeypatch.setenv("RINGRIFT_CLUSTER_AUTH_TOKEN_FILE", str(token))
+    threading.Thread(target=agent.answer, args=(status, document)).start()
+    with Client(agent.url) as client:
+        assert next(lists := client.peers()) == []
+        agent.lists("ab")
+        assert len(next(lists)) == 2
+
+
 def test_a_port_forward_makes_no_pod_a_peer() -> None:
     with pytest.raises(ringrift.ConfigurationError, match="own pod"):
         ringrift.AsyncClient("kube://team/demo").peers()
@@ -119,6 +135,7 @@ def test_a_function_under_test_is_the_only_peer(agent: ScriptedAgent) -> None:
     job = ringrift.testing.run(lambda _: [peer.is_self for peers in Client(agent.url).peers() for peer in peers])
 
     assert job.result == [True]
+    assert ringrift.testing.run(lambda _: len(Client(agent.url).current_peers())).result == 1
 
 
 def test_the_pool_does_not_change_which_members_are_equal() -> None:

@@ -67,7 +67,7 @@ def has_company(program: Program) -> None:
 
 
 def test_the_sample_divides_its_shards_among_running_programs(pair: list[Agent], start: Start) -> None:
-    assert blocks("peers.md", "python") == [SAMPLE]
+    assert blocks("peers.md", "python")[0] == SAMPLE
     first = start(pair[0])
     divide(first)
     # Going through either setting would make the wrong pod a peer, or none.
@@ -84,6 +84,29 @@ def test_the_sample_divides_its_shards_among_running_programs(pair: list[Agent],
     second.terminate()
     assert second.wait(30) == 0
     divide(first)
+
+
+def test_reading_the_peers_makes_no_peer(pair: list[Agent], start: Start) -> None:
+    divide(watcher := start(pair[0]))
+    with ringrift.Client(pair[0].url) as own, ringrift.Client(pair[1].url) as other:
+        until("only the watcher", lambda: other.current_peers() == [ringrift.Peer("n-0", "127.0.0.1")])
+        assert own.current_peers() == [ringrift.Peer("n-0", "127.0.0.1", is_self=True)]
+        assert len(shards(watcher)) == 64
+        watcher.kill()
+        until("no peers", lambda: own.current_peers() == other.current_peers() == [])
+    assert "This pod is no longer a peer: no program follows" in pair[0].log.read_text()
+
+
+@pytest.mark.long
+def test_an_agent_that_cannot_list_its_peers_is_named(tmp_path: Path) -> None:
+    if (jar := RELEASED_JARS["2965230"]) is None:
+        pytest.skip("no released jar is named; hack/python does that")
+    with (
+        Cluster(tmp_path, 1, [Path(jar)], stage=2).running() as cluster,
+        ringrift.Client(cluster.urls) as client,
+        pytest.raises(ringrift.UpgradePending, match="too old"),
+    ):
+        client.current_peers()
 
 
 WAIT = "while not os.path.exists('leave'): time.sleep(0.02)"

@@ -105,7 +105,7 @@ func (a *app) showStatus(seen show.Snapshot, format output) error {
 // agentTimeout bounds what status asks an agent: without a leader, a question about work would be held for long.
 const agentTimeout = 3 * time.Second
 
-// snapshot asks for the pods, and one of the agents for work and for the names of members that are not alive.
+// snapshot asks for the pods, and one of the agents for work, for the peers and for the names of members that are not alive.
 // It does without the agent if that cannot be asked.
 func snapshot(ctx context.Context, server *kube.Server, r *cluster.Resource) (show.Snapshot, error) {
 	pods, err := server.Pods(ctx, r.Name)
@@ -119,7 +119,10 @@ func snapshot(ctx context.Context, server *kube.Server, r *cluster.Resource) (sh
 	seen := show.Snapshot{Resource: r, Pods: pods, Pools: pools, Now: time.Now()}
 	troubled := r.Status.Membership.Suspected+r.Status.Membership.Failed > 0
 	if !troubled && !r.HasQueue() {
-		return seen, nil
+		// Only the peers are wanted, which is not worth a long wait for an agent.
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, agentTimeout)
+		defer cancel()
 	}
 	agent, err := server.Any(ctx, r, pods)
 	if err == nil {
@@ -129,6 +132,7 @@ func snapshot(ctx context.Context, server *kube.Server, r *cluster.Resource) (sh
 		if troubled {
 			seen.States = states(ctx, agent)
 		}
+		seen.Peers = peers(ctx, agent)
 		if r.HasQueue() {
 			err = readWork(ctx, agent, &seen)
 		}
@@ -150,6 +154,21 @@ func states(ctx context.Context, agent *kube.Agent) map[string]string {
 		states[member.NodeID] = member.State
 	}
 	return states
+}
+
+// peers returns the names of the peers, and none if the agent is too old or does not answer.
+func peers(ctx context.Context, agent *kube.Agent) map[string]bool {
+	var list struct {
+		Peers []cluster.Member `json:"peers"`
+	}
+	if agent.Read(ctx, "/peers", &list) != nil {
+		return nil
+	}
+	names := map[string]bool{}
+	for _, peer := range list.Peers {
+		names[peer.NodeID] = true
+	}
+	return names
 }
 
 // Control characters that put a new picture in the place of the last one without a flicker.

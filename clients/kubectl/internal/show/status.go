@@ -19,6 +19,8 @@ type Snapshot struct {
 	Pools    []cluster.Pool
 	// States of members as one of the agents sees them, where one was asked.
 	States map[string]string
+	// Peers has the pods in which a program follows peers().
+	Peers map[string]bool
 	// Work has the nodes that hold work or are cordoned; WorkUnknown says why not, if no agent told.
 	Work        []cluster.NodeWork
 	Outside     []cluster.OutsideWorker
@@ -65,6 +67,8 @@ type Member struct {
 	State string `json:"state,omitempty"`
 	Leads bool   `json:"leads"`
 	Votes bool   `json:"votes"`
+	// NotPeer is true only in a cluster that has peers.
+	NotPeer bool `json:"notPeer,omitempty"`
 }
 
 // Attention is a condition that somebody should look at.
@@ -128,6 +132,7 @@ func members(seen Snapshot) []Member {
 			State:    seen.States[name],
 			Leads:    name == seen.Resource.Status.Consensus.Leader,
 			Votes:    seen.Resource.IsVoter(name),
+			NotPeer:  len(seen.Peers) > 0 && !seen.Peers[name],
 		})
 	}
 	return members
@@ -431,10 +436,16 @@ func memberList(seen Snapshot, members []Member, most int) text.Node {
 	if m.Failed > 0 {
 		counts += fmt.Sprintf(", %d failed", m.Failed)
 	}
-	busy, cordoned := 0, 0
+	busy, cordoned, notPeers := 0, 0, 0
 	for _, member := range members {
 		busy += min(member.Held, 1)
 		cordoned += min(len(member.Cordons), 1)
+		if member.NotPeer {
+			notPeers++
+		}
+	}
+	if notPeers > 0 {
+		counts += fmt.Sprintf(", %d not among the peers", notPeers)
 	}
 	if busy > 0 {
 		counts += fmt.Sprintf(", %d with work", busy)
@@ -470,7 +481,7 @@ func interest(m Member) int {
 	switch {
 	case (!m.Ready && !m.StandsBy) || m.Ending || (m.State != "" && m.State != "ALIVE"):
 		return 5
-	case m.Cordoned:
+	case m.Cordoned || m.NotPeer:
 		return 4
 	case m.Leads:
 		return 3
@@ -511,8 +522,11 @@ func memberRow(m Member, asked bool, now time.Time) []text.Span {
 		row = append(row, held)
 	}
 	notes := slices.DeleteFunc([]string{m.describe(now), m.Trouble}, func(note string) bool { return note == "" })
+	if m.NotPeer {
+		notes = slices.Insert(notes, 0, "not a peer")
+	}
 	last := text.Span{Text: strings.Join(notes, "; ")}
-	if m.Cordoned {
+	if m.Cordoned || m.NotPeer {
 		last.Style = text.Warn
 	}
 	return append(row, text.Span{Text: role}, text.Span{Style: text.Dim, Text: m.Node}, last)

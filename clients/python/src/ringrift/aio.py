@@ -20,7 +20,7 @@ from .locks import AsyncLock
 from .model import Leader, Member, Peer, read
 from .names import check_node
 from .older_agents import newer_route
-from .peers import PeerFollower
+from .peers import PeerFollower, current_peers
 from .process.tree import refuse_on_windows
 from .settings import Settings, host_name
 from .signals import delaying_sigterm, on_signals
@@ -149,6 +149,10 @@ class AsyncClient:
     def peers(self) -> AsyncGenerator[list[Peer], None]:
         """Like `Client.peers`, for an `async for`. The pod stays a peer while the event loop is blocked."""
         return PeerFollower(self, self.transport).async_lists()
+
+    async def current_peers(self) -> list[Peer]:
+        """Like `Client.current_peers`."""
+        return await current_peers(self.request)
 
     def lock(
         self,

@@ -163,6 +163,13 @@ class Client:
         """
         return PeerFollower(self, self._portal.inside.transport).lists()
 
+    def current_peers(self) -> list[Peer]:
+        """The peers as the agent sees them now. This does not make the pod a peer, and works from outside too.
+
+        :raises UpgradePending: the agent is older than 0.10.0
+        """
+        return self._portal.call(lambda it: it.current_peers())
+
     def lock(
         self, name: str, *, ttl: int | timedelta = 30, wait: Seconds | None = None, retry_for: Seconds = 30.0
     ) -> Lock:

@@ -13,11 +13,13 @@ import weakref
 from collections.abc import AsyncGenerator, Callable, Generator
 from contextlib import closing, suppress
 from dataclasses import replace
+from typing import Any
 
-from .errors import AgentUnreachable, ApiError, ConfigurationError, NotFound, RingRiftError, UpgradePending
+from .answers import has_no_code
+from .errors import ApiError, ConfigurationError, NotFound, RingRiftError, UpgradePending
 from .model import Peer
 from .peer_connection import PeerConnection
-from .transport import Transport, warn_once
+from .transport import Request, Transport, warn_once
 
 log = logging.getLogger("ringrift")
 
@@ -46,7 +48,7 @@ class PeerFollower:
                 "peers, start one program for each agent, with only that agent's address in RINGRIFT_URL."
             )
         self.client = client
-        self._transport = Transport(replace(settings, proxy=None), transport.tls)
+        self._transport = Transport(replace(settings, proxy=None), transport.tls, outlasts_proxies=True)
         self._connection: PeerConnection | None = None
         self._process = 0
         self._newest: tuple[Peer, ...] | None = None
@@ -124,7 +126,8 @@ class PeerFollower:
         self._wake()
 
     def _follow(self, connection: PeerConnection) -> None:
-        request, timeout, has_warned = _first_request(), _FIRST_TIMEOUT, False
+        request, timeout = _first_request(), _FIRST_TIMEOUT
+        warned_of: set[type[RingRiftError]] = set()
         while not self._closed:
             try:
                 answer = connection.ask(request, timeout)
@@ -132,24 +135,38 @@ class PeerFollower:
                 if self._closed or not self._is_outage(error):
                     raise
                 self._publish(())
-                if not has_warned:
+                if type(error) not in warned_of:
                     log.warning("The list of peers is empty until the agent answers. %s", error)
-                request, has_warned = _first_request(), True
+                warned_of.add(type(error))
+                request = _first_request()
                 time.sleep(_RETRY_SECONDS)
             else:
-                request["version"], timeout, has_warned = answer["version"], answer["timeout_seconds"], False
-                own = answer["node_id"]
-                self._publish(tuple(Peer(it["node_id"], it["host"], it["node_id"] == own) for it in answer["peers"]))
+                request["version"], timeout = answer["version"], answer["timeout_seconds"]
+                warned_of.clear()
+                self._publish(_peers_in(answer))
 
     def _is_outage(self, error: RingRiftError) -> bool:
-        if isinstance(error, ApiError):
-            return error.status >= 500 or self._transport.is_outage(error)
-        return isinstance(error, AgentUnreachable)
+        return self._transport.is_outlasted(error) or (isinstance(error, ApiError) and error.status >= 500)
 
     def _publish(self, peers: tuple[Peer, ...]) -> None:
         if peers != self._newest:
             self._newest = peers
             self._wake()
+
+
+async def current_peers(request: Request) -> list[Peer]:
+    try:
+        return list(_peers_in(await request("GET", "/peers")))
+    except ApiError as refused:
+        if has_no_code(refused) or refused.status not in (404, 405):
+            raise
+        raise UpgradePending(
+            "This agent is too old for current_peers(): set spec.agent.image to 0.10.0 or later.", status=refused.status
+        ) from refused
+
+
+def _peers_in(answer: Any) -> tuple[Peer, ...]:
+    return tuple(Peer(it["node_id"], it["host"], it["node_id"] == answer["node_id"]) for it in answer["peers"])
 
 
 def _first_request() -> dict[str, object]:

@@ -281,9 +281,13 @@ class Transport:
         """Has another agent asked next time, if the error may be this one's alone."""
         if isinstance(error, ApiError) and not has_no_code(error):
             self.outlasts_proxies = True
-        if isinstance(error, _TRANSIENT) or self.is_outage(error) or self._may_pass(error):
+        if self.is_outlasted(error):
             self.endpoints.failed(url, error)
         return error
+
+    def is_outlasted(self, error: RingRiftError) -> bool:
+        """Whether a request without a time limit is repeated after this error."""
+        return isinstance(error, _TRANSIENT) or self.is_outage(error) or self._may_pass(error)
 
     def is_outage(self, error: RingRiftError) -> bool:
         """Proxies report an outage with any status: 404 without a ready pod, or 200 with a maintenance page."""

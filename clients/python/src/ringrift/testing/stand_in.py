@@ -12,11 +12,13 @@ from ..model import Peer, WorkItem, read
 from ..peers import PeerFollower
 from ..values import encode
 
+_ONLY_PEER = Peer("test", "127.0.0.1", is_self=True)
+
 
 def only_peer(follower: PeerFollower) -> list[Peer]:
     """The list can never change, so the loop ends after it."""
     follower.close()
-    return [Peer("test", "127.0.0.1", is_self=True)]
+    return [_ONLY_PEER]
 
 
 class StandIn:
@@ -52,6 +54,8 @@ class StandIn:
             return {"items": [self._key(key) for key in sorted(self.keys) if key.startswith(query.get("prefix") or "")]}
         if kind == "kv":
             return self._key(unquote(rest)) if method == "GET" else self._change(method, unquote(rest), body or query)
+        if (method, path) == ("GET", "/peers"):
+            return {"node_id": _ONLY_PEER.node_id, "peers": [vars(_ONLY_PEER)]}
         if (method, kind) == ("POST", "locks"):
             return {"token": body.get("token") or self._next_number()}
         raise NotImplementedError(

@@ -291,6 +291,7 @@ final class Agent {
         loop.counters().observe(metrics);
         raft.localLog().observe(metrics);
         swim.observe(metrics);
+        peers.export(metrics);
         Supplier<AgentView> view = loop::view;
         StateGateway state = new StateGateway(vertx, view, loop::now, raft.localLog(), forwards, run);
         OutputGateway output = new OutputGateway(loops.rest(), view, loop::now, raft.localLog(), state, outputs);

@@ -87,6 +87,7 @@ class AgentTest {
                         "ringrift_messages_sent_total",
                         "ringrift_raft_entries_total",
                         "ringrift_swim_packets_sent_total",
+                        "ringrift_is_peer 0",
                         "ringrift_state_local_total",
                         "ringrift_work_output_bytes");
     }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
@@ -65,6 +66,22 @@ class StageZeroIT {
                         .ok())
                 .contains("condition met");
         assertThat(demo.kubectl("get", "all").ok()).contains("ringriftcluster.ringrift.io/demo");
+    }
+
+    @Test
+    @Order(1)
+    void statusMarksTheMembersThatAreNotPeers(Kubernetes kubernetes) {
+        demo.awaitReadyWith(5);
+        Callable<String> status =
+                () -> kubernetes.plugin("status", "demo", "-n", "default").out();
+        await().atMost(FAILOVER).until(status, shown -> shown.contains("5 of 5 alive") && !shown.contains("peer"));
+
+        try (var program = demo.worker("demo-1");
+                var lists = program.client().peers()) {
+            assertThat(lists.findFirst()).isPresent();
+            String shown = await().atMost(FAILOVER).until(status, text -> text.contains("4 not among the peers"));
+            assertThat(shown).containsPattern("demo-2 .*not a peer").doesNotContainPattern("demo-1 .*not a peer");
+        }
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.ringrift.agent.http.validation.Check;
 import io.ringrift.agent.http.validation.Query;
 import io.ringrift.agent.http.validation.Shape;
 import io.ringrift.agent.presence.Followers;
+import io.ringrift.agent.presence.PeerView;
 import io.ringrift.agent.presence.io.PeerService;
 import io.ringrift.agent.time.Durations;
 import io.vertx.core.Future;
@@ -25,7 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The routes by which a program makes its pod a peer, and follows the list of peers. */
+/** The routes by which a program makes its pod a peer, and follows the list of peers. Anybody may read it. */
 record PeerRoutes(Supplier<AgentView> view, PeerService service) {
     /** A request is held for 1 s, and its agent may pause for 2 s. */
     private static final Duration SHORTEST_TIMEOUT = Duration.ofSeconds(4);
@@ -36,9 +37,15 @@ record PeerRoutes(Supplier<AgentView> view, PeerService service) {
                 optional("version", Check.text(64)),
                 optional("until_disconnect", Check.flag()));
         return List.of(
+                Route.read("/peers", request -> Reply.ok(current())),
                 new Route(
                         "POST", "/peers", Route.Access.CHANGE, new Body.Json(follower, true), Query.NONE, this::follow),
                 new Route("DELETE", "/peers/{follower}", Route.Access.CHANGE, Body.NONE, Query.NONE, this::leave));
+    }
+
+    private JsonObject current() {
+        String self = view.get().nodeId();
+        return JsonObject.of("node_id", self, "peers", list(service.current(self)));
     }
 
     private Future<Reply> follow(Request request) {
@@ -75,13 +82,17 @@ record PeerRoutes(Supplier<AgentView> view, PeerService service) {
             throw new ApiException(
                     ErrorCode.FORBIDDEN,
                     "This request came from " + request.remoteHost()
-                            + ", but only a program in the agent's own pod can follow its peers. Ask your own pod's agent at 127.0.0.1, or read GET /members.");
+                            + ", but only a program in the agent's own pod can follow its peers. Ask your own pod's agent at 127.0.0.1, or read GET /peers.");
         }
     }
 
+    private static JsonArray list(List<PeerView.Peer> peers) {
+        JsonArray list = new JsonArray();
+        peers.forEach(peer -> list.add(JsonObject.of("node_id", peer.nodeId(), "host", peer.host())));
+        return list;
+    }
+
     private static JsonObject document(PeerService.Answer answer, AgentConfig config) {
-        JsonArray peers = new JsonArray();
-        answer.peers().forEach(peer -> peers.add(JsonObject.of("node_id", peer.nodeId(), "host", peer.host())));
         // The others drop a silent agent about one ping after its suspicion timeout.
         Duration timeout = Durations.max(
                 SHORTEST_TIMEOUT,
@@ -92,7 +103,7 @@ record PeerRoutes(Supplier<AgentView> view, PeerService service) {
                 "version",
                 answer.version(),
                 "peers",
-                peers,
+                list(answer.peers()),
                 "timeout_seconds",
                 timeout.toMillis() / 1e3);
     }

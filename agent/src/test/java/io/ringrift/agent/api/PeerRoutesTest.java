@@ -104,6 +104,18 @@ class PeerRoutesTest {
     }
 
     @Test
+    void readingThePeersMakesNoPeer() {
+        show("demo-0", "demo-1");
+        assertThat(currentPeers()).containsExactly("demo-1");
+        assertThat(agent.announcements).isEmpty();
+
+        follow("one");
+        assertThat(currentPeers()).containsExactly("demo-0", "demo-1");
+        advance(5000);
+        assertThat(currentPeers()).containsExactly("demo-1");
+    }
+
+    @Test
     void beyondTheLimitOnlyNewFollowersAreRefused() {
         for (int i = 0; i < Followers.LIMIT; i++) {
             assertThat(follow("process-" + i).statusCode()).isEqualTo(200);
@@ -127,6 +139,11 @@ class PeerRoutesTest {
             assertThat(proxy.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 403");
         }
         assertThat(agent.announcements).isEmpty();
+    }
+
+    private Stream<String> currentPeers() {
+        return TestAgent.json(agent.get("/peers")).getJsonArray("peers").stream()
+                .map(peer -> ((JsonObject) peer).getString("node_id"));
     }
 
     private RawHttp hold() {

@@ -42,6 +42,7 @@ class RouteAccessTest {
             "/status",
             "/members",
             "/members/{id}/why",
+            "/peers",
             "/leader",
             "/swim/status",
             "/swim/members",

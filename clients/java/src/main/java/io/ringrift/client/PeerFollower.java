@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 
@@ -23,8 +25,7 @@ final class PeerFollower {
     // Only that thread uses these.
     private ObjectNode request = firstRequest();
     private Duration timeout = FIRST_TIMEOUT;
-    private boolean hasAnswered;
-    private boolean hasWarned;
+    private final Set<String> warnedOf = new HashSet<>();
 
     // This object's monitor guards these.
     private Optional<List<Peer>> newest = Optional.empty();
@@ -34,6 +35,7 @@ final class PeerFollower {
 
     PeerFollower(Transport shared) {
         transport = shared.dedicatedToFirstAgent();
+        transport.outlastProxies();
         if (shared.urls().size() > 1) {
             Log.write(
                     Level.WARNING,
@@ -112,15 +114,14 @@ final class PeerFollower {
             }
             request.set("version", answer.path("version"));
             timeout = Json.seconds(answer, "timeout_seconds");
-            hasAnswered = true;
-            hasWarned = false;
+            warnedOf.clear();
             publish(Peer.allOf(answer));
         } catch (ApiException refused) {
             if (refused.is("NOT_FOUND")) {
                 throw refused.asTooOld(
                         "This pod's agent is too old for peers(): set spec.agent.image to 0.9.0 or later.");
             }
-            if (refused.status() < 500 && !refused.isFromProxy(hasAnswered)) {
+            if (refused.status() < 500 && !transport.isOutlasted(refused)) {
                 throw refused;
             }
             request.remove("version");
@@ -133,10 +134,9 @@ final class PeerFollower {
 
     private void pauseAfter(RingRiftException outage) {
         publish(List.of());
-        if (!hasWarned) {
+        if (warnedOf.add(outage instanceof ApiException refused ? refused.code() : "")) {
             Log.write(Level.WARNING, "The list of peers is empty until the agent answers. " + outage.getMessage());
         }
-        hasWarned = true;
         Transport.sleep(RETRY, "the wait for the agent");
     }
 

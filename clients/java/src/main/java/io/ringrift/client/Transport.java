@@ -301,6 +301,11 @@ final class Transport {
                 || silent.getCause() instanceof HttpConnectTimeoutException;
     }
 
+    /** Whether a request without a time limit is repeated after this refusal. */
+    boolean isOutlasted(ApiException refused) {
+        return passes(refused, Patience.UNLESS_TOO_OLD);
+    }
+
     /** Whether the reason may pass: by itself, or, where the client tries for ever, because somebody changes the cluster or the credential. */
     private boolean passes(ApiException refused, Patience patience) {
         return refused.is(PASSING)

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringrift.client.StubAgent.Answer;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -110,17 +113,41 @@ class PeersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "403, FORBIDDEN, FORBIDDEN",
-        "404, NOT_FOUND, UPGRADE_PENDING",
-        "429, TOO_MANY_REQUESTS, TOO_MANY_REQUESTS"
-    })
+    @CsvSource({"403, FORBIDDEN, FORBIDDEN", "404, NOT_FOUND, UPGRADE_PENDING", "401, UNAUTHORIZED, UNAUTHORIZED"})
     void aRefusalIsThrownAfterAnEmptyList(int status, String code, String thrown) {
         Iterator<List<Peer>> lists = afterTheFirstList();
         answers.add(Answer.refused(status, code));
 
         assertThat(lists.next()).isEmpty();
         assertThatExceptionOfType(ApiException.class).isThrownBy(lists::next).matches(it -> it.is(thrown));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"429, TOO_MANY_REQUESTS", "401, UNAUTHORIZED", "404, UNKNOWN"})
+    void whatAWorkerOutlastsOnlyEmptiesTheList(int status, String code, @TempDir Path directory) throws IOException {
+        answers.clear();
+        answers.add(Answer.refused(status, code));
+        RingRift withFile = new RingRift.Builder(Map.of())
+                .url(agent.url())
+                .tokenFile(Files.writeString(directory.resolve("token"), "secret"))
+                .build();
+        try (Stream<List<Peer>> peers = withFile.peers()) {
+            Iterator<List<Peer>> lists = peers.iterator();
+            assertThat(lists.next()).isEmpty();
+            answers.add(listing(60, "a", "b"));
+            assertThat(lists.next()).hasSize(2);
+        }
+    }
+
+    @Test
+    void theCurrentPeersAreOnlyRead() {
+        assertThat(client.currentPeers()).containsExactly(new Peer("a", "h", true), new Peer("b", "h", false));
+        assertThat(agent.asked()).singleElement().matches(asked -> asked.is("GET", "/peers"));
+
+        answers.add(Answer.refused(405, "METHOD_NOT_ALLOWED"));
+        assertThatExceptionOfType(ApiException.class)
+                .isThrownBy(client::currentPeers)
+                .matches(it -> it.is("UPGRADE_PENDING"));
     }
 
     @Test

@@ -90,8 +90,7 @@ final class RestReference {
 
     private void route(String name, JsonNode operation) {
         page.append("\n### `%s`\n\n%s".formatted(name, access(operation.path("security"))));
-        page.append((operation.path("summary").asText() + " " + text(operation)).strip())
-                .append('\n');
+        page.append((operation.path("summary").asText() + " " + text(operation)).strip());
 
         List<String> rows = new ArrayList<>();
         List<String> shared = new ArrayList<>();
@@ -102,6 +101,7 @@ final class RestReference {
                 rows.add(parameterRow(parameter));
             }
         }
+        page.append(shared.isEmpty() ? "\n" : " Takes " + String.join(" and ", shared) + ".\n");
         for (Map.Entry<String, JsonNode> body :
                 operation.at("/requestBody/content").properties()) {
             JsonNode schema = body.getValue().path("schema");
@@ -112,9 +112,6 @@ final class RestReference {
             }
         }
         table(rows);
-        if (!shared.isEmpty()) {
-            page.append("\nAlso takes ").append(String.join(", ", shared)).append(".\n");
-        }
         responses(operation.path("responses"));
     }
 

@@ -87,6 +87,7 @@ final class RoleTable {
                     "GET /status",
                     "GET /members",
                     "GET /members/{id}/why",
+                    "GET /peers",
                     "GET /leader",
                     "GET /events",
                     "GET /metrics",

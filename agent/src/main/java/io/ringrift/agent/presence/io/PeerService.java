@@ -2,9 +2,11 @@ package io.ringrift.agent.presence.io;
 
 import io.ringrift.agent.presence.Followers;
 import io.ringrift.agent.presence.PeerView;
+import io.ringrift.agent.telemetry.Metrics;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -24,6 +26,7 @@ public final class PeerService {
     /** Limits the gossip that a program causes by coming and going in a loop. */
     private static final Duration ANNOUNCEMENT_INTERVAL = Duration.ofMillis(200);
 
+    private final System.Logger log = System.getLogger(PeerService.class.getName());
     private final Context context;
     private final Supplier<Duration> clock;
     private final String run;
@@ -34,7 +37,7 @@ public final class PeerService {
     private volatile PeerView view = PeerView.NONE;
     private Answer answer;
     private long changes;
-    private boolean announced;
+    private volatile boolean announced;
     private Duration nextAnnouncement = Duration.ZERO;
     private boolean stopped;
     private long timer = -1;
@@ -102,6 +105,18 @@ public final class PeerService {
         return Optional.of(promise.future());
     }
 
+    /** Returns the pods that are peers now, without making this one a peer. */
+    public List<PeerView.Peer> current(String self) {
+        update();
+        return answer.peers.stream()
+                .filter(peer -> announced || !peer.nodeId().equals(self))
+                .toList();
+    }
+
+    public void export(Metrics metrics) {
+        metrics.gauge("ringrift_is_peer", "1 while this pod is a peer.", () -> announced ? 1 : 0);
+    }
+
     public void leave(String id) {
         followers.remove(id);
         update();
@@ -116,6 +131,12 @@ public final class PeerService {
             announced = isPeer;
             nextAnnouncement = now.plus(ANNOUNCEMENT_INTERVAL);
             announce.accept(isPeer);
+            log.log(
+                    Level.INFO,
+                    isPeer
+                            ? "[Peers] This pod is a peer"
+                            : "[Peers] This pod is no longer a peer: "
+                                    + (followers.isEmpty() ? "no program follows the peers" : "its list is empty"));
         }
         context.owner().cancelTimer(timer);
         Stream.of(
