@@ -1,5 +1,6 @@
 package io.ringrift.agent.ratis;
 
+import io.ringrift.agent.ratis.corrections.OutdatedLog;
 import io.ringrift.agent.ratis.corrections.SegmentSync;
 import io.ringrift.agent.ratis.storage.DiskShare;
 import io.ringrift.agent.ratis.storage.SnapshotKeeper;
@@ -135,6 +136,10 @@ final class PeerStateMachine extends BaseStateMachine {
                         () -> {
                             snapshots.open(raftStorage);
                             snapshots.load(this::load);
+                            SnapshotInfo loaded = snapshots.files().getLatestSnapshot();
+                            if (loaded != null) {
+                                OutdatedLog.remove(raftStorage, loaded.getIndex());
+                            }
                         },
                         IOException.class);
     }

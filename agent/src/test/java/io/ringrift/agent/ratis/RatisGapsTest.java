@@ -9,8 +9,10 @@ import static org.awaitility.Awaitility.await;
 import io.ringrift.agent.state.ReplicatedState;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -102,6 +104,27 @@ class RatisGapsTest {
         for (long index = 0; index <= SNAPSHOT; index++) {
             assertThat(log.getTermIndex(index)).as("entry %d", index).isNull();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {ENTRIES - 2, ENTRIES - 1, ENTRIES, ENTRIES + 4})
+    void aFollowerThatWasKilledBeforeItPurgedItsLogTakesTheEntriesBehindItsSnapshot(int index) throws IOException {
+        Path snapshots = follower.division()
+                .getRaftStorage()
+                .getStorageDir()
+                .getStateMachineDir()
+                .toPath();
+        stop();
+        try (OutputStream received = Files.newOutputStream(snapshots.resolve("snapshot.1_" + index))) {
+            new ReplicatedState().snapshot().writeTo(received::write);
+        }
+        open();
+
+        int next = Math.max(index + 1, ENTRIES);
+        assertThat(log.getNextIndex())
+                .as("no entry behind the snapshot is lost")
+                .isEqualTo(next);
+        append(LoneFollower.append(NOW, 3, next, 1), next);
     }
 
     @Test
