@@ -37,6 +37,7 @@ class MetricsRouteTest {
             new SwimCounters().observe(agent.metrics);
             agent.raft.localLog().observe(agent.metrics);
             agent.state.observe(agent.metrics);
+            agent.dependencies.peers().export(agent.metrics);
             agent.dependencies.output().start(agent.metrics);
             FaultMonitor faults = new FaultMonitor(fault -> {});
             faults.add(() -> List.of(new Fault(Fault.Kind.BROKEN_LINK, "demo-1", Optional.empty(), "Broken.")));

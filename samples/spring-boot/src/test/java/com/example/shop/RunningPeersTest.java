@@ -21,8 +21,8 @@ class RunningPeersTest {
         List<Peer> newest = List.of(new Peer("pod-0", "pod-0.example", true));
         Stream<List<Peer>> untilClosed = Stream.of(newest).filter(list -> !closed.join());
         when(client.peers())
-                .thenReturn(
-                        Stream.concat(Stream.of(List.of(), newest), untilClosed).onClose(() -> closed.complete(true)));
+                .thenReturn(Stream.concat(Stream.of(List.<Peer>of(), newest), untilClosed)
+                        .onClose(() -> closed.complete(true)));
         RunningPeers peers = new RunningPeers(client);
 
         peers.join();
