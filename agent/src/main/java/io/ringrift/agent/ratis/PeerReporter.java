@@ -32,6 +32,9 @@ import org.apache.ratis.util.LifeCycle;
 
 /** Builds the report of a running peer from the state of its Ratis server. */
 final class PeerReporter {
+    /** This is longer than the election timeout of any profile. */
+    private static final Duration SILENT_LEADER = Duration.ofSeconds(5);
+
     private final RaftServer server;
     private final RaftGroupId group;
     private final PeerStateMachine machine;
@@ -96,8 +99,7 @@ final class PeerReporter {
         Collection<RaftPeer> listeners = configuration.getCurrentPeers(RaftPeerRole.LISTENER);
         boolean leads = info.isLeader();
         boolean joined = isAmong(voters) || isAmong(listeners);
-        // A peer that abstains becomes a candidate without forgetting its silent leader.
-        RaftPeerId leader = info.isCandidate() ? null : info.getLeaderId();
+        RaftPeerId leader = hasLostLeader(info) ? null : info.getLeaderId();
         boolean starting = info.getLifeCycleState() == LifeCycle.State.STARTING || !joined;
         long term = info.getCurrentTerm();
         long applied = info.getLastAppliedIndex();
@@ -127,6 +129,13 @@ final class PeerReporter {
                 Optional.empty(),
                 HealthAssessment.NONE,
                 Optional.empty());
+    }
+
+    /** Ratis remembers a silent leader in a peer that abstains, and in a newcomer, whose election timer may not run. */
+    private boolean hasLostLeader(DivisionInfo info) {
+        return info.isCandidate()
+                || (info.getLifeCycleState() == LifeCycle.State.STARTING
+                        && leases.silence(System.nanoTime()) > SILENT_LEADER.toNanos());
     }
 
     private Duration formerLeaseAge(long term) {

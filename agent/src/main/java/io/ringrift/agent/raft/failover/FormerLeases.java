@@ -74,6 +74,11 @@ public final class FormerLeases {
         contact = later(contact, now);
     }
 
+    /** The nanoseconds since the last {@link #contact}. */
+    public synchronized long silence(long now) {
+        return now - contact;
+    }
+
     /**
      * Ask once the vote is cast: from then on no former leader is followed. An older candidate waits only for a lease
      * like its own, so the vote is held back during an extension, and while the profiles are known to differ.
