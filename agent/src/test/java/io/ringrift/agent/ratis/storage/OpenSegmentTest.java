@@ -26,6 +26,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,7 +50,8 @@ class OpenSegmentTest {
             Path segment = stoppedAfter(group, leader, "whole", "torn");
             byte[] written = Files.readAllBytes(segment);
 
-            // Killed when half of the last entry was in the file.
+            // Killed when half of the last entry was in the file. Unlike a stop, a kill takes no snapshot.
+            FileUtils.deleteFully(segment.getParent().resolveSibling("sm"));
             leave(segment, written, written.length - LARGE / 2);
             Peer again = group.peer(leader, PeerPlan.Way.RESUME);
             group.peers.put(leader, again);
